@@ -36,6 +36,12 @@ import Wire
         for part in ["does not confirm", "throttles", "8 hours", "priority 5"] { #expect(found.text.contains(part)) }
     }
 
+    @Test func theFunnelShowsFailuresByReasonAndEscapesTopics() {
+        let funnel = FunnelView(json: ["targeted": 9, "failed": ["BadDeviceToken": 2], "topics": ["<b>"]])
+        let html: String = FunnelSection(funnel: funnel).body.text
+        #expect(html.contains("<strong>2</strong> <span>failed: BadDeviceToken") && html.contains("&lt;b&gt;"))
+    }
+
     @Test func noAllClearWithoutEvidence() {
         let cases: [(JSONValue, String)] = [
             (["is_whole": false, "found": [Self.token]], "incomplete"),

@@ -14,6 +14,10 @@ struct EventReview {
     private let report: PayloadReport
     /// The report for the activity, if the event is for a channel and an activity.
     private let second: PayloadReport?
+    private let localized: LocalizedStart?
+
+    /// As long as the channel IDs that APNs issues.
+    private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
 
     init(_ publish: Publish, app: UInt16, _ linters: AppLinters, nowMilliseconds: Int64) {
         func lint(_ target: Target, as kind: RequestKind) -> PayloadReport {
@@ -25,7 +29,13 @@ struct EventReview {
         let first = lint(publish.target, as: kind)
         let isUndeclaredStart = kind == .device && publish.event == nil && first.event == .start
         self.publish = publish
-        report = isUndeclaredStart ? lint(publish.target, as: .start) : first
+        localized = kind == .start || isUndeclaredStart ? LocalizedStart(publish.payload) : nil
+        if let localized {
+            let linter = linters.linter(app: app, name: publish.target.name.ownNameBytes)
+            report = localized.lint(with: linter, nowMilliseconds: nowMilliseconds)
+        } else {
+            report = isUndeclaredStart ? lint(publish.target, as: .start) : first
+        }
         // Update tokens have a smaller size limit than channels, and the activity may have another schema.
         second = publish.activity.map { lint($0, as: .device) }
     }
@@ -34,12 +44,19 @@ struct EventReview {
     var isStart: Bool { publish.event ?? report.event == .start }
 
     var verdict: Verdict {
+        if publish.target.name.kind == .channel, let field = publish.audience?.firstField {
+            return badField(field, "A channel event cannot have `\(field)`: publish the start to an activity")
+        }
         if let nack = refusal(report) ?? second.flatMap(refusal) { return .refused(nack) }
         guard let event = report.event, let layout = report.layout else {
             return .refused(Nack(.lintFailed, sequence: publish.sequence))
         }
         if let declared = publish.event, declared != event {
             return badField("event", "`event` is \(declared.name), but aps.event is \(event.name)")
+        }
+        if event != .start, let field = publish.audience?.firstField {
+            return badField(
+                field, "Only a start can name \(field). An \(event.name) goes to all of the activity's devices")
         }
         if event == .end, publish.hasAudience, let field = audienceField {
             // Unlike an update, an end that was meant for one device cannot be undone on the others.
@@ -48,14 +65,50 @@ struct EventReview {
         if event == .update, layout.hasAlert, publish.hasAudience, let field = audienceField {
             return badField(field, "An update with an alert cannot have `\(field)`, because it alerts every subscriber")
         }
-        let type: [UInt8] = isStart ? Array(report.attributesTypeRange.map { publish.payload[$0] } ?? []) : []
-        return .accepted(
-            Inspection(
-                event: event, layout: layout, attributesType: type, followsChannel: isStart && report.followsChannel))
+        return isStart ? verdict(ofStart: layout) : .accepted(Inspection(event: event, layout: layout))
+    }
+
+    private func verdict(ofStart layout: PayloadLayout) -> Verdict {
+        let payload: [UInt8] = localized?.payload ?? publish.payload
+        let type: [UInt8] = Array(report.attributesTypeRange.map { payload[$0] } ?? [])
+        var inspection = Inspection(
+            event: .start, layout: layout, attributesType: type, followsChannel: report.followsChannel)
+        inspection.alerts = localized?.alerts ?? []
+        // A start in the form of release 0.2 may use the whole size of a push.
+        guard publish.audience != nil || localized != nil else { return .accepted(inspection) }
+        guard !StartPayload.choosesSubscription(payload) else {
+            guard publish.audience?.channelStorage != nil else { return .accepted(inspection) }
+            return badField(
+                "channel_storage",
+                "No channel is created for a start with input-push-token or input-push-channel: omit `channel_storage`")
+        }
+        return refusal(ofVariants: payload, inspection.alerts).map { .refused($0) } ?? .accepted(inspection)
+    }
+
+    /// Refuses a start that is too large in any language once its subscription is added.
+    private func refusal(ofVariants payload: [UInt8], _ alerts: [LocalizedStart.Alert]) -> Nack? {
+        let hasTopics: Bool = publish.audience?.topics.isEmpty == false
+        let subscription: StartPayload.Subscription = hasTopics ? .channel(Self.sampleChannelID) : .token
+        let longest: LocalizedStart.Alert? = alerts.max { $0.json.count < $1.json.count }
+        for alert in [nil, longest]
+        where StartPayload(start: payload, update: nil, alert: alert?.json, subscription: subscription) == nil {
+            let variant: String = alert.map { " with the alert for '\($0.language)'" } ?? ""
+            let key: String = hasTopics ? "input-push-channel" : "input-push-token"
+            let detail: String =
+                "The start\(variant) exceeds \(RequestKind.start.payloadBytesMax) bytes once the timestamp and "
+                + "\(key) are added. Shorten the alert, the attributes or the state"
+            return Nack(.tooLarge, sequence: publish.sequence, detail: detail)
+        }
+        return nil
     }
 
     /// The event without the fields that do not apply to it.
     var routed: Publish {
+        if let localized {
+            var start = publish
+            start.payload = localized.payload
+            return start
+        }
         guard !isStart, audienceField != nil else { return publish }
         var plain = publish
         (plain.user, plain.device, plain.fallback) = ("", "", false)

@@ -154,7 +154,8 @@ extension Gateway {
                     sequence: hello.sequence, node: settings.node, software: settings.software,
                     cluster: settings.cluster, producer: session.user, role: role.rawValue,
                     credit: backpressure.credit,
-                    capabilities: ["receipts", "tokens", "channels", "batch", "starts", "devices"])),
+                    capabilities: ["receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices"])
+            ),
             to: session.connection)
     }
 
@@ -249,6 +250,7 @@ extension Gateway {
         switch review.verdict {
         case .refused(let nack): return nack
         case .accepted(let inspection):
+            if let nack = refusal(beforeUpgrade: publish, inspection, core, now: now) { return nack }
             trace(publish, .taken(from: session.user))
             let warnings = review.warnings { core.servesChannel(id: $0, app: app) }
             let call = Call(caller: .session(session.serial), user: session.userBytes, warnings: warnings)
@@ -260,21 +262,13 @@ extension Gateway {
         }
     }
 
-    /// Checks the optional targets of an event: a second name, and the user or device of a start.
+    /// Checks the optional targets of an event: a second name, and the audience of a start.
     private func refusal(ofPlaces publish: Publish, isStart: Bool, _ app: UInt16, _ session: Session) -> Nack? {
         if let second = publish.activity?.name.ownNameBytes, !mayUse(second, of: app, session) {
             return Nack(.notAllowed, sequence: publish.sequence, field: "activity")
         }
         guard isStart, publish.target.name.kind == .activity else { return nil }
-        guard publish.hasAudience else {
-            return Nack(
-                .badField, sequence: publish.sequence, detail: "A start needs `user` or `device`",
-                field: "user")
-        }
-        let isAllowed = settings.access.allows(
-            user: session.user, role: session.role, app: settings.apps[Int(app)], startsFor: Array(publish.user.utf8))
-        let detail = "\(session.user) may not start activities for this user: add the user's prefix to `starts`"
-        return isAllowed ? nil : Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "user")
+        return refusal(ofStart: publish, app, session)
     }
 }
 

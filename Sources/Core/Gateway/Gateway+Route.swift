@@ -94,6 +94,8 @@ extension Gateway {
             isUnstored: publish.noStore)
         let limits = limits(of: call.user)
         (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
+        input.channelsMax = limits.channels
+        input.setTargets(of: publish, inspection)
         return input
     }
 

@@ -15,6 +15,8 @@ public enum ProducerProtocol {
     public static let requestFramesMax = batchFramesMax + 1
     /// Longest header a producer may send, in bytes.
     public static let requestHeaderBytesMax = 4096
+    /// Longest header of a `publish`, which may list an audience. It fits the default `limits.frame_bytes` with CURVE.
+    public static let publishHeaderBytesMax: Int = 65_000
     /// Longest header a node may send, in bytes.
     public static let answerHeaderBytesMax = 262_144
     /// Longest payload frame of a request, in bytes: above what APNs takes, so that the refusal can say how much is too

@@ -1,5 +1,6 @@
 import Codes
 import Foundation
+import LiveActivity
 import Testing
 import Wire
 
@@ -65,6 +66,18 @@ import Wire
         #expect(writer.append(forward(flags: true)) == .taken)
         let messages = try MeshFrame.decodeData(writer.bytes, as: receiver).get().1
         #expect(messages == [forward(flags: min(sender, receiver) == 2)])
+    }
+
+    @Test func aForwardedStartKeepsItsAudienceAndTranslations() throws {
+        var (publish, inspection) = (MeshSamples.publish, MeshSamples.inspection)
+        (publish.event, inspection.event) = (.start, .start)
+        publish.audience = Audience(
+            topics: ["t"], users: ["u"], devices: [Audience.Device(device: "d")], channelStorage: StoragePolicy.none)
+        inspection.alerts = [LocalizedStart.Alert(language: "de", json: Array("{}".utf8))]
+        let forward = Forward(request: 1, hops: 0, user: [], session: 1, content: .event(publish, inspection))
+        var writer = DataFrameWriter(MeshSamples.header(minor: 2))
+        #expect(writer.append(.forward(forward)) == .taken)
+        #expect(try MeshFrame.decodeData(writer.bytes).get().1 == [.forward(forward)])
     }
 
     @Test func framesOf01AreRefusedByACodeOfTheirOwn() throws {

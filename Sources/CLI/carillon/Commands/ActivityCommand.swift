@@ -10,6 +10,7 @@ enum ActivityCommand {
     static let command = Command(
         "activity show", "Show an activity's push tokens and the devices it was started on.",
         details: """
+            The funnel counts the devices of all starts; up to 100 starts and 100 tokens are listed. \
             Tokens are abbreviated. A start is `pending` until the app registers its update token, `overdue` if that \
             takes too long, and `unknown` if the APNs response was lost. None of these is resent. A quarantined token \
             is retried only occasionally until it is registered again.
@@ -44,6 +45,7 @@ enum ActivityCommand {
                 .init("\(report.tokenCount) tokens" + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
             ]
         ]
+        rows += report.funnel.map(Self.rows) ?? []
         rows += report.starts.map { start in
             [
                 .init("start"), .init(start.user), .init(start.device), .init(start.state),
@@ -64,10 +66,21 @@ enum ActivityCommand {
         ]).with(rows)
     }
 
+    private static func rows(of funnel: FunnelView) -> [[Table.Cell]] {
+        func row(_ type: String, _ state: String, _ details: String) -> [Table.Cell] {
+            [type, "", "", state, "", details].map { (text: String) in Table.Cell(text) }
+        }
+        var rows: [[Table.Cell]] = funnel.topics.map { row("topic", "", $0) }
+        if !funnel.channelID.isEmpty { rows.append(row("channel", "automatic", funnel.channelID)) }
+        if funnel.isInProgress { rows.append(row("funnel", "in progress", "a start is scheduled or being sent")) }
+        return rows + funnel.steps.map { row("funnel", $0.label, "\($0.count)") }
+    }
+
     private static func json(_ report: ActivityReport) -> JSONValue {
         [
             "key": .string(report.key.description), "instance": .count(report.key.instance),
             "state": .string(report.state), "event": .string(report.event), "token_count": .count(report.tokenCount),
+            "funnel": report.funnel?.json ?? JSONValue.null,
             "starts": .array(
                 report.starts.map {
                     [

@@ -150,7 +150,7 @@ struct LintRun {
 
     /// Lints one payload; `line` is its line number in an NDJSON file.
     mutating func lint(_ bytes: [UInt8], file: String, line: Int?) {
-        let result = linter.lint(bytes.span, as: kind, nowMilliseconds: nowMilliseconds, history: history)
+        let result = linter.lint(event: bytes, as: kind, nowMilliseconds: nowMilliseconds, history: history)
         if isSequence, let stamp = result.producerTimestampSeconds {
             history.lastTimestampSeconds = max(stamp, history.lastTimestampSeconds ?? stamp)
         }

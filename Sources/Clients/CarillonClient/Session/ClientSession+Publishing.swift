@@ -13,8 +13,20 @@ extension ClientSession {
             let fault = Fault(.tooLarge, "\(submission.publish.payload.count) bytes", at: "payload")
             return report(submission, .failure(Refusal(fault)))
         }
+        if submission.publish.audience != nil, let fault = Self.headerFault(of: submission.publish) {
+            return report(submission, .failure(Refusal(fault)))
+        }
         if gate.isActive, !gate.letThrough(submission, mark: nextRequest) { return }
         waiting.append(submission)
+    }
+
+    private static func headerFault(of publish: Publish) -> Fault? {
+        var longest: Publish = publish
+        longest.sequence = ProducerProtocol.sequenceMax
+        let (size, limit) = (ProducerMessage.publish(longest).frames()[1].count, ProducerProtocol.publishHeaderBytesMax)
+        let detail: String =
+            "the header has \(size) bytes; the limit is \(limit). Split the audience over several starts"
+        return size > limit ? Fault(.badField, detail, at: "audience") : nil
     }
 
     // MARK: Sending
@@ -61,6 +73,11 @@ extension ClientSession {
         submission.sentAt = now
         submission.isOut = true
         pending[submission.publish.sequence] = submission
+        guard nodeTakesAudiences || !submission.publish.needsAudienceCapability else {
+            let detail: String = "this node does not support audiences or localized alerts; upgrade the cluster"
+            settlePending(submission.publish.sequence, .failure(Refusal(Fault(.unsupportedVersion, detail))))
+            return
+        }
         credit.send()
         statistics.sent += 1
         effects.append(.send(.publish(submission.publish)))

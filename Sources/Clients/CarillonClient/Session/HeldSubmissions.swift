@@ -86,5 +86,5 @@ extension Publish {
     var names: [Target] { activity.map { [target, $0] } ?? [target] }
 
     /// Whether the event would begin a new instance of a name that has ended. Only a start names a user or a device.
-    var mayBeginInstance: Bool { begin || event == .start || !user.isEmpty || !device.isEmpty }
+    var mayBeginInstance: Bool { begin || event == .start || hasAudience }
 }

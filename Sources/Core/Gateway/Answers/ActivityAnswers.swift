@@ -16,6 +16,7 @@ extension ActivityReport {
             sequence: sequence, key: answer.key, state: state, event: answer.event?.name ?? "",
             tokenCount: UInt32(clamping: answer.tokenCount), tokens: answer.tokens.map { TokenView($0) },
             starts: answer.starts.map { StartView($0) })
+        funnel = answer.funnel.map { FunnelView($0) }
     }
 }
 

@@ -200,15 +200,6 @@ extension Gateway {
         accept(publish, inspection, call, app: app, core, now: now)
     }
 
-    /// Applies Ingest's rules for a start: it is for an activity, and for a user or device that the caller may reach.
-    private func allowsStart(_ publish: Publish, _ user: String) -> Bool {
-        guard publish.target.name.kind == .activity, !publish.user.isEmpty || !publish.device.isEmpty else {
-            return false
-        }
-        return settings.access.allowsForwarded(
-            user: user, app: publish.target.name.app, startsFor: Array(publish.user.utf8))
-    }
-
     private func mayUse(_ target: Target, _ user: String) -> Bool {
         settings.access.allowsForwarded(user: user, app: target.name.app, name: target.name.ownNameBytes)
     }

@@ -17,7 +17,7 @@ extension HTTPAnswer {
         linting payload: [UInt8], as kind: RequestKind,
         _ linter: PayloadLinter = PayloadLinter(inspector: PayloadInspector()), nowMilliseconds: Int64
     ) {
-        let report = linter.lint(payload.span, as: kind, nowMilliseconds: nowMilliseconds)
+        let report = linter.lint(event: payload, as: kind, nowMilliseconds: nowMilliseconds)
         let worst = report.findings.map(\.severity).max()
         var json = JSONWriter()
         json.beginObject()

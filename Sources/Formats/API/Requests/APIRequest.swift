@@ -72,6 +72,10 @@ public struct APIRequest: Sendable {
     /// Makes the requests to the node, numbered from `first` on. `nowMilliseconds` is the time since 1970.
     public func order(_ request: HTTPRequest, first: Int64, nowMilliseconds: Int64) -> Result<Order, Refused> {
         if let name = unknownQueryMember {
+            if name == AudienceQuery.topic.name, route.takesEventID {
+                let text = "A channel event cannot have `topic`: publish the start to an activity"
+                return .failure(Refused(HTTPAnswer(refusing: .badField, text, field: name)))
+            }
             return .failure(Refused(HTTPAnswer(unknownMember: name, among: route.query, kind: "query parameter")))
         }
         switch route.work {
@@ -143,10 +147,13 @@ public struct APIRequest: Sendable {
         json.member("seq", number)
         for (name, value) in fixed { json.member(name, value) }
         for (name, value) in members { json.member(name, value) }
+        var audience = AudienceQuery()
         for (name, value) in query {
+            if route.takesEventID, audience.take(name, value) { continue }
             guard let member = route.query.first(where: { $0.name == name }) else { continue }
             if let refusal = member.write(value, into: &json) { return .failure(Refused(refusal)) }
         }
+        if let refusal = audience.write(into: &json) { return .failure(Refused(refusal)) }
         var frames = [ProducerProtocol.tag]
         switch route.body {
         case .none, .lines, .source: break

@@ -32,7 +32,7 @@ public struct HTTPTarget {
     public let query: [(name: String, value: String)]
 
     /// Most members of a query.
-    static let queryMax = 64
+    static let queryMax = 2_048
 
     /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
     public init?(_ target: String) {

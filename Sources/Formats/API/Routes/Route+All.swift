@@ -21,7 +21,9 @@ extension Route {
         .flag("no_store", "Send `apns-expiration: 0`: APNs does not store the push for an offline phone."),
         .flag("receipts", "Send receipts for this event."),
         .flag("begin", "Begin a new instance if the latest one has ended."),
-        .text("user", 128, "For a start: the target user."), .text("device", 128, "For a start: the target device."),
+        .text("user", 128, "For a start: the target user. In a query, repeat it for several users."),
+        .text("device", 128, "For a start: the target device. In a query, repeat it with one `user`, or one for each."),
+        .word("channel_storage", ["none", "newest"], "For a topic start: what its channel keeps for offline devices."),
         .flag("fallback", "For a start: send the alert as an ordinary notification if no activity can start."),
     ]
 
@@ -31,7 +33,7 @@ extension Route {
             .text("channel", 200, "The target channel."),
             .text("activity", 200, "The target activity. An event may have both a channel and an activity."),
             .text("id", 64, "The event ID, like `Idempotency-Key` for a single event.", required: true),
-        ] + eventMembers
+        ] + eventMembers + AudienceQuery.lineMembers
 
     private static let tokenMembers: [Member] = [
         .text("token", 512, "The token, in hexadecimal digits.", required: true), instance,
@@ -59,7 +61,8 @@ extension Route {
             query: eventMembers + [.text("activity", 200, "An activity that gets the event too.")], body: .payload,
             success: 202),
         Route(
-            .post, activity + "/events", "Publish an event to an activity", .command("publish"), query: eventMembers,
+            .post, activity + "/events", "Publish an event to an activity", .command("publish"),
+            query: eventMembers + [AudienceQuery.topic],
             body: .payload, success: 202),
         Route(.post, app + "/events", "Publish a batch of events", .events, body: .lines, success: 202),
         Route(
@@ -92,7 +95,7 @@ extension Route {
     ]
 
     private static let activities: [Route] = [
-        Route(.get, activity, "List the subscribers and starts of an activity", .command("activity")),
+        Route(.get, activity, "Get the subscribers, starts and funnel of an activity", .command("activity")),
         Route(.get, activity + "/state", "Get the latest state of an activity", .command("get"), query: [instance]),
         Route(.get, activity + "/changes", "Stream the latest state of an activity", .changes),
         Route(

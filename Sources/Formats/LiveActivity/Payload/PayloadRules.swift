@@ -56,7 +56,10 @@ struct PayloadRules {
             // The reader needs the beginning of a long name only.
             let name = String(JSONText.string(bytes, range).prefix(64))
             if name == "interruption-level" { continue }
-            if !ApsKey.notificationNames.contains(name) {
+            if name == "localized-alerts" {
+                let detail = "the device ignores this key; Carillon applies it only to starts"
+                add(.apsUnknownKey, .warning, at: range.lowerBound - 1, LocalizedStart.path, detail)
+            } else if !ApsKey.notificationNames.contains(name) {
                 let meant = ApsKey.allCases.first { Lookalike.isLike("\($0.name)", name) }
                 let detail = meant.map { "the device ignores this key; Apple spells it \($0.name)" } ?? ""
                 add(.apsUnknownKey, .warning, at: range.lowerBound - 1, "aps.\(name)", detail)

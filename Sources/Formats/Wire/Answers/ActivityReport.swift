@@ -1,3 +1,5 @@
+import LiveActivity
+
 /// `activity`: who follows an activity and on which devices it was started. No token is shown whole.
 public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     static let command: StaticString = "activity"
@@ -16,6 +18,8 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var tokens: [TokenView]
     /// Devices on which it was to be started, at most 100.
     public var starts: [StartView]
+    /// The counts of all starts; nil if the latest instance has had none, or if the node runs release 0.2.
+    public var funnel: FunnelView?
 
     /// Makes the message.
     public init(
@@ -39,6 +43,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         tokenCount = try header.count("token_count")
         tokens = try header.objects("tokens", entries: ProducerProtocol.activityEntriesMax, TokenView.init)
         starts = try header.objects("starts", entries: ProducerProtocol.activityEntriesMax, StartView.init)
+        funnel = try header.tree("funnel").map(FunnelView.init(json:))
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -47,6 +52,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         header.text("state", state)
         header.text("event", event)
         header.count("token_count", Int64(tokenCount))
+        if let funnel { header.json("funnel", funnel.json.line) }
         if !tokens.isEmpty { header.objects("tokens", tokens) { $1.write(&$0) } }
         if !starts.isEmpty { header.objects("starts", starts) { $1.write(&$0) } }
     }

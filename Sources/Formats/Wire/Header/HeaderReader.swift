@@ -135,6 +135,15 @@ struct HeaderReader {
         return String(decoding: value, as: UTF8.self)
     }
 
+    /// Reads an object as a tree, if it is there.
+    mutating func tree(_ name: StaticString) throws(WireFault) -> JSONValue? {
+        guard let member = find(name) else { return nil }
+        let json: [UInt8] = Array(bytes[member.value])
+        let tree = try? JSONValue(parsing: json.span, limits: JSONLimits(bytesMax: json.count))
+        guard member.kind == .object, let tree else { throw fault(name, "must be an object") }
+        return tree
+    }
+
     // MARK: Lists
 
     /// Reads a list of strings; empty when it is not there.

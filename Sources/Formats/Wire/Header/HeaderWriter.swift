@@ -58,6 +58,12 @@ struct HeaderWriter {
         if !value.isEmpty { string(name, value.utf8) }
     }
 
+    /// Writes a value that is already JSON.
+    mutating func json(_ name: StaticString, _ value: String) {
+        begin(name)
+        bytes.append(contentsOf: value.utf8)
+    }
+
     mutating func strings(_ name: StaticString, _ values: [String], omitsEmpty: Bool = true) {
         guard !values.isEmpty || !omitsEmpty else { return }
         begin(name)

@@ -12,6 +12,8 @@ public struct Inspection: Hashable, Sendable {
     public var attributesType: [UInt8]
     /// For a start: the payload asks for `input-push-channel`.
     public var followsChannel: Bool
+    /// For a start: the translations, which have been removed from the payload.
+    package var alerts: [LocalizedStart.Alert] = []
 
     /// Makes the result of an inspection.
     public init(event: EventKind, layout: PayloadLayout, attributesType: [UInt8] = [], followsChannel: Bool = false) {

@@ -38,7 +38,7 @@ public struct Batch: Hashable, Sendable {
     private static func item(_ frames: [[UInt8]], _ next: inout Int, _ sequence: Int64) throws(WireFault) -> Item {
         // Without the command nobody can tell where the next item begins: then the whole batch is refused.
         var header = try HeaderReader.open(
-            [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.requestHeaderBytesMax)
+            [ProducerProtocol.tag, frames[next]], headerBytesMax: ProducerProtocol.publishHeaderBytesMax)
         guard let command = try header.name("command", limit: 32) else {
             throw WireFault(.badField, "a batch item has no command", field: "command", sequence: sequence)
         }

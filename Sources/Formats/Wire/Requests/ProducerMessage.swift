@@ -72,7 +72,7 @@ extension ProducerMessage {
 
     private static func read(_ frames: [[UInt8]]) throws(WireFault) -> ProducerMessage {
         var header = try HeaderReader.open(
-            frames, headerBytesMax: ProducerProtocol.requestHeaderBytesMax,
+            frames, headerBytesMax: ProducerProtocol.publishHeaderBytesMax,
             framesMax: ProducerProtocol.requestFramesMax)
         guard let command = try header.name("command", limit: 32) else {
             throw header.fault("command", "missing")
@@ -86,6 +86,10 @@ extension ProducerMessage {
         _ command: ArraySlice<UInt8>, _ header: inout HeaderReader, _ frames: [[UInt8]]
     ) throws(WireFault) -> ProducerMessage {
         if command.elementsEqual("publish".utf8) { return .publish(try publish(&header, frames)) }
+        guard header.bytes.count <= ProducerProtocol.requestHeaderBytesMax else {
+            let limit: Int = ProducerProtocol.requestHeaderBytesMax
+            throw WireFault(.malformed, "the header has \(header.bytes.count) bytes; the limit is \(limit)")
+        }
         if command.elementsEqual("batch".utf8) { return .batch(try Batch(&header, frames)) }
         if command.elementsEqual("devices".utf8) { return .devices(try DeviceRequest(&header, frames)) }
         guard frames.count <= ProducerProtocol.framesMax else {

@@ -28,6 +28,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var user: String
     /// For a `start`: the device on which the activity starts; empty: every device of the user.
     public var device: String
+    /// For a `start`: topics, or several users or devices.
+    public var audience: Audience?
     /// For a `start`: if no activity can be started, the alert is sent to the device's ordinary token.
     public var fallback: Bool
     /// Whether receipts are wanted for this event.
@@ -46,7 +48,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         sequence: Int64 = 0, target: Target, id: EventID, payload: [UInt8], event: EventKind? = nil,
         important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
         expiresAtMilliseconds: Int64? = nil, receipts: Bool = false, activity: Target? = nil, user: String = "",
-        device: String = "", fallback: Bool = false, begin: Bool = false, conflate: Bool = false, noStore: Bool = false
+        device: String = "", fallback: Bool = false, begin: Bool = false, conflate: Bool = false, noStore: Bool = false,
+        audience: Audience? = nil
     ) {
         self.sequence = sequence
         self.target = target
@@ -61,6 +64,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         self.activity = activity
         self.user = user
         self.device = device
+        self.audience = audience
         self.fallback = fallback
         self.begin = begin
         self.conflate = conflate
@@ -96,12 +100,17 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
         device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")
+        audience = try Audience.read(&header)
+        // `user` beside `devices` looks like a filter, but would start all devices of that user.
+        if let audience, audience.count > audience.topics.count, !user.isEmpty || !device.isEmpty {
+            throw header.fault(user.isEmpty ? "device" : "user", "cannot be combined with `users` or `devices`")
+        }
     }
 
-    /// Whether the header names a user or a device.
-    public var hasAudience: Bool { !user.isEmpty || !device.isEmpty }
+    /// Whether the header names a topic, a user or a device.
+    public var hasAudience: Bool { !user.isEmpty || !device.isEmpty || audience?.count ?? 0 > 0 }
 
-    /// Whether this starts an activity for a user or device. Parses the payload if the header has no `event`.
+    /// Whether this starts an activity for an audience. Parses the payload if the header has no `event`.
     public var isPushToStart: Bool {
         guard hasAudience else { return false }
         if let event { return event == .start }
@@ -126,5 +135,6 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         header.text("user", user)
         header.text("device", device)
         header.flag("fallback", fallback)
+        audience?.write(&header)
     }
 }

@@ -16,6 +16,8 @@ public struct DeliverySettings: Sendable, Hashable {
     public var gatherMilliseconds = 10
     /// Milliseconds after a start within which its update token should be registered.
     public var startTokenWaitMilliseconds = 900_000
+    /// How long a start waits for a device's push-to-start token, in milliseconds.
+    public var lateStartMilliseconds: Int = 900_000
     /// Milliseconds after which the provider token is signed anew.
     public var tokenRenewMilliseconds = 2_700_000
 
@@ -60,6 +62,12 @@ extension DeliverySettings: SettingsSection {
             """
             How long after a start the app may take to register its update token. A missing token is then reported in \
             the log, the status and `carillon activity show`.
+            """),
+        .integer(
+            "late_start_ms", \.lateStartMilliseconds, 0...86_400_000,
+            """
+            How long a start waits for a device that has no push-to-start token. A token that is registered within \
+            this time gets the start, with the latest state.
             """),
         .integer(
             "token_renew_ms", \.tokenRenewMilliseconds, 1_200_000...3_540_000,

@@ -200,6 +200,11 @@ struct ActivityDocuments {
         write(startCounts: starts, &json)
         if let fault = core.owner.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
         if core.owner.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
+        if starts["channel", default: 0] > 0,
+            core.owner.view(of: row.key, now: Moment.now())?.activity.funnel?.channelID != nil
+        {
+            json.member("has_automatic_channel", true)
+        }
         guard row.isTokenless, starts.isEmpty, let view = core.owner.view(of: row.key, now: Moment.now()) else {
             return
         }
@@ -274,6 +279,9 @@ struct ActivityDocuments {
         let hasQuarantined: Bool = activity.tokens.contains { $0.fault != nil }
         json.member("has_quarantined", hasQuarantined)
         json.array("starts", activity.starts) { write($0, &$1) }
+        guard let funnel = activity.funnel else { return }
+        json.name("funnel")
+        json.value(FunnelView(funnel).json)
     }
 
     private func write(_ token: ActivityToken, _ json: inout JSONWriter) {

@@ -28,6 +28,7 @@ extension OwnerSettings {
         topicStartsMax = settings.limits.topicStarts
         startsPerDeviceHourMax = settings.limits.startsPerDeviceHour
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)
+        lateStartMilliseconds = Int64(settings.delivery.lateStartMilliseconds)
         exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
         for (index, app) in settings.apps.enumerated() where app.deleteChannelsAfterMilliseconds > 0 {

@@ -186,8 +186,11 @@ function publishing(form) {
   /** Where things are sent for the name that is typed in. */
   const place = () => `/v1/apps/${['app', 'kind', 'name'].map(id => encodeURIComponent(field(id).value)).join('/')}`;
 
-  const options = () =>
-    new URLSearchParams(['user', 'priority'].map(id => [id, field(id).value]).filter(([, value]) => value));
+  function options() {
+    const topics = field('topics').value.split(',').map(topic => ['topic', topic.trim()]);
+    const others = ['user', 'priority'].map(id => [id, field(id).value]);
+    return new URLSearchParams([...topics, ...others].filter(([, value]) => value));
+  }
 
   async function lint() {
     eventID = undefined;

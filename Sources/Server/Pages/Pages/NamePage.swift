@@ -67,6 +67,8 @@ struct NamePage {
 
     /// The funnel from requested starts to ended activities, as far as phones have reported.
     private func starts(_ document: JSONValue) -> HTML {
+        if let funnel = document["funnel"] { return FunnelSection(funnel: FunnelView(json: funnel)).body }
+        // An owner of release 0.2 sends only the counts by state.
         guard let counts = document["start_counts"], counts.figure("counted") > 0 else { return "" }
         func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.figure($1) } }
         let vain = count("refused", "limited", "no-start-token", "sending")

@@ -35,6 +35,7 @@ struct PublishPage {
             <option value="activities">activity</option></select></p>
             <p><label for="name">Name</label><input id="name" required maxlength="200" placeholder="match/7"></p>
             <p><label for="user">User (for a start)</label><input id="user" maxlength="128"></p>
+            <p><label for="topics">Topics (for a start)</label><input id="topics" placeholder="team.red, team.blue"></p>
             <p><label for="priority">Priority</label><select id="priority"><option value="">default</option>
             <option>5</option><option>10</option></select></p>
             </div>

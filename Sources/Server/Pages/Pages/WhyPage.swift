@@ -105,8 +105,9 @@ struct WhyPage {
         activity's name. If an activity is missing, check the response that its producer received.
         """
     private static let idle: String = """
-        No start or update token is linked to it. A start that was published before the device registered does not \
-        reach it. Search for the activity's name, and register update tokens with `user` and `device`.
+        No start or update token is linked to it. Check that the start names its user or a topic that it \
+        follows, and that its start token arrived within `delivery.late_start_ms`. Search for the activity's name, \
+        and register update tokens with `user` and `device`.
         """
 
     private var answer: HTML {

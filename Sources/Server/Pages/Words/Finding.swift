@@ -116,7 +116,7 @@ extension Finding {
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
-                advice: "End the activity and start it again. Publish updates only after the start is due.")
+                advice: "Publish the start again with a new event ID. On release 0.2, end the activity first.")
         }
         if let miss = key.miss {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
@@ -164,7 +164,9 @@ extension Finding {
     }
 
     private static func channelHint(_ key: NameRow) -> String {
-        guard key.details.figure("start_counts", "channel") > 0 else { return "" }
+        guard key.details.figure("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
+            return ""
+        }
         return "Updates for this activity must be published to its channel. Check that channel by its name, too."
     }
 

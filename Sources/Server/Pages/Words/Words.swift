@@ -100,7 +100,7 @@ enum Words {
         case "unknown":
             (
                 "The response to the start was lost. Starts are not retried, to avoid a duplicate activity.",
-                "If the phone shows nothing, end the activity and start it again."
+                "If the phone shows nothing, the app can start the activity itself and register its update token."
             )
         case "joined": ("The app registered an update token after the start.", "")
         case "channel": ("APNs accepted the start, which subscribes the activity to a channel.", "")
@@ -126,8 +126,8 @@ enum Words {
         check their iOS version: an upgrade can invalidate push-to-start tokens without an error from APNs.
         """
     private static let noStartToken: String = """
-        Register the token from `pushToStartTokenUpdates` before the start, with the same user, device and attributes \
-        type. Then end the activity and start it again. If the start had `fallback`, an ordinary notification may \
-        have been sent instead.
+        Register the token from `pushToStartTokenUpdates` with the same user, device and attributes type. The device \
+        is started if the token arrives within `delivery.late_start_ms`; after that, publish another start. If the \
+        start had `fallback`, an ordinary notification may have been sent instead.
         """
 }

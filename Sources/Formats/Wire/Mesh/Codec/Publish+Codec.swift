@@ -36,6 +36,13 @@ extension Publish {
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
         coder.field(&noStore)
+        guard inspection.event == .start else { return }
+        coder.optional(&audience, blank: Audience()) { $0.code(&$1) }
+        let blank = LocalizedStart.Alert(language: "", json: [])
+        coder.list(&inspection.alerts, limit: LocalizedStart.languagesMax, smallest: 3, blank: blank) { alert, coder in
+            coder.text(&alert.language, limit: LocalizedStart.languageBytesMax)
+            coder.bytes(&alert.json, limit: ProducerProtocol.payloadBytesMax)
+        }
     }
 }
 

@@ -1,0 +1,14 @@
+package import Activities
+package import Wire
+
+extension FunnelView {
+    /// Converts the owner's counts for the producer protocol and the console.
+    package init(_ funnel: StartFunnel) {
+        self.init()
+        (targeted, sent, accepted) = (funnel.targeted, funnel.sent, funnel.accepted)
+        (onChannel, tokenReported, dismissed) = (funnel.onChannel, funnel.tokenReported, funnel.dismissed)
+        (unknown, failed, isInProgress) = (funnel.unknown, funnel.failed, funnel.isInProgress)
+        topics = funnel.topics.prefix(Audience.topicsMax).map { String(decoding: $0, as: UTF8.self) }
+        channelID = String(decoding: funnel.channelID ?? [], as: UTF8.self)
+    }
+}

@@ -1,0 +1,81 @@
+import Activities
+import Cluster
+import Codes
+import Delivery
+import LiveActivity
+import Wire
+
+/// Checks whom a start may reach, and converts its audience for the owner.
+extension Gateway {
+    /// Refuses a start that names nobody, or any user or topic that the session may not start.
+    func refusal(ofStart publish: Publish, _ app: UInt16, _ session: Session) -> Nack? {
+        guard publish.hasAudience else {
+            let detail: String = "A start needs a topic, a user or a device"
+            return Nack(.badField, sequence: publish.sequence, detail: detail, field: "user")
+        }
+        let (access, app) = (settings.access, settings.apps[Int(app)])
+        for user in publish.recipients.map(\.user)
+        where !access.allows(user: session.user, role: session.role, app: app, startsFor: user) {
+            let name: String = String(decoding: user, as: UTF8.self)
+            let detail = "\(session.user) may not start activities for the user '\(name)': add its prefix to `starts`"
+            return Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "user")
+        }
+        for topic in publish.audience?.topics ?? []
+        where !access.allows(user: session.user, role: session.role, app: app, startsTopic: Array(topic.utf8)) {
+            let detail = "\(session.user) may not start the topic '\(topic)': add its prefix to `topics`"
+            return Nack(.notAllowed, sequence: publish.sequence, detail: detail, field: "topics")
+        }
+        return nil
+    }
+
+    /// Applies the same rules to a start that another node has forwarded.
+    func allowsStart(_ publish: Publish, _ user: String) -> Bool {
+        guard publish.target.name.kind == .activity, publish.hasAudience else { return false }
+        let (access, app) = (settings.access, publish.target.name.app)
+        let topics: [String] = publish.audience?.topics ?? []
+        return publish.recipients.allSatisfy { access.allowsForwarded(user: user, app: app, startsFor: $0.user) }
+            && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }
+    }
+
+    /// Refuses lists and translations while the owner may be a node that would ignore them.
+    func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
+        guard publish.audience != nil || !inspection.alerts.isEmpty, !core.isClusterUpgraded else { return nil }
+        // A node that has just started does not know the cluster's version yet.
+        if case .nowhere(let fault) = core.route(publish.target.name, now: now) {
+            let retry: Int64? = fault.code.retryable ? Self.moveRetryMilliseconds : nil
+            return Nack(fault.code, sequence: publish.sequence, detail: fault.detail, retryMilliseconds: retry)
+        }
+        let detail: String =
+            "A start with topics, several recipients or localized alerts needs every node to be newer than 0.2. "
+            + "Finish the upgrade"
+        return Nack(.overloaded, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
+    }
+}
+
+extension Publish {
+    /// The users and devices of a start, in whichever field they are named.
+    fileprivate var recipients: [StartTargets.Recipient] {
+        var all: [StartTargets.Recipient] = []
+        func add(_ user: String, _ device: String) {
+            all.append(StartTargets.Recipient(user: Array(user.utf8), device: Array(device.utf8)))
+        }
+        if !user.isEmpty || !device.isEmpty { add(user, device) }
+        for user in audience?.users ?? [] { add(user, "") }
+        for entry in audience?.devices ?? [] { add(entry.user, entry.device) }
+        return all
+    }
+}
+
+extension PublishInput {
+    /// Sets `targets` unless the start is for a single user or device and has no translations.
+    mutating func setTargets(of publish: Publish, _ inspection: Inspection) {
+        guard publish.audience != nil || !inspection.alerts.isEmpty else { return }
+        let topics: [[UInt8]] = (publish.audience?.topics ?? []).map { Array($0.utf8) }
+        var targets = StartTargets(topics: topics, recipients: publish.recipients)
+        targets.alerts = inspection.alerts.map { StartTargets.Alert(language: Array($0.language.utf8), json: $0.json) }
+        targets.channelStorage = publish.audience?.channelStorage ?? .mostRecent
+        self.targets = targets
+        audience?.user = []
+        audience?.device = []
+    }
+}

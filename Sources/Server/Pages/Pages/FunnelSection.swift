@@ -1,0 +1,21 @@
+internal import Wire
+
+/// The funnel of an activity's starts, with its topics and its automatic channel.
+struct FunnelSection {
+    let funnel: FunnelView
+
+    var body: HTML {
+        let rows: [HTML] = funnel.steps.map { step in
+            let bar: HTML = Bar.share(Int64(step.count), of: Int64(funnel.targeted))
+            return "<li><strong>\(Figure.count(Int64(step.count)))</strong> <span>\(step.label)</span>\(bar)</li>"
+        }
+        var html: HTML = "<ol class=\"funnel\">\(rows)</ol>"
+        if funnel.isInProgress { html += "<p>A start is scheduled or still being sent.</p>" }
+        if !funnel.topics.isEmpty {
+            let topics: [HTML] = funnel.topics.map { " <code><bdi>\($0)</bdi></code>" }
+            html += "<p>Topics:\(topics)</p>"
+        }
+        if !funnel.channelID.isEmpty { html += "<p>Automatic channel: <code>\(funnel.channelID)</code></p>" }
+        return .section("Starts", html)
+    }
+}
