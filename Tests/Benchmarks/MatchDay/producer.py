@@ -86,4 +86,6 @@ def _problems(status: int, response: bytes) -> list[dict[str, Any]]:
     if status >= 300:
         return [json.loads(response)]
     lines = [json.loads(line) for line in response.splitlines()]
-    return lines[0].get("errors") or [line["answer"] for line in lines if line.get("status", 200) >= 300]
+    failed = [line["answer"] for line in lines if line.get("status", 200) >= 300]
+    # An update that a later revision has overtaken is as good as conflated.
+    return lines[0].get("errors") or [problem for problem in failed if problem["type"] != "/v1/errors/superseded"]
