@@ -21,14 +21,21 @@ import Wire
 
     private func json(_ answer: HTTPAnswer) throws -> JSONValue { try JSONValue(parsing: answer.body.span) }
 
-    @Test func aFewBatchesAreInFlightAndErrorsNameTheirLines() throws {
+    @Test func theWindowFollowsLatencyAndErrorsNameTheirLines() throws {
         var upload = try #require(try upload("devices", String(repeating: "{}\n\n", count: 4_500)))
-        let sizes: [Int?] = (1...5).map { upload.next(sequence: $0)?.lineCount }
-        #expect(sizes == [1000, 1000, 1000, 1000, nil])
-        for sequence: Int64 in [2, 1, 4, 3] { upload.take(response(sequence, accepted: 999)) }
-        #expect(!upload.isFinished)
-        #expect(upload.next(sequence: 5)?.lineCount == 500)
-        upload.take(response(5, accepted: 499))
+        var (last, now): (Int64, Int64) = (0, 0)
+        for (window, latency): (Int, Int64) in [(1, 10), (2, 900), (1, 10), (1, 10)] {
+            var sent: [ProducerMessage] = []
+            while let batch = upload.next(sequence: last + 1, now: now) {
+                sent.append(batch)
+                last += 1
+            }
+            #expect(sent.count == window && !upload.isFinished)
+            now += latency
+            for batch in sent.reversed() {
+                upload.take(response(batch.sequence, accepted: batch.lineCount - 1), now: now)
+            }
+        }
         let result = BulkResult(try json(upload.answer))
         #expect(upload.isFinished && upload.answer.status == 200 && result.accepted == 4_495)
         #expect(result.errors.map(\.line) == [1, 2001, 4001, 6001, 8001])
@@ -36,10 +43,11 @@ import Wire
 
     @Test func aRefusedBatchEndsTheUploadAndSaysWhereToResume() throws {
         var upload = try #require(try upload("devices", String(repeating: "{}\n", count: 3_000)))
-        for sequence: Int64 in 1...2 { _ = upload.next(sequence: sequence) }
-        upload.take(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)))
-        upload.take(response(1, accepted: 999))
-        #expect(upload.next(sequence: 3) == nil)
+        _ = upload.next(sequence: 1, now: 0)
+        upload.take(response(1, accepted: 999), now: 0)
+        _ = upload.next(sequence: 2, now: 0)
+        upload.take(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)), now: 0)
+        #expect(upload.next(sequence: 3, now: 0) == nil)
         #expect(upload.isFinished && upload.answer.status == 503)
         #expect(try json(upload.answer)["resume_line"]?.integer == 1001)
     }
@@ -47,8 +55,8 @@ import Wire
     @Test func withoutAnAcceptedLineTheRequestFails() throws {
         #expect(try upload("devices", "\n")?.answer.status == 400)
         var one = try #require(try upload("devices", "{}"))
-        _ = one.next(sequence: 1)
-        one.take(response(1, accepted: 0))
+        _ = one.next(sequence: 1, now: 0)
+        one.take(response(1, accepted: 0), now: 0)
         #expect(one.answer.status == 403)
     }
 

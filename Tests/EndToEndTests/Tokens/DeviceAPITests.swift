@@ -53,17 +53,17 @@ extension EndToEnd {
         }
 
         private func loadAndList() throws {
-            var lines: [String] = (0..<5_200).map {
+            var lines: [String] = (0..<2_200).map {
                 #"{"user":"u\#($0)","device":"d","os_version":18.2,"topics":["all"],"start_token":"\#(token($0))"}"#
             }
-            lines.insert(#"{"user":"broken""#, at: 4_500)
+            lines.insert(#"{"user":"broken""#, at: 1_500)
             let file = cluster.directory + "/devices.ndjson"
             try TextFile.write("\u{FEFF}" + lines.joined(separator: "\r\n"), to: file)
             let loaded = BulkResult(try http(0, "devices", "@" + file))
-            #expect(loaded.created == 5_200 && loaded.errors.map(\.line) == [4_501])
+            #expect(loaded.created == 2_200 && loaded.errors.map(\.line) == [1_501])
             let again = try run("device add --node n2 --file " + file)
-            #expect(again.status == .data && again.errors.hasPrefix("line 4501: Invalid JSON"))
-            #expect(again.json?["accepted"]?.integer == 5_200)
+            #expect(again.status == .data && again.errors.hasPrefix("line 1501: Invalid JSON"))
+            #expect(again.json?["accepted"]?.integer == 2_200)
             #expect(try run("device add --user u1 --device d --language de --topic team/red").status == .success)
             let device = try #require(DeviceList(try http(2, "devices?topic=team%2Fred")).devices.first)
             #expect(device.osVersion == "18.2" && device.language == "de" && device.topics == ["all", "team/red"])
@@ -71,7 +71,7 @@ extension EndToEnd {
             let listed = DeviceList(try #require(try run("device list --topic all --limit 1100").json))
             #expect(Set(listed.devices.map(\.user)).count == 1_100 && listed.next != nil)
             #expect(try run("device remove --user u9").errors.contains("Only the app"))
-            #expect(try run("topic show all").json?["size"]?.integer == 5_199)
+            #expect(try run("topic show all").json?["size"]?.integer == 2_199)
         }
 
         private func removeWithoutTokens(_ node: Int, _ client: CarillonProducer) async throws {

@@ -5,7 +5,9 @@ package import Wire
 /// A request body with many devices or update tokens. It goes to the core in batches, a few at a time, so that other
 /// callers do not wait behind it.
 package struct BulkUpload: Sendable {
-    private static let batchesInFlight: Int = 4
+    private static let windowMax: Int = 4
+    /// A slower response means that batches queue. A cluster refuses changes that have queued for seconds.
+    private static let promptMilliseconds: Int64 = 250
 
     private let app: String
     /// The activity of update tokens; nil for devices.
@@ -13,8 +15,10 @@ package struct BulkUpload: Sendable {
     private var rest: ArraySlice<UInt8>
     private var splitter: RecordSplitter = RecordSplitter()
     private var upcoming: RecordSplitter.Batch?
-    /// The line numbers of each unanswered batch, by sequence number.
-    private var inFlight: [Int64: [Int]] = [:]
+    /// The line numbers and send time of each unanswered batch, by sequence number.
+    private var inFlight: [Int64: (numbers: [Int], sentAt: Int64)] = [:]
+    /// How many batches may be unanswered. It grows while responses are prompt.
+    private var window: Int = 1
     private var result: BulkResult = BulkResult()
     /// The earliest batch that was refused as a whole. It ends the upload.
     private var failure: (line: Int, nack: Nack)?
@@ -39,17 +43,20 @@ package struct BulkUpload: Sendable {
     package var awaited: [Int64] { Array(inFlight.keys) }
 
     /// The next batch, if one may be sent now.
-    package mutating func next(sequence: Int64) -> ProducerMessage? {
-        guard failure == nil, inFlight.count < Self.batchesInFlight, let batch = upcoming else { return nil }
-        inFlight[sequence] = batch.numbers
+    package mutating func next(sequence: Int64, now: Int64) -> ProducerMessage? {
+        guard failure == nil, inFlight.count < window, let batch = upcoming else { return nil }
+        inFlight[sequence] = (batch.numbers, now)
         upcoming = splitter.next(from: &rest, isLast: true)
         let action: DeviceRequest.Action = activity.map { .tokens($0, batch.lines) } ?? .update(batch.lines)
         return .devices(DeviceRequest(sequence: sequence, app: app, action))
     }
 
     /// Takes the response to a batch.
-    package mutating func take(_ message: GatewayMessage) {
-        guard let sequence = message.sequence, let numbers = inFlight.removeValue(forKey: sequence) else { return }
+    package mutating func take(_ message: GatewayMessage, now: Int64) {
+        guard let sequence = message.sequence, let (numbers, sentAt) = inFlight.removeValue(forKey: sequence) else {
+            return
+        }
+        window = now - sentAt > Self.promptMilliseconds ? 1 : min(2 * window, Self.windowMax)
         if let document = message.devicesDocument { return result.add(BulkResult(document), numbers: numbers) }
         guard let line = numbers.first, line < failure?.line ?? .max else { return }
         if case .nack(let nack) = message { failure = (line, nack) } else { failure = (line, Self.timeout) }
@@ -59,7 +66,7 @@ package struct BulkUpload: Sendable {
 
     /// The response. Unanswered batches count as timed out.
     package var answer: HTTPAnswer {
-        if let line = (inFlight.values.map(\.first) + [failure?.line]).compactMap({ $0 }).min() {
+        if let line = (inFlight.values.map { $0.numbers.first } + [failure?.line]).compactMap({ $0 }).min() {
             var nack = failure?.nack ?? Self.timeout
             guard result.accepted + result.refused > 0 else { return HTTPAnswer(refusing: nack) }
             nack.text += " The lines before line \(line) were processed. Send the rest, or the whole body, again."

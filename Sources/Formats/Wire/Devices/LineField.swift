@@ -16,7 +16,7 @@ struct LineField {
             guard let fault = JSONScanner.validate(line.span, limits: JSONLimits(bytesMax: line.count)),
                 fault.offset > 0
             else { throw WireFault(.malformed, "Expected a JSON object with the fields of one device" + advice) }
-            throw WireFault(.malformed, "Invalid JSON at byte \(fault.offset + 1): \(fault.words)" + advice)
+            throw WireFault(.malformed, "Invalid JSON: \(fault.words)" + advice)
         }
         for member in members where member.kind != .null { try body(LineField(bytes: line, member: member)) }
     }

@@ -294,12 +294,13 @@ final class APISite: HTTPHandler {
         guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         work.deadline = arrivals.turnBegan + APICall.patienceMilliseconds
-        while let message = work.upload?.next(sequence: lastNumber + 1) {
+        while let message = work.upload?.next(sequence: lastNumber + 1, now: arrivals.turnBegan) {
             lastNumber += 1
             if node.asked.post([.message(message, caller)]) {
                 waiting[lastNumber] = exchange
             } else {
-                work.upload?.take(.nack(Nack(.overloaded, sequence: lastNumber, retryMilliseconds: 1000)))
+                work.upload?.take(
+                    .nack(Nack(.overloaded, sequence: lastNumber, retryMilliseconds: 1000)), now: arrivals.turnBegan)
             }
         }
         guard work.upload?.isFinished == true else { return nil }
@@ -345,7 +346,7 @@ final class APISite: HTTPHandler {
         if ChangesSite.asked(number) { return changes.take(message, number) }
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
         if work.upload != nil {
-            work.upload?.take(message)
+            work.upload?.take(message, now: arrivals.turnBegan)
             if let answer = advanceUpload(exchange, work) { exchange.answer(answer) }
             return
         }
