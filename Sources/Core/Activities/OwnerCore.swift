@@ -134,6 +134,7 @@ package final class OwnerCore {
         registrar.devices.endTurn()
         handoff.endTurn()
         rejections.tryTokens()
+        registry.renewUsedTokens()
         registrar.signOuts.endTurn()
         starts.reconciler.followRegistry()
         dispatcher.releaseDue()

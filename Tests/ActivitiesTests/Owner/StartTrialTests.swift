@@ -62,7 +62,7 @@ import Wire
         driver.wait(milliseconds: 37_000)
         let next = ride("next", &driver, users: users)
         #expect(next.count <= 3, "scouts go first")
-        #expect(answer(next, &driver, seconds: 8, .accepted) == users)
+        #expect(answer(next, &driver, seconds: 8, .accepted) == 2 * users, "the first rides are started too")
         #expect(driver.core.startTokensDoubted(app: 0, now: driver.now) == 0)
         #expect(answer(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
     }
@@ -76,7 +76,7 @@ import Wire
         driver.wait(milliseconds: 60_000)
         driver.wait(milliseconds: 60_000)
         #expect(driver.core.deviceTokenCount == 4)
-        #expect(answer(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4)
+        #expect(answer(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4 * 4)
     }
 
     @Test func tokensThatStayDeadAreHardlyTriedAndThenForgotten() {
@@ -117,7 +117,7 @@ import Wire
             driver.report(offer.item, offer.destinations[0], Self.dead)
         }
         driver.restart()
-        #expect(answer(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2)
+        #expect(answer(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2 * 2)
         #expect(driver.core.deviceTokenCount == 2)
     }
 }

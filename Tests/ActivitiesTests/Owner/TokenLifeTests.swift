@@ -59,8 +59,7 @@ import Wire
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let first = driver.publishDurably(CoreDriver.start("s")).offers[0]
-        driver.report(first.item, phone, gone(CoreDriver.start - 1))
-        let again = driver.wait(milliseconds: 1_000).offers + driver.commit().offers
+        let again = driver.report(first.item, phone, gone(CoreDriver.start - 1)).offers
         #expect(again.map(\.destinations) == [[phone]])
         driver.report(again[0].item, phone, gone(CoreDriver.start - 1))
         #expect((driver.wait(milliseconds: 5_000) + driver.commit()).offers.isEmpty)

@@ -151,9 +151,59 @@ import Wire
         stadium.add([anonymous])
         stadium.publish(Stadium.start())
         stadium.run()
+        stadium.add([Stadium.fan("a", token: false)])
         stadium.add([Stadium.fan("a"), Stadium.fan("b")])
         stadium.run()
         #expect(stadium.started == ["a", "b"])
+    }
+
+    @Test mutating func aFanWhoseCardWasEndedBySigningOutGetsOneOnReturning() {
+        stadium.add([Stadium.fan("a", os: "17")])
+        stadium.publish(Stadium.start())
+        stadium.run()
+        stadium.driver.register("ta")
+        stadium.reportToken(of: "a")
+        stadium.wait(1_000)
+        stadium.send(.devices(DeviceInput(origin: 1, .signOut(Stadium.fan("a").name, ends: true))))
+        stadium.run()
+        stadium.wait(3_600_000)
+        stadium.add([Stadium.fan("a")])
+        stadium.run()
+        #expect(stadium.arrived.map(\.item.event) == [.start, .end, .start])
+    }
+
+    @Test mutating func aTopicStartCanBeRepeatedForDevicesThatItHasFailed() {
+        stadium.add([Stadium.fan("a"), Stadium.fan("b", token: false)])
+        stadium.publish(Stadium.start())
+        stadium.run()
+        #expect(stadium.publish(Stadium.start("early")) == ["superseded"])
+        stadium.wait(3_600_000)
+        stadium.add([Stadium.fan("b")])
+        stadium.publish(Stadium.start("again"))
+        stadium.run()
+        #expect(stadium.started == ["a", "b"])
+    }
+
+    @Test mutating func aFanJoinsAMatchWhoseEndIsScheduled() {
+        stadium.add([Stadium.fan("a"), Stadium.fan("b", topics: [])])
+        stadium.publish(Stadium.start())
+        var end = Stadium.event("over", .end)
+        end.notBeforeMilliseconds = CoreDriver.start + 3_600_000
+        stadium.publish(end)
+        stadium.run()
+        stadium.publish(Stadium.start("more", user: "b"))
+        stadium.run()
+        #expect(stadium.arrived.map(\.item.event) == [.start, .start])
+    }
+
+    @Test mutating func oldTokensAreRenewedAtAPace() {
+        stadium.add((0..<500).map { Stadium.fan("u\($0)") })
+        stadium.wait(40 * 86_400_000)
+        stadium.publish(Stadium.start())
+        stadium.effects = []
+        stadium.run()
+        let counts = stadium.effects.map { [$0].writes.count { $0.kind == StoredKind.deviceToken.rawValue } }
+        #expect(counts.filter { $0 > 0 } == [200, 200, 100])
     }
 
     @Test mutating func aLostPageStartsNobodyAgain() {

@@ -23,6 +23,7 @@ final class DeviceRegistry {
     /// Limits how many refused device tokens the next starts may try, by app.
     private var startTrials: [UInt16: StartTrials] = [:]
 
+    private var renewals: TokenRenewals = TokenRenewals()
     private let context: OwnerContext
     private let outbox: OwnerOutbox
     private let shards: OwnedShards
@@ -129,16 +130,23 @@ final class DeviceRegistry {
 
     /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
     /// fault.
-    func noteUse(of destination: Destination) {
+    func noteUse(of destination: Destination, mayWait: Bool = true) {
         guard let token = table.token(destination),
             token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
         else { return }
+        if mayWait, token.fault == nil { return renewals.add(destination) }
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: true, now: now.bootMilliseconds) }
         startTrials[destination.app]?.trust(destination)
         table.change(destination) { ($0.fault, $0.refusal) = (nil, nil) }
         guard !shards.owns(Shard.registry) else { return renew(destination) }
         if token.fault != nil, let row = table.row(of: destination) { unconfirmed.insert(row) }
         outbox.emit(.deviceTokenUsed(destination))
+    }
+
+    func renewUsedTokens() {
+        while let token = renewals.takeDue(now: now.bootMilliseconds) {
+            if table.token(token)?.fault == nil { noteUse(of: token, mayWait: false) }
+        }
     }
 
     /// Forgets tokens and profiles of devices that are long gone, and sign-outs that have outlived their activities.

@@ -40,8 +40,10 @@ final class Deduplication {
     }
 
     private func earlierStart(withIDOf event: PublishInput, _ name: Name) -> StartRequest? {
-        guard event.instance ?? name.instance == name.instance, !name.mayReuseIDs(event, now: now) else { return nil }
-        return starts[name]?.requests[EventID.mark(of: event.eventID)]
+        guard let plan = starts[name], event.instance ?? name.instance == name.instance,
+            !name.mayReuseIDs(event, now: now) || plan.isJoined(by: event, now: now)
+        else { return nil }
+        return plan.requests[EventID.mark(of: event.eventID)]
     }
 
     private func entry(of start: StartRequest) -> RecentEvents.Entry {

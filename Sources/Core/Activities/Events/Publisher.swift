@@ -145,7 +145,8 @@ final class Publisher {
         }
         guard let name else { return .success(event.instance ?? 1) }
         if context.mutant == .endNotFinal, name.hasEnded { return .success(name.instance) }
-        switch name.chooseInstance(for: event) {
+        let joins = event.audience != nil && starts.records[name]?.isJoined(by: event, now: now) == true
+        switch joins ? .startedAlready : name.chooseInstance(for: event) {
         case .refused(let fault): return .failure(fault)
         case .startedAlready:
             return starts.refusal(toAdd: event, to: name).map { .failure($0) } ?? .success(name.instance)

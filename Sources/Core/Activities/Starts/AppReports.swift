@@ -2,6 +2,8 @@ import Delivery
 
 /// Records what an app says about an activity on its device: its update token, its dismissal or its end.
 final class AppReports {
+    static let signedOut: String = "signed-out"
+
     private let context: OwnerContext
     private let outbox: OwnerOutbox
     private let shards: OwnedShards
@@ -62,6 +64,17 @@ final class AppReports {
             return outbox.counters.startsDropped += 1
         }
         records.put(StartLedger.Status(state: .dismissed), of: device, at: nil, in: plan)
+    }
+
+    /// A sign-out takes the card off the phone, so the device may be started again if its user returns.
+    func noteSignOutEnd(of owner: TokenOwner) {
+        guard let plan = records[owner.name], plan.instance == owner.instance,
+            let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
+        else { return }
+        var status = plan.ledger.status(at: place)
+        guard status.state == .joined else { return }
+        (status.state, status.reason) = (.refused, Self.signedOut)
+        records.set(status, at: place, in: plan)
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {

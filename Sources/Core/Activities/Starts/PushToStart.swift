@@ -19,7 +19,7 @@ final class PushToStart {
     let loader: StartLoader
     private let selector: StartSelector
     private let overdue: OverdueStarts
-    private let reports: AppReports
+    let reports: AppReports
     private let context: OwnerContext
     private let buffer: WriteBuffer
     private let keys: KeyStore

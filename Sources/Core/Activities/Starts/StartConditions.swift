@@ -13,6 +13,8 @@ final class StartConditions {
     private static let registryMilliseconds: Int64 = 30_000
     /// How long a start for many waits for registrations that were acknowledged just before it.
     private static let catchUpMilliseconds: Int64 = 1_000
+    /// How old the registry may be when a request is loaded, and how long the request waits for a newer one.
+    private static let reloadMilliseconds: Int64 = 5_000
 
     private let context: OwnerContext
     private let access: RightsCheck
@@ -55,6 +57,12 @@ final class StartConditions {
     /// yet to show whether APNs accepts refused tokens again.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
         let (record, app) = (request.sending.record, request.name.account.app)
+        // A node that has just returned may still know devices that signed out while it was down.
+        if let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded),
+            !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
+        {
+            return true
+        }
         let waited = now.wallMilliseconds - request.dueAt
         guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
         guard context.knowsDevices else { return true }

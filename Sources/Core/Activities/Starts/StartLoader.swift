@@ -147,6 +147,7 @@ final class StartLoader {
         guard let options = StartAudience(packed: sending.record.audience) else { return nil }
         let (name, request) = (plan.name, StartRequest(sending, options: options, targets: targets, in: plan))
         if isAnchor { plan.anchor = request }
+        request.loadedAt = context.now.wallMilliseconds
         (request.outcome, sending.isSettled) = (outcome, outcome.isFinal)
         sending.mayHaveArrived = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
         if !outcome.isFinal, name.recent.isPending(sending.sequence) { name.unsettled.append(sending) }

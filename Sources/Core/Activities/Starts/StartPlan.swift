@@ -62,6 +62,15 @@ final class StartPlan {
             outcome: isDeferred ? .deferred : request.outcome, tally: request.sending.tally)
     }
 
+    /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins
+    /// the next instance instead.
+    func isJoined(by event: PublishInput, now: Moment) -> Bool {
+        guard let audience = event.audience, let anchor, name.hasEnded, !hasEnded(now: now), !event.begins,
+            event.instance ?? instance == instance
+        else { return false }
+        return !anchor.isSingle || audience.user != anchor.options.user || requests.count > 1
+    }
+
     var funnel: StartFunnel? {
         guard anchor != nil || ledger.totals.contains(where: { $0.status.state != .dismissed }) else { return nil }
         var funnel = StartFunnel()
@@ -74,7 +83,7 @@ final class StartPlan {
             if marks.contains(.tokenReported) { funnel.tokenReported += count }
             if state == .dismissed { funnel.dismissed += count }
             if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }
-            if state.hasFailed {
+            if state.hasFailed, status.reason != AppReports.signedOut {
                 funnel.failed[status.reason.isEmpty ? state.name : status.reason, default: 0] += count
             }
         }

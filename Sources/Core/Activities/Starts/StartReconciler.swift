@@ -133,7 +133,9 @@ final class StartReconciler {
         let (plan, app) = (request.plan, request.name.account.app)
         if !request.walk.hasBegun {
             request.window.fit(
-                audience: request.targets.topics.reduce(0) { $0 + registry.table.slots(following: $1, app: app).count })
+                audience: request.targets.topics.reduce(0) {
+                    max($0, registry.table.slots(following: $1, app: app).count)
+                })
         }
         let isFirstPass = request.walk.isInPass && !request.outcome.isFinal
         let found = request.walk.next(request.window.room, of: request.targets, app: app, in: registry.table)

@@ -29,6 +29,8 @@ final class StartRequest {
     /// Whether the payload says how the activity gets its updates.
     let choosesSubscription: Bool
     var channelsMax: Int = .max
+    /// When this owner read it from its row, in milliseconds since 1970.
+    var loadedAt: Int64?
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
     var walk: AudienceWalk = AudienceWalk()

@@ -42,7 +42,13 @@ final class StartSelector {
         func open(_ requests: [StartRequest]) -> [StartRequest] {
             requests.filter { $0.plan === plan && !$0.sending.isExpired(now: context.now) }
         }
-        if targets.topics.contains(where: { open(index.requests(topic: $0, app: app)).isEmpty }) { return true }
+        let earlier = targets.topics.map { open(index.requests(topic: $0, app: app)) }
+        if earlier.contains(where: \.isEmpty) { return true }
+        if let plan, !earlier.isEmpty, earlier.joined().allSatisfy(\.outcome.isFinal),
+            hasFailedFollower(of: targets.topics, attributesType, in: plan.ledger)
+        {
+            return true
+        }
         return zip(targets.recipients, targets.names(app: app)).contains { recipient, named in
             let devices = registry.table.devices(of: recipient, app: app)
             return (devices.isEmpty ? [named] : devices).contains { device in
@@ -56,6 +62,17 @@ final class StartSelector {
         }
     }
 
+    /// Whether a follower whose start has failed has a usable token now. Only the first failures are looked at.
+    private func hasFailedFollower(of topics: [[UInt8]], _ attributesType: [UInt8], in ledger: StartLedger) -> Bool {
+        guard ledger.totals.contains(where: \.status.state.hasFailed) else { return false }
+        return ledger.indices.lazy.filter { ledger.status(at: $0).state.hasFailed }.prefix(20_000).contains { place in
+            let device = ledger.device(at: place)
+            guard let token = registry.table.startToken(of: device, for: attributesType) else { return false }
+            return token.fault == nil
+                && registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
+        }
+    }
+
     /// Returns the devices to start, whose records are then `sending`.
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [Choice] {
         let (plan, publisher) = (request.plan, request.sending.record.producer)
@@ -66,7 +83,7 @@ final class StartSelector {
         var chosen: [Choice] = []
         var limited: UInt64 = 0
         for name in devices {
-            let known = plan.ledger.place(of: name) ?? inheritRecord(name, in: plan)
+            let known = inheritRecord(name, in: plan) ?? plan.ledger.place(of: name)
             let device = registry.table.candidate(name, attributesType: request.options.attributesType)
             var status =
                 known.map(plan.ledger.status) ?? .init(state: .wanted, marks: request.hasTopics ? .ofTopic : [])
@@ -106,13 +123,15 @@ final class StartSelector {
         guard plan.ledger.hasAnonymous else { return nil }
         let former = DeviceName(app: name.app, user: [], device: name.device)
         guard let place = plan.ledger.place(of: former) else { return nil }
-        let status = plan.ledger.status(at: place)
-        guard !status.state.mayBeStarted, status.state != .ended,
+        let (status, known) = (plan.ledger.status(at: place), plan.ledger.place(of: name))
+        guard known.map(plan.ledger.status)?.state.mayBeStarted ?? true, !status.state.mayBeStarted,
+            status.state != .ended,
             !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
         else { return nil }
         records.set(.ended, at: place, in: plan)
         let state: StartState = status.state == .dismissed || status.state == .channel ? status.state : .joined
-        return records.put(.init(state: state, marks: status.marks.intersection(.ofTopic)), of: name, at: nil, in: plan)
+        return records.put(
+            .init(state: state, marks: status.marks.intersection(.ofTopic)), of: name, at: known, in: plan)
     }
 
     /// A start that has certainly failed is repeated for a later request, or for a new token that comes in time.
@@ -121,6 +140,7 @@ final class StartSelector {
     ) -> Bool {
         guard status.state.hasFailed else { return status.state == .wanted }
         if isFirstPass, status.since < request.dueAt { return true }
+        if status.reason == AppReports.signedOut { return token != nil }
         guard let token, token.fault == nil,
             context.now.isWithin(context.settings.lateStartMilliseconds, ofStored: status.since)
         else { return false }

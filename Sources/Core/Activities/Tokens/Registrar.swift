@@ -49,7 +49,8 @@ final class Registrar {
         self.settler = settler
         self.retention = retention
         signOuts = SignOutEnforcer(
-            context: context, shards: shards, buffer: buffer, registry: registry, tokens: tokens, settler: settler)
+            context: context, shards: shards, buffer: buffer, registry: registry, tokens: tokens, settler: settler,
+            reports: starts.reports)
         devices = DeviceRequests(
             context: context, outbox: outbox, shards: shards, buffer: buffer, access: access, registry: registry
         ) { starts.recallStarts(from: $0) }
@@ -138,7 +139,7 @@ final class Registrar {
         if let detail = confusion(of: destination) { throw Refusal(.badField, detail, at: "token") }
         if signOuts.hasWork, let known = tokens.active[destination] { signOuts.stopIfSignedOut(known) }
         if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
-            registerAgain(known)
+            registerAgain(known, as: input)
             return registered(false, known.name, instance)
         }
         let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
@@ -200,15 +201,20 @@ final class Registrar {
 
     /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
     /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
-    private func registerAgain(_ known: TokenEntry) {
+    private func registerAgain(_ known: TokenEntry, as input: RegisterInput) {
         let name = known.name
         known.renew(now: now)
         retention.noteUse(name)
-        guard let end = known.instance == name.instance ? name.newest : name.beside, end.isEnd, known.has >= end.born,
-            !end.isExpired(now: now)
-        else { return buffer.write(name.shard, known.stored) }
+        let last = known.instance == name.instance ? name.newest : name.beside
+        let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
+        var row = known.row
+        // A token from before the sign-in gets its user, so that a sign-out finds it.
+        let gainsUser = row.user.isEmpty && !input.user.isEmpty
+        guard lacksEnd || gainsUser else { return buffer.write(name.shard, known.stored) }
+        if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         tokens.remove(known.destination)
-        let token = tokens.addToken(known.destination, name, known.row)
+        let token = tokens.addToken(known.destination, name, row)
+        starts.joinStart(token, of: row.instance, input)
         buffer.write(name.shard, token.stored)
         settler.welcome(token)
     }
@@ -289,6 +295,11 @@ final class Registrar {
         }
         // A card on a channel has no token.
         for device in devices where found.isEmpty || input.device.isEmpty {
+            // The activity's report shows its records, so they must not reveal devices that the caller may not list.
+            guard
+                !input.device.isEmpty || starts.records[name]?.ledger.place(of: device) != nil
+                    || access.mayManage(device, producer: input.producer)
+            else { continue }
             single.device = device.device
             if let end { starts.noteEnd(end, single, nil) }
         }

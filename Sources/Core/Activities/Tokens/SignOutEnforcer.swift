@@ -14,16 +14,18 @@ final class SignOutEnforcer {
     private let registry: DeviceRegistry
     private let tokens: UpdateTokens
     private let settler: Settler
+    private let reports: AppReports
 
     init(
         context: OwnerContext, shards: OwnedShards, buffer: WriteBuffer, registry: DeviceRegistry,
-        tokens: UpdateTokens, settler: Settler
+        tokens: UpdateTokens, settler: Settler, reports: AppReports
     ) {
         self.shards = shards
         self.buffer = buffer
         self.registry = registry
         self.tokens = tokens
         self.settler = settler
+        self.reports = reports
         ends = SignOutEnds(context: context, shards: shards, buffer: buffer)
     }
 
@@ -53,7 +55,10 @@ final class SignOutEnforcer {
         guard shards.serves(token.name.shard) else { return parked[token.name.shard, default: []].append(token) }
         buffer.recall(from: token, of: token.name)
         tokens.remove(token.destination)
-        if token.registeredAtMilliseconds <= signOut.endsUpTo { ends.begin(for: token) }
+        if token.registeredAtMilliseconds <= signOut.endsUpTo {
+            ends.begin(for: token)
+            reports.noteSignOutEnd(of: token.owner)
+        }
         settler.review(token.name)
     }
 }

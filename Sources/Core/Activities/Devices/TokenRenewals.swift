@@ -1,0 +1,24 @@
+import Delivery
+
+/// Paces the renewal of old device tokens that APNs has accepted. Each costs a replicated write, and one topic start
+/// may find a million. A lost renewal is made up by the token's next start.
+struct TokenRenewals {
+    private static let perStep: Int = 200
+    private static let stepMilliseconds: Int64 = 100
+    private static let waitingMax: Int = 4_000_000
+
+    private var waiting: FIFO<Destination> = FIFO()
+    private var left: Int = 0
+    private var nextStepAt: Int64 = .min
+
+    mutating func add(_ token: Destination) { if waiting.count < Self.waitingMax { waiting.append(token) } }
+
+    /// `now` is in milliseconds since boot.
+    mutating func takeDue(now: Int64) -> Destination? {
+        guard !waiting.isEmpty else { return nil }
+        if now >= nextStepAt { (left, nextStepAt) = (Self.perStep, now + Self.stepMilliseconds) }
+        guard left > 0 else { return nil }
+        left -= 1
+        return waiting.removeFirst()
+    }
+}
