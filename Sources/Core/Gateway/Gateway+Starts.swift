@@ -75,7 +75,8 @@ extension PublishInput {
         targets.alerts = inspection.alerts.map { StartTargets.Alert(language: Array($0.language.utf8), json: $0.json) }
         targets.channelStorage = publish.audience?.channelStorage ?? .mostRecent
         self.targets = targets
-        audience?.user = []
-        audience?.device = []
+        let single = topics.isEmpty && targets.recipients.count == 1 ? targets.recipients.first : nil
+        audience?.user = single?.user ?? []
+        audience?.device = single?.device ?? []
     }
 }

@@ -68,8 +68,7 @@ import Wire
         driver.wait(milliseconds: 5_000)
         driver.registerStart("phone", "s1")
         driver.publishDurably(CoreDriver.event("e", .end))
-        driver.publishDurably(CoreDriver.start("n"))
-        let next = driver.wait(milliseconds: 2_000).offers + driver.commit().offers
+        let next = driver.publishDurably(CoreDriver.start("n")).offers
         driver.report(next[0].item, phone, gone(CoreDriver.start + 3_000))
         #expect(driver.core.deviceTokenCount == 1)
     }
