@@ -75,6 +75,14 @@ import Wire
         case .deviceToken: DeviceRows.decodeToken(key: key, value: value, apps: apps) != nil
         case .start: DeviceRows.decodeStart(key: key, value: value) != nil
         case .startTimes: DeviceRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil
+        case .activityChannel: ActivityChannelRow(value) != nil
+        case .startPlan:
+            switch StartRowKey(key)?.part {
+            case .anchor, .request: StartRequestRow(value)?.record != nil
+            case .names: StartPageRows.decodeNames(value)?.count == 2
+            case .states: StartPageRows.decodeStates(value)?.map(\.state) == [.channel, .refused]
+            case nil: false
+            }
         default: false
         }
     }

@@ -148,12 +148,39 @@ enum StoredRows {
         table.validity = .valid
         let state = StoredShard.key(shard: 1)
         var all: [(name: String, row: StoreWrite)] = []
-        for (label, kind, rowKey, value) in rows {
+        for (label, kind, rowKey, value) in rows + ofStarts(name, device) {
             let row = RowContent(kind: kind.rawValue, key: rowKey, value: value)
             all.append((label, StoredShard.write(row, as: kind, version: ShardVersion(epoch: 3, count: 8), shard: 1)))
         }
         let stored = StoredShard.state(promised: 3, table: table, key: state)
         return all + [("shard-state", StoreWrite(kind: .shardState, key: state, value: stored))]
+    }
+
+    private static func ofStarts(_ name: [UInt8], _ device: DeviceName) -> [(String, StoredKind, [UInt8], [UInt8]?)] {
+        func key(_ part: StartRowKey.Part) -> [UInt8] {
+            StartRowKey(activity: name, plan: 5, part: part, number: 4).bytes
+        }
+        let start = Record.decode(RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.start)))!.record
+        var targets = StartTargets(
+            topics: [[1], [2, 3]], recipients: [StartTargets.Recipient(user: [7], device: [8])])
+        targets.alerts = [StartTargets.Alert(language: [100], json: [123, 125])]
+        let anchor = StartRequestRow(start, targets, .failed(reason: "why"), channelsMax: 6)
+        targets.channelStorage = .none
+        let request = StartRequestRow(start, targets, .accepted, channelsMax: .max)
+        var ledger = StartLedger(app: 0, instance: 2)
+        device.withParts { first, second in
+            ledger.append(user: first, device: second, .init(state: .channel, marks: [.sent, .onChannel], since: 9))
+            ledger.append(user: second, device: first, .init(state: .refused, marks: .ofTopic, reason: "why", since: 8))
+        }
+        let channel = Array(Key(app: "cricket", kind: .channel, name: "auto/order/1/5")!.nameBytes)
+        let binding = ActivityChannelRow(activity: name, instance: 2, createdAt: 3, deleteAt: 4)
+        return [
+            ("start-anchor", .startPlan, key(.anchor), anchor.bytes),
+            ("start-request", .startPlan, key(.request), request.bytes),
+            ("start-names", .startPlan, key(.names), StartPageRows.encodeNames(0..<2, of: ledger)),
+            ("start-states", .startPlan, key(.states), StartPageRows.encodeStates(0..<2, of: ledger)),
+            ("activity-channel", .activityChannel, channel, binding.bytes),
+        ]
     }
 
     private static var recent: RecentEvents {
