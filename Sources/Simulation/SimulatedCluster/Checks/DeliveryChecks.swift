@@ -20,6 +20,8 @@ struct DeliveryChecks: Sendable {
 
     /// Versions of each instance of a name that were written, by sequence.
     private var versions: [Name: [Version]] = [:]
+    /// The starts that were written, each with the state that it carried.
+    private var starts: [Name: [(state: EventMark, stamp: Int64)]] = [:]
     /// Newest stamp that APNs was given, by destination.
     private var newest: [Destination: Int64] = [:]
     /// The last event of each name before it was forgotten. A lane may still write those, but their versions are void.
@@ -30,6 +32,7 @@ struct DeliveryChecks: Sendable {
     mutating func forget(producer: Int, upTo last: EventMark? = nil) {
         if let last { forgotten[producer] = last }
         versions = versions.filter { $0.key.producer != producer }
+        starts = starts.filter { $0.key.producer != producer }
     }
 
     /// Whether the event's name has been forgotten since the event was published.
@@ -41,7 +44,8 @@ struct DeliveryChecks: Sendable {
         guard lead <= Self.leadSecondsMax else {
             return (.stampsGrow, "the stamp of \(mark) leads the clock by \(lead) s")
         }
-        guard !isForgotten(mark) else { return nil }
+        // A start has no version of its own; see `follows`.
+        guard !isForgotten(mark), item.event != .start else { return nil }
         let name = Name(producer: mark.producer, instance: mark.instance)
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }
@@ -60,6 +64,21 @@ struct DeliveryChecks: Sendable {
         }
         known.insert(new, at: at)
         return ordered(known, at)
+    }
+
+    /// Checks that every state that is newer than a start's has a higher timestamp, whichever is written first. So a
+    /// start carries the newest state that was sent, does not follow an end, and makes no phone ignore an update.
+    /// A start may leave out the states for which `isExempt` holds.
+    mutating func follows(_ mark: EventMark, _ item: PushItem, isExempt: (EventMark) -> Bool) -> Checks.Problem? {
+        guard !isForgotten(mark) else { return nil }
+        let name = Name(producer: mark.producer, instance: mark.instance)
+        func check(_ start: (state: EventMark, stamp: Int64), _ other: EventMark, _ stamp: Int64) -> Checks.Problem? {
+            guard other > start.state, stamp <= start.stamp, !isExempt(other) else { return nil }
+            return (.stampsGrow, "a start with \(start.state) has timestamp \(start.stamp), and \(other) has \(stamp)")
+        }
+        guard item.event == .start else { return starts[name]?.compactMap { check($0, mark, item.stampSeconds) }.first }
+        starts[name, default: []].append((mark, item.stampSeconds))
+        return versions[name]?.compactMap { check((mark, item.stampSeconds), $0.mark, $0.stamp) }.first
     }
 
     private func ordered(_ known: [Version], _ at: Int) -> Checks.Problem? {

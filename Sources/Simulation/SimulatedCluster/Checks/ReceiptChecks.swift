@@ -53,6 +53,8 @@ struct ReceiptChecks: Sendable {
     private var taken: Set<EventMark> = []
     /// What APNs has accepted as a push of any owner, since the event was last accepted as new.
     private var pushed: Set<EventMark> = []
+    /// Starts that APNs has accepted for a late device. That changes their status, without a second receipt.
+    private var startedLate: Set<EventMark> = []
     /// The first owners' requests of `pushed` whose answers are on their way.
     private var answering: [Request: EventMark] = [:]
     /// The part of `pushed` whose answers have reached that owner.
@@ -87,6 +89,7 @@ struct ReceiptChecks: Sendable {
         taken.insert(mark)
         guard let push else { return }
         pushed.insert(mark)
+        if push.destination.kind == .startToken, !push.item.offer.counts { startedLate.insert(mark) }
         guard push.item.offer.counts, let owner = owners[mark], owner.node == push.node, owner.run == push.run else {
             return
         }
@@ -172,7 +175,8 @@ struct ReceiptChecks: Sendable {
         let said = "the status of \(mark) is \(report.outcome.rawValue) \(report.reason)"
         // An event that failed because APNs did not know its channel is sent again when there is one.
         let isRepaired = report.key.kind == .channel && outcomes[mark] == .failed && report.outcome == .apnsAccepted
-        if isWitness, !isRepaired, let told = outcomes[mark] {
+        let isCorrected = startedLate.contains(mark) && report.outcome == .apnsAccepted
+        if isWitness, !isRepaired, !isCorrected, let told = outcomes[mark] {
             return told == report.outcome ? nil : (.answersAreTrue, "\(said), and its receipt said \(told.rawValue)")
         }
         let holds = isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness)

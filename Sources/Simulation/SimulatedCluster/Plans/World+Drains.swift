@@ -55,7 +55,9 @@ extension World {
         // Two drifting clocks can be too far apart once the one between them has stopped. One of their nodes then
         // loses its lease, which is no hand-over.
         guard scheme.clockRefusedAt < time - Self.beginMilliseconds else { return }
-        let devices = startDevices.filter { $0.producer == producer }
+        // A device that registers later gets a start of its own, which would hide the loss.
+        let madeAt: Int64 = time - Self.beginMilliseconds
+        let devices = startDevices.filter { $0.producer == producer && $0.registeredAt ?? time < madeAt }
         guard devices.allSatisfy({ !$0.isDead && $0.phones[instance] == nil }) else { return }
         fail(.lastStateArrives, nil, "name \(producer)#\(instance) was put off, handed over, and began on no device")
     }

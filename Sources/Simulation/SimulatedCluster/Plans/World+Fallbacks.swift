@@ -16,22 +16,32 @@ extension World {
         plan(.retry(.ordinary(device: device.index)), after: 700 + scheme.dice.below(5_000))
     }
 
-    /// P5: for each instance, APNs takes either the start or the fallback alert for a device, and only once.
+    mutating func noteRingOffer(_ item: PushItem, _ places: [Destination]) {
+        for place in places where !item.isRecall {
+            if let (device, instance) = ring(of: item, at: place) { device.lastOffers[instance] = place.kind }
+        }
+    }
+
+    /// P5: for each instance and device, APNs accepts at most one start and one fallback alert. It accepts both only if
+    /// the start was offered after the fallback, for a token that came late.
     mutating func checkRing(_ push: PushUnderWay) {
-        let address = push.destination.address
-        guard let device = startDevices.first(where: { $0.token == address || $0.ordinaryToken == address }),
-            // The alert's title is the instance, and has the first digits of both payloads.
-            let instance = push.item.payload.split(whereSeparator: { !(0x30...0x39).contains($0) }).first
-                .flatMap({ Int(String(decoding: $0, as: UTF8.self)) })
-        else { return }
-        if push.destination.kind == .ordinaryToken { report.fallbacks += 1 }
-        guard let before = device.rings.updateValue(push.destination.kind, forKey: instance) else {
+        guard let (device, instance) = ring(of: push.item, at: push.destination) else { return }
+        let kind = push.destination.kind
+        if kind == .ordinaryToken { report.fallbacks += 1 }
+        let isRepeated = !device.rings[instance, default: []].insert(kind).inserted
+        guard isRepeated || device.rings[instance]?.count == 2 && device.lastOffers[instance] != .startToken else {
             return
         }
-        fail(
-            .ringsOnce, nodes[push.node],
-            "name \(device.producer)#\(instance) rings on a device by its \(before) and by its"
-                + " \(push.destination.kind)")
+        let text: String = isRepeated ? "twice by its \(kind)" : "by its start and then by a fallback"
+        fail(.ringsOnce, nodes[push.node], "name \(device.producer)#\(instance) rings on a device \(text)")
+    }
+
+    private func ring(of item: PushItem, at place: Destination) -> (device: StartDevice, instance: Int)? {
+        let address = place.address
+        guard let device = startDevices.first(where: { $0.token == address || $0.ordinaryToken == address }),
+            let instance = EventMark.alertField("title", in: item.payload)
+        else { return nil }
+        return (device, instance)
     }
 
     /// I17: a start that nothing disturbed rings in one of the two ways on every device with an ordinary token.

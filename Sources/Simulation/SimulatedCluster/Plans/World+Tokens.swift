@@ -45,7 +45,7 @@ extension World {
     /// I19: after healing, no start is sent to a device that unregistered its token several seconds earlier.
     private mutating func checkStart(_ node: SimulatedNode, _ place: Destination, _ mark: EventMark) {
         guard let device = startDevices.first(where: { $0.token == place.address }), let leftAt = device.leftAt,
-            let madeAt = producer(of: mark).startedAt[mark.instance],
+            device.requests == 0, let madeAt = producer(of: mark).startedAt[mark.instance],
             madeAt >= max(leftAt, options.chaosMilliseconds) + Self.startMilliseconds
         else { return }
         fail(.deletedStaysDeleted, node, "starts \(mark) on a device whose token was taken off at \(leftAt) ms")

@@ -1,3 +1,6 @@
+internal import Delivery
+internal import LiveActivity
+
 /// Identifies a simulated event. The mark is embedded in the payload's content state, so that checks can recognise the
 /// event on disks, in requests and on devices.
 struct EventMark: Hashable, Comparable, Sendable {
@@ -42,6 +45,18 @@ struct EventMark: Hashable, Comparable, Sendable {
         }
         guard numbers.count == 3 else { return nil }
         self.init(producer: numbers[0], instance: numbers[1], number: numbers[2])
+    }
+
+    /// The event that a push is for. A start may carry the state of a later update, so its alert identifies it.
+    init?(of item: PushItem) {
+        self.init(in: item.payload)
+        if item.event == .start, let own = Self.alertField("body", in: item.payload) { number = own }
+    }
+
+    /// An alert's title is its event's instance, and its body the event's number.
+    static func alertField(_ name: String, in payload: [UInt8]) -> Int? {
+        let json: JSONValue? = try? JSONValue(parsing: payload.span)
+        return json?["aps"]?["alert"]?[name]?.string.flatMap { Int($0) }
     }
 
     private static func find(_ bytes: [UInt8]) -> Int? {

@@ -84,14 +84,14 @@ extension World {
     }
 
     private mutating func noteRefused(_ push: PushUnderWay, _ answer: AppleAnswer) {
-        guard let mark = EventMark(in: push.item.payload) else { return }
+        guard let mark = EventMark(of: push.item) else { return }
         checks.receipts.refused(half(mark, isChannel: push.destination.kind == .channel), answer.reason ?? "")
     }
 
     private mutating func noteAccepted(_ push: PushUnderWay) {
         noteArrival(push)
         if scheme.plan == .fallbacks { checkRing(push) }
-        guard let mark = EventMark(in: push.item.payload) else { return }
+        guard let mark = EventMark(of: push.item) else { return }
         let own = half(mark, isChannel: push.destination.kind == .channel)
         checks.receipts.accepted(own, push)
         if let problem = checks.receipts.contradiction(of: own) { fail(problem.0, nodes[push.node], problem.1) }

@@ -161,7 +161,10 @@ extension World {
 
     /// No receipt waits for the answer to an offer to a late follower, so the event's outcome may be `unknown`.
     mutating func noteLateOffer(_ item: PushItem, _ places: [Destination]) {
-        guard !item.offer.counts, let mark = EventMark(in: item.payload) else { return }
+        guard !item.offer.counts || item.event == .start, let mark = EventMark(of: item) else { return }
+        // The same holds for an update whose state a start carries.
+        if let state = EventMark(in: item.payload), state != mark { checks.receipts.written(state) }
+        guard !item.offer.counts else { return }
         checks.receipts.written(half(mark, isChannel: places.first?.kind == .channel))
     }
 

@@ -95,16 +95,19 @@ extension World {
             "writes \(mark) v\(item.sequence) stamp \(item.stampSeconds)\(item.quiet ? " quiet" : "") to phones"
                 + " \(audience[place]?.map(\.index) ?? [])")
         if place.kind == .startToken, isAimed, dice.chance(perMille: 200) { strike(node.index, within: 40) }
-        checks.receipts.written(mark)
+        // For a start, `mark` is the state that it carries. Only its own expiry applies to it.
+        let event: EventMark = item.event == .start ? EventMark(of: item) ?? mark : mark
+        checks.receipts.written(event)
         checkLease(node)
         checkPlace(node, mark.producer)
         checkAge(node, item)
         checkFollows(node, place, mark)
         checkTime(node, mark)
-        checkExpiry(node, mark)
+        checkExpiry(node, event)
         checkOrder(node, place, mark, item)
         let latest = SimulatedClock.start + time + scheme.clocksAheadMost
         if let problem = checks.written(mark, item, wallMilliseconds: latest) { fail(problem.0, node, problem.1) }
+        checkStartOrder(node, mark, item)
     }
 
     /// I23: a node writes to APNs only within the lease that the coordinator granted, with some tolerance.

@@ -49,6 +49,14 @@ extension World {
 
     // MARK: Checks
 
+    /// I16 for starts. If the newest update has expired, a start carries its own state, since no other is kept.
+    mutating func checkStartOrder(_ node: SimulatedNode, _ mark: EventMark, _ item: PushItem) {
+        let producer = producer(of: mark)
+        guard producer.startsByPush else { return }
+        let problem = checks.deliveries.follows(mark, item) { producer.mayEndExpired($0.instance, from: $0.number) }
+        if let problem { fail(problem.0, node, problem.1) }
+    }
+
     /// Checks that every node that owns a shard knows the registered push-to-start tokens and none of the unregistered
     /// ones, since any owner may have to send a start.
     mutating func checkDeviceTokens() {
