@@ -158,7 +158,8 @@ package final class OwnerCore {
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
             buffer.settlementDeadline, registrar.signOuts.ends.deadline,
-            dispatcher.mayRelease ? starts.reconciler.deadline : .max, starts.records.flushAt)
+            dispatcher.mayRelease ? min(starts.reconciler.deadline, starts.channels.deadline) : .max,
+            starts.records.flushAt)
         return next == .max ? nil : next
     }
 

@@ -48,6 +48,38 @@ import Wire
         #expect(try #require(broadcasts.first).item.stampSeconds > #require(stadium.starts.first).item.stampSeconds)
     }
 
+    @Test(arguments: ["lost response", "slow broadcast", "crash"])
+    mutating func theRepeatSurvives(fault: String) {
+        stadium.publish(Stadium.start())
+        stadium.wait(5_000)
+        stadium.publish(Stadium.event("goal"))
+        if fault != "slow broadcast" {
+            stadium.inLanes.reverse()
+            stadium.respond(count: 1)
+            stadium.wait(2_000)
+            if fault == "crash" { stadium.crash() } else { stadium.respond(.unknown) }
+        }
+        stadium.run()
+        let quiet: [Bool] = stadium.arrived.filter { $0.destination.kind == .channel }.map(\.item.quiet)
+        #expect(quiet == [false, true])
+    }
+
+    @Test(arguments: [false, true]) mutating func aStartIsNotAheadOfItsChannel(isBroadcasting: Bool) {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        stadium.publish(Stadium.event("pass"))
+        if !isBroadcasting { stadium.respond() }
+        var goal = Stadium.event("goal")
+        goal.important = true
+        stadium.publish(goal)
+        stadium.publish(Stadium.event("kickoff"))
+        stadium.add([Stadium.fan("late")])
+        stadium.run()
+        let late: [String] = started(with: isBroadcasting ? "state-pass" : "state-goal")
+        let endsOnNewest: Bool = stadium.arrived.last?.has("state-kickoff") == true
+        #expect(late == ["late"] && endsOnNewest)
+    }
+
     @Test(arguments: [false, true]) mutating func isDeletedEightHoursAfterTheEnd(isForgotten: Bool) throws {
         stadium.publish(Stadium.start())
         stadium.run()

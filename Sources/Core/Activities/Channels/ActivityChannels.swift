@@ -25,12 +25,15 @@ final class ActivityChannels {
     /// APNs stores the end for offline phones that long.
     private static let keepMilliseconds: Int64 = 8 * 3_600_000
     private static let retryMilliseconds: Int64 = 60_000
+    private static let repeatMilliseconds: Int64 = 500
 
     private var bindings: [Key: Binding] = [:]
     /// The channel of each activity's latest instance that had one.
     private var latest: [Name: Binding] = [:]
     /// By the wall clock.
     private var deletions: TimeLine<Binding> = TimeLine()
+    /// By the boot clock, each with the last version at the time.
+    private var repeats: TimeLine<(Name, UInt64)> = TimeLine()
     private let context: OwnerContext
     private let shards: OwnedShards
     private let buffer: WriteBuffer
@@ -70,7 +73,28 @@ final class ActivityChannels {
     }
 
     /// Broadcasts the newest state again, without its alert, for phones that subscribed just after it.
-    func repeatBroadcast(of name: Name) { if let binding = binding(of: name) { subscribe(binding, repeats: true) } }
+    func repeatBroadcast(of name: Name) {
+        guard let binding = binding(of: name), let state = name.current else { return }
+        // A broadcast without a response may already have passed those phones by.
+        guard !name.followers.channels.contains(where: { $0.hasUnderWay(state) }) else { return repeatSoon(name) }
+        subscribe(binding, repeats: true)
+    }
+
+    /// Repeats the broadcast in a moment, unless a newer state has come by then.
+    func repeatSoon(_ name: Name) {
+        let time: Int64 = now.bootMilliseconds + Self.repeatMilliseconds
+        repeats.append(TimeLine.Entry(name: (name, name.lastSequence), milliseconds: time))
+    }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { repeats.first?.milliseconds ?? .max }
+
+    func repeatDue() {
+        var done: Set<Name> = []
+        while let (name, last) = repeats.takeDue(now.bootMilliseconds) {
+            if name.isUsed, name.current?.born ?? .max <= last, done.insert(name).inserted { repeatBroadcast(of: name) }
+        }
+    }
 
     func noteEnd(of name: Name) {
         guard let binding = binding(of: name), binding.row.deleteAt == nil, let end = name.newest else { return }

@@ -57,7 +57,7 @@ final class PushToStart {
             limits: limits, sender: sender)
         loader = StartLoader(
             context: context, outbox: outbox, buffer: buffer, keys: keys, records: records, overdue: overdue,
-            reconciler: reconciler)
+            reconciler: reconciler, channels: channels)
     }
 
     /// Whether a lane has a start or a fallback alert.
@@ -73,6 +73,7 @@ final class PushToStart {
         if mayRelease {
             fallbacks.retry()
             channels.deleteDue()
+            channels.repeatDue()
         }
         overdue.reportDue()
         limits.dropOldTimes()

@@ -28,7 +28,9 @@ struct StartComposer {
         let name = request.name
         (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
         let own = request.wantsChannel ? name.followers.channels.first { $0.instance == name.instance } : nil
-        channel = own?.destination.address
+        // An older event that the channel still waits for would take the phone back, so the phone gets a token.
+        let isBehind = name.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
+        channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
         // The timestamp stays below every one that a later event can get. So a start uses none up, however long its
         // audience takes, and phones accept the update that follows.
@@ -53,10 +55,11 @@ struct StartComposer {
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
         item.collapseID = SipHash.hash(request.name.key.with(instance: record.instance).bytes[...], seed: (0, 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born
-        if let newest = request.name.newest, !newest.isStart, newest.record.stampSeconds <= stamp,
-            newest.born != state || !newest.isReleased
-        {
-            newest.isTooOld = true
+        request.name.lastStamp = max(request.name.lastStamp, stamp)
+        for case let event? in [request.name.beside, request.name.newest] where event.record.stampSeconds <= stamp {
+            if !event.isStart, event.born > state || !event.isReleased || merged == nil && event === update {
+                event.isTooOld = true
+            }
         }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)

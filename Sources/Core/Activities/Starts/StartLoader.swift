@@ -20,10 +20,11 @@ final class StartLoader {
     private let records: StartRecords
     private let overdue: OverdueStarts
     private let reconciler: StartReconciler
+    private let channels: ActivityChannels
 
     init(
         context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, keys: KeyStore, records: StartRecords,
-        overdue: OverdueStarts, reconciler: StartReconciler
+        overdue: OverdueStarts, reconciler: StartReconciler, channels: ActivityChannels
     ) {
         self.context = context
         self.outbox = outbox
@@ -32,6 +33,7 @@ final class StartLoader {
         self.records = records
         self.overdue = overdue
         self.reconciler = reconciler
+        self.channels = channels
     }
 
     /// Loads the plans, and returns the rows that a former owner had not finished deleting.
@@ -99,13 +101,17 @@ final class StartLoader {
         }
         records.count(plan, 1)
         summary.starts += plan.ledger.count
+        var lastSent: Int64 = 0
         for place in plan.ledger.indices {
             if plan.ledger.status(at: place).state == .sending {
                 records.set(context.mutant == .startSentAgain ? .wanted : .unknown, at: place, in: plan)
                 summary.startsUnknown += 1
             }
             overdue.watch(place, in: plan, attributesType: [])
+            let status = plan.ledger.status(at: place)
+            if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
         }
+        followStarts(of: plan.name, sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
         }
@@ -113,6 +119,17 @@ final class StartLoader {
         summary.rowsUnreadable += 1
         outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
         retire(plan, before: .max)
+    }
+
+    /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a
+    /// broadcast that may have overtaken it.
+    private func followStarts(of name: Name, sentUpTo time: Int64) {
+        let stamp: Int64 = time / 1000 - 1
+        name.lastStamp = max(name.lastStamp, stamp)
+        for case let event? in [name.beside, name.newest] where !event.isStart {
+            if event.record.stampSeconds <= stamp, name.recent.isPending(event.sequence) { event.isTooOld = true }
+            if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(name) }
+        }
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {

@@ -34,6 +34,7 @@ final class StartOutcomes {
         if case .deferred(let reason) = report.outcome, report.offer.counts {
             settler.noteDeferred(request.sending, reason, request.name)
         }
+        if report.outcome == .accepted { request.noteAccepted() }
         guard report.outcome == .accepted, request.outcome.isFinal, request.outcome != .apnsAccepted else { return }
         // A late device was started after all. The status changes, but there is no second receipt.
         request.outcome = .apnsAccepted

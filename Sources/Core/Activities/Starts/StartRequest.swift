@@ -58,6 +58,9 @@ final class StartRequest {
     /// In milliseconds since 1970.
     var dueAt: Int64 { max(sending.record.acceptedAtMilliseconds, sending.record.notBeforeMilliseconds ?? .min) }
 
+    /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
+    func noteAccepted() { finding = .apnsAccepted }
+
     /// Notes a device that the first pass leaves out because of its record.
     func skip(_ status: StartLedger.Status) {
         if sending.acceptedHereAt == nil, status.marks.contains(.sent), status.since >= dueAt, !status.state.hasFailed {

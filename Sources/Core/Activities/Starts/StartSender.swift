@@ -44,7 +44,7 @@ final class StartSender {
     func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
         let (plan, name, sending) = (request.plan, request.name, request.sending)
         let composer = StartComposer(
-            request, update: newestUpdate(of: name), storedSeconds: context.settings.storedSeconds, now: now)
+            request, update: stateToCarry(of: name), storedSeconds: context.settings.storedSeconds, now: now)
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former name.
@@ -73,12 +73,18 @@ final class StartSender {
         for offer in offers { buffer.afterWrites(name.shard, offer) }
     }
 
-    private func newestUpdate(of name: Name) -> Sending? {
-        guard let state = name.newest?.isDue(now: now) == true ? name.newest : name.standing,
-            state.record.event == .update, !state.isExpired(now: now),
-            state.isReleased || access.mayLeave(state.record, name)
-        else { return nil }
-        return state
+    /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
+    /// would take the phone back. The newest then follows as for everybody else.
+    private func stateToCarry(of name: Name) -> Sending? {
+        var states: [Sending?] = [name.newest?.isDue(now: now) == true ? name.newest : name.standing]
+        if name.newest?.isReleased == false {
+            let broadcast: Sending? = name.followers.channels.first { $0.instance == name.instance }?.underWay
+            states = (name.beside?.isReleased == true ? [name.beside, broadcast] : [broadcast, name.beside]) + states
+        }
+        return states.compactMap { $0 }.first { state in
+            state.record.event == .update && state.record.instance == name.instance && !state.isExpired(now: now)
+                && (state.isReleased || access.mayLeave(state.record, name))
+        }
     }
 
     private func begin(
@@ -96,6 +102,7 @@ final class StartSender {
             plan.attempts.updateValue(attempt, forKey: choice.token.destination)
             request.window.take()
         }
+        if !item.offer.counts { request.sending.wentToOthers = true }
         if item.offer.counts {
             request.sending.tally.offered += UInt32(group.count)
             request.sending.inLanes += UInt32(group.count)
@@ -152,9 +159,6 @@ final class StartSender {
         case .accepted:
             status.marks.insert(.accepted)
             status.state = status.marks.contains(.onChannel) ? .channel : .pending
-            if status.state == .channel, let current = plan.name.current, current.born != attempt.state {
-                plan.hasMissedBroadcast = plan.hasMissedBroadcast || current.isReleased
-            }
         case .unknown, .deferred:
             (status.state, needsFallback) = (.unknown, context.mutant == .fallbackAfterLostAnswer)
         case .failed(_, let reason), .gone(_, let reason, _):
@@ -163,6 +167,11 @@ final class StartSender {
             if context.mutant == .startNotPutBack, report.outcome == .superseded { return }
             status.marks.subtract([.sent, .onChannel])
             (status.state, status.reason) = takeBack(attempt, report)
+        }
+        if status.marks.contains(.onChannel), !status.state.hasFailed, let current = plan.name.current,
+            current.born != attempt.state, current.isReleased
+        {
+            plan.hasMissedBroadcast = true
         }
         // The app may have reported a token or a dismissal before APNs responded.
         if former.state != .sending { (status.state, status.reason, needsFallback) = (former.state, "", false) }
