@@ -13,7 +13,7 @@ from typing import Any
 import workload
 from mock_apns import MockAPNs, Record
 from nodes import NAMES, Nodes, wait_for
-from producer import Producer
+from producer import Producer, Refused
 from report import phase
 
 GOALS = (1, 2, 3)
@@ -102,19 +102,23 @@ class Match:
         """Seconds from the kill until the first success among new registrations, sent every 100 ms."""
         self._heal()
         owner = self.nodes.registry_owner()
+        numbers = itertools.count(self._devices)
+        successes: list[float] = []
 
-        def register(number: int) -> float:
-            self.producer.request("devices", workload.device(self._devices + number).encode())
-            return time.monotonic()
+        def register() -> None:
+            with contextlib.suppress(Refused):
+                self.producer.request("devices", workload.device(next(numbers)).encode(), seconds=0)
+                successes.append(time.monotonic())
 
-        with self._phase(f"kill-registry ({owner})"), ThreadPoolExecutor(32) as pool:
+        def probe() -> bool:
+            pool.submit(register)
+            return bool(successes)
+
+        with self._phase(f"kill-registry ({owner})"), ThreadPoolExecutor(64) as pool:
             killed_at = time.monotonic()
             self.nodes.stop(owner, signal.SIGKILL)
-            attempts = [pool.submit(register, 0)]
-            while not any(attempt.done() for attempt in attempts):
-                time.sleep(0.1)
-                attempts.append(pool.submit(register, len(attempts)))
-            return min(attempt.result() for attempt in attempts) - killed_at
+            wait_for("a registration to succeed", probe, pause=0.1)
+        return min(successes) - killed_at
 
     def _heal(self) -> None:
         for name in set(NAMES) - set(self.nodes.pids):
