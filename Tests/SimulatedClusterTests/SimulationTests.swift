@@ -36,6 +36,17 @@ import Testing
         #expect(world.lostChannels[0]?.replacement != nil)
     }
 
+    @Test func topicStartsReachChannelsAndTokens() {
+        var options = options(nodes: 1)
+        (options.plan, options.faults, options.names) = (.audiences, [], 1)
+        var world = World(seed: 1, options: options)
+        let report = world.live()
+        #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
+        let hasToken: Set<Bool> = Set(world.phones.filter { $0.name != nil }.map { $0.token != nil })
+        let guests: Int = world.fans.count { $0.isGuest && !$0.device.phones.isEmpty }
+        #expect(hasToken == [true, false] && guests > 0 && report.startsOwed > 0)
+    }
+
     /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
     @Test func aPauseThatNoClockShowsIsExcused() {
         var world = World(seed: 33_851, options: options(nodes: 3, chaos: 60_000))

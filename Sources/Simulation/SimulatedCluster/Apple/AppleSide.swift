@@ -34,7 +34,7 @@ struct AppleSide: Sendable {
     private var foreignRequests: Int32 = 0
     /// APNs' count of started activities at the last call of `takeStarted`.
     private var startsTaken = 0
-    private var tokensSeen = 0
+    private var activitiesSeen: Int = 0
     private var effects: [Effect] = []
 
     init(seed: UInt64, equalStampsAreShown: Bool) {
@@ -103,18 +103,21 @@ struct AppleSide: Sendable {
         (try? apns.addOrdinaryToken(bundleID: Self.bundle(app), device: device)).map { Array($0.utf8) }
     }
 
+    /// An activity that a start has begun. It has either a token or a channel.
+    typealias Started = (device: Int, activity: Int, token: [UInt8]?, channel: [UInt8]?)
+
     /// The activities started since the last call.
-    mutating func takeStarted() -> [(device: Int, activity: Int, token: [UInt8])] {
+    mutating func takeStarted() -> [Started] {
         guard apns.counters.started > startsTaken else { return [] }
         startsTaken = apns.counters.started
-        var started: [(device: Int, activity: Int, token: [UInt8])] = []
-        for token in apns.tokensIssuedByStarts[tokensSeen...] {
-            guard let activity = apns.activity(ofToken: token), let report = apns.report(ofActivity: activity) else {
-                continue
-            }
-            started.append((report.device, activity, Array(token.utf8)))
+        var started: [Started] = []
+        while let report = apns.report(ofActivity: activitiesSeen) {
+            activitiesSeen += 1
+            guard report.history.first?.event == .start else { continue }
+            let token: String? = apns.tokensIssuedByStarts.last { apns.activity(ofToken: $0) == report.index }
+            started.append(
+                (report.device, report.index, token.map { Array($0.utf8) }, report.channelID.map { Array($0.utf8) }))
         }
-        tokensSeen = apns.tokensIssuedByStarts.count
         return started
     }
 

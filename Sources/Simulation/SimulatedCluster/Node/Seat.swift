@@ -114,7 +114,7 @@ struct Seat: Sendable {
                 AccessControl.Grant(
                     apps: [producer.key.app],
                     prefixes: [producer.key.name, producer.partner?.key.name].compactMap { $0 },
-                    devices: [user], starts: [user])
+                    devices: [user], starts: [user], topics: ["t\(producer.index)."])
             )
         }
         let linter = AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))

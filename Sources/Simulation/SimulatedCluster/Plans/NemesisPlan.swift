@@ -46,6 +46,8 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case followers
     /// Data connections stall for a few seconds and then deliver what they held. No producer names a revision.
     case echoes
+    /// Starts name topics. Devices come late, are added, dismiss the activity and sign out.
+    case audiences
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
@@ -60,7 +62,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
-            .followers, .echoes:
+            .followers, .echoes, .audiences:
             []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]

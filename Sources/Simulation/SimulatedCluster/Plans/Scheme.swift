@@ -63,6 +63,10 @@ struct Scheme: Sendable {
     var clockSetAt = Int64.min / 2
     /// Counts the channel requests made only to grow the log.
     var channels = 0
+    /// When APNs last accepted a broadcast, by channel ID.
+    var lastBroadcasts: [[UInt8]: Int64] = [:]
+    /// The producers whose start records are being asked for.
+    var unreadRecords: Set<Int> = []
 
     init(plan: NemesisPlan, seed: UInt64) {
         self.plan = plan

@@ -34,6 +34,7 @@ extension World {
         case .echoes: plotEchoes()
         case .tokens: plotTokens()
         case .fallbacks: plotFallbacks()
+        case .audiences: plotAudiences()
         case .none, .budgets, .times, .expiry, .pairs, .limits, .memory, .followers: break
         }
     }

@@ -22,8 +22,12 @@ extension World {
         switch wish {
         case .register(let phone): phones[phone].askToRegister()
         case .unregister(let phone): phones[phone].requests += 1
-        case .device(let device), .deviceLeaves(let device): startDevices[device].requests += 1
-        case .publish, .channel, .ordinary, .status: break
+        case .device(let device), .deviceLeaves(let device):
+            startDevices[device].requests += 1
+            if !fans.isEmpty, fans[device].tokenAskedAt == nil { fans[device].tokenAskedAt = time }
+        case .fan(let fan, let request):
+            fans[fan].requests[request, default: Fan.Progress(askedAt: time)].attempts += 1
+        case .publish, .channel, .ordinary, .status, .records: break
         }
     }
 

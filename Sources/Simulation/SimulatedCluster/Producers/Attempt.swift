@@ -15,6 +15,9 @@ struct Attempt: Sendable {
         case ordinary(device: Int)
         /// Asks what became of an event, or of one half of an event for two names.
         case status(EventMark)
+        case fan(Int, Fan.Request)
+        /// Asks for the start records of an activity.
+        case records(producer: Int)
     }
 
     var wish: Wish

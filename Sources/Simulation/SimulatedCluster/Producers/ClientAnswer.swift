@@ -1,4 +1,5 @@
 internal import Codes
+internal import LiveActivity
 internal import Wire
 
 /// A node's answer to a request, reduced to what the simulated producer needs.
@@ -11,6 +12,7 @@ enum ClientAnswer: Sendable {
     case channel(id: [UInt8]?)
     /// What became of an event.
     case outcome(EventReport)
+    case records([StartView])
     /// Refused, but a retry may succeed.
     case later(String)
     /// Refused because a limit of names or tokens is reached.
@@ -24,6 +26,10 @@ enum ClientAnswer: Sendable {
         case .ack(let ack):
             self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)
         case .registered: self = .registered
+        case .activity(let report): self = .records(report.starts)
+        case .devices(_, let document):
+            let refused = (try? JSONValue(parsing: document.span))?["refused"]?.integer ?? 0
+            self = refused == 0 ? .registered : .later(String(decoding: document, as: UTF8.self))
         case .outcome(_, let report): self = .outcome(report)
         case .channel(let answer):
             self = .channel(id: answer.channels.first.flatMap { $0.channelID.isEmpty ? nil : Array($0.channelID.utf8) })

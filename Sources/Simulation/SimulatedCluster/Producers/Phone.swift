@@ -15,6 +15,7 @@ final class Phone {
     /// What the app calls the device, where the activity was started by push.
     let name: DeviceName?
     var isRegistered = false
+    var registeredAt: Int64 = .max
     /// Requests about the token since the last answer. If there were several, one may still be in flight.
     var requests = 0
     /// No request about its token is on its way.
@@ -32,7 +33,7 @@ final class Phone {
     /// The number of the newest event that APNs has accepted for it.
     private(set) var newestTaken = 0
     private(set) var isOnline = true
-    /// APNs was told that the token is dead.
+    /// It is owed no more events, for example because APNs was told that the token is dead.
     var isDead = false
     /// APNs may have stored an older message for this phone than the newest, or none. This known limitation exempts the
     /// phone from I17 until its next message arrives.
@@ -91,6 +92,8 @@ final class Phone {
     }
 
     // MARK: What reaches it
+
+    func missBroadcast() { mayBeBehind = true }
 
     func setOnline(_ isOnline: Bool, at time: Int64) {
         self.isOnline = isOnline

@@ -27,6 +27,9 @@ final class Producer {
     var endsNotBefore: Int64 = 0
     /// Whether its instances are started by push-to-start.
     let startsByPush: Bool
+    var startsByTopic: Bool = false
+    /// The start that began each instance.
+    private(set) var firstStarts: [Int: SimulatedEvent] = [:]
     /// Whether its events have a `revision`. Without one it sends each event until it is answered, and only then the
     /// next (Docs/Protocol/Producer.md 7).
     var namesRevisions = true
@@ -70,6 +73,7 @@ final class Producer {
     var waitsForStart = false
     /// When it made the end of each instance.
     var endedAt: [Int: Int64] = [:]
+    var endConfirmedAt: [Int: Int64] = [:]
     /// The channel's ID, for a channel; tokens are made for each instance.
     var channelID: [UInt8]?
     /// Since when it waits for an acknowledgement without getting any.
@@ -122,6 +126,7 @@ final class Producer {
     /// Notes when an instance was started or ended.
     func noteMade(_ event: SimulatedEvent, at time: Int64) {
         if event.kind == .start { startedAt[event.mark.instance] = time }
+        if event.kind == .start { firstStarts[event.mark.instance] = event }
         if event.kind == .end { endedAt[event.mark.instance] = time }
     }
 

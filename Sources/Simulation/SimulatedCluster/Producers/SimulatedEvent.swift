@@ -11,6 +11,8 @@ struct SimulatedEvent: Sendable {
     var notBefore: Int64?
     /// The world time from which it must not be sent, in milliseconds.
     var expiresAt: Int64?
+    /// A start that adds to an audience is not among the numbered events, so its alert has the number 0.
+    var isInvitation: Bool = false
 
     private static let opening = "{\"aps\":{"
 
@@ -25,13 +27,15 @@ struct SimulatedEvent: Sendable {
     private var attributes: String { kind == .start ? "\"attributes-type\":\"Score\",\"attributes\":{}," : "" }
 
     private var alert: String {
-        hasAlert ? "\"alert\":{\"title\":\"\(mark.instance)\",\"body\":\"\(mark.number)\"}," : ""
+        hasAlert ? "\"alert\":{\"title\":\"\(mark.instance)\",\"body\":\"\(isInvitation ? 0 : mark.number)\"}," : ""
     }
 
     /// The event as its producer sends it.
     func message(_ sequence: Int64, of producer: Producer) -> ProducerMessage? {
         guard let id = EventID(bytes: mark.eventID) else { return nil }
         let key = producer.key
+        let audience: Audience? =
+            kind == .start && producer.startsByTopic ? Audience(topics: Fan.topics(of: producer.index)) : nil
         let activity = producer.partner.flatMap { Target(app: key.app, kind: .activity, name: $0.key.name) }
         // An event for two names must not name an instance.
         let instance = activity == nil ? UInt32(mark.instance) : nil
@@ -44,7 +48,8 @@ struct SimulatedEvent: Sendable {
                 notBeforeMilliseconds: notBefore.map { SimulatedClock.start + $0 },
                 expiresAtMilliseconds: expiresAt.map { SimulatedClock.start + $0 },
                 receipts: ReceiptChecks.areWanted(mark), activity: activity,
-                user: kind == .start ? String(decoding: StartDevice.user(mark.producer), as: UTF8.self) : "",
-                fallback: kind == .start && producer.wantsFallbacks))
+                user: kind == .start && audience == nil
+                    ? String(decoding: StartDevice.user(mark.producer), as: UTF8.self) : "",
+                fallback: kind == .start && producer.wantsFallbacks, audience: audience))
     }
 }

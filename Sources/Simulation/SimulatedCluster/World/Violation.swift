@@ -64,6 +64,8 @@ package struct Violation: Hashable, Sendable {
         case namesAreKept = "I31"
         /// A follower gets an important event before anything newer, and a slow follower holds up no other.
         case followersAreServed = "I32"
+        /// A start reaches its audience in a way that each device supports, and nobody else.
+        case audienceIsStarted = "I33"
         /// Nothing rings twice.
         case ringsOnce = "P5"
         /// A request is answered in the end.

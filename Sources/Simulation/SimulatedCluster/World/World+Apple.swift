@@ -91,7 +91,8 @@ extension World {
     private mutating func noteAccepted(_ push: PushUnderWay) {
         noteArrival(push)
         if scheme.plan == .fallbacks { checkRing(push) }
-        guard let mark = EventMark(of: push.item) else { return }
+        guard !push.item.isSignOutEnd, let mark = EventMark(of: push.item) else { return }
+        if scheme.plan == .audiences { noteAcceptedForFans(push, mark) }
         let own = half(mark, isChannel: push.destination.kind == .channel)
         checks.receipts.accepted(own, push)
         if let problem = checks.receipts.contradiction(of: own) { fail(problem.0, nodes[push.node], problem.1) }

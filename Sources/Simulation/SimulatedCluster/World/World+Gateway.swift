@@ -43,9 +43,9 @@ extension World {
         switch wish {
         case .publish(let mark): producer(of: mark)
         case .register(let phone), .unregister(let phone): producers[phones[phone].producer]
-        case .device(let device), .deviceLeaves(let device), .ordinary(let device):
+        case .device(let device), .deviceLeaves(let device), .ordinary(let device), .fan(let device, _):
             producers[startDevices[device].producer]
-        case .channel(let producer): producers[producer]
+        case .channel(let producer), .records(let producer): producers[producer]
         case .status(let mark): producer(of: whole(mark))
         }
     }
@@ -83,6 +83,12 @@ extension World {
                 let id = EventID(bytes: whole(mark).eventID)
             else { return nil }
             return .status(StatusQuery(sequence: sequence, target: target, id: id))
+        case .fan(let fan, let request): return fans[fan].message(request, sequence, of: producer(of: wish))
+        case .records(let producer):
+            let key = producers[producer].key
+            return Target(app: key.app, kind: key.kind, name: key.name).map {
+                .activity(ActivityQuery(sequence: sequence, target: $0))
+            }
         }
     }
 

@@ -46,7 +46,9 @@ extension World {
     mutating func noteBroadcast(_ push: PushUnderWay) {
         guard faults.contains(.lostChannels), let mark = EventMark(in: push.item.payload) else { return }
         let (producer, id) = (producer(of: mark), push.destination.address)
-        guard id != producer.channelID, id != lostChannels[producer.index]?.replacement else { return }
+        guard !producer.startsByTopic, id != producer.channelID, id != lostChannels[producer.index]?.replacement else {
+            return
+        }
         guard let lost = lostChannels[producer.index], lost.replacement == nil, audience[push.destination] == nil,
             min(time, lost.until) - lost.since >= Self.missedMilliseconds
         else { return fail(.acceptedSurvives, nodes[push.node], "\(mark) goes to a channel that is not its name's") }

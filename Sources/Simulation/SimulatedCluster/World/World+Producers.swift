@@ -39,6 +39,7 @@ extension World {
         if scheme.plan == .pairs { makePairs() }
         if scheme.plan == .memory { makePauses() }
         if scheme.plan == .followers { prolongActivities() }
+        if scheme.plan == .audiences { shiftLoadToAudiences() }
     }
 
     /// Makes a producer that uses push-to-start. It continues after healing, so that some starts meet no faults. Every
@@ -52,7 +53,7 @@ extension World {
                 periodMilliseconds: isSlow ? dice.between(2_000, 5_000) : dice.between(300, 1_500),
                 stopsAt: options.chaosMilliseconds + options.restMilliseconds / 2,
                 endsPerMille: isSlow ? 300 : dice.between(40, 100), startsByPush: true))
-        addStartDevices(index)
+        if scheme.plan == .audiences { addFans(index) } else { addStartDevices(index) }
         plan(.publish(index), after: 2_000 + dice.below(2_000))
     }
 
@@ -94,6 +95,8 @@ extension World {
         case .ordinary(let device): startDevices[device].ordinarySince == nil
         case .channel(let producer): producers[producer].channelID == nil
         case .status(let mark): openQuestions[mark] != nil || lacksOutcome(mark)
+        case .fan(let fan, let request): fans[fan].requests[request]?.confirmedAt == nil
+        case .records(let producer): scheme.unreadRecords.contains(producer)
         }
     }
 
@@ -124,11 +127,14 @@ extension World {
             producer(of: mark).stay(with: attempt.entry)
             acknowledged(mark)
         case (.status(let mark), _): heardStatus(of: mark, answer, from: nodes[attempt.entry])
+        case (.fan(let fan, let request), _): answered(request, of: fans[fan], answer)
+        case (.records(let producer), .records(let records)): checkRecords(records, of: producers[producer])
         case (.publish(let mark), .never): producer(of: mark).refuse(mark)
         case (.register(let phone), .registered):
             let producer = producer(of: attempt.wish)
             producer.noteUse(at: attempt.sentAt)
             phones[phone].register(newestInstance: producer.instance)
+            phones[phone].registeredAt = time
         case (.unregister(let phone), .registered): left(phones[phone])
         case (.device(let device), .registered): startDevices[device].register(at: time)
         case (.deviceLeaves(let device), .registered): left(startDevices[device])
@@ -139,7 +145,7 @@ extension World {
         case (.register(let phone), .never): phones[phone].isDead = true
         case (.channel(let producer), .channel(let id?)): made(producers[producer], id)
         case (.channel, .never), (.unregister, .never), (.deviceLeaves, .never), (_, .later), (_, .channel),
-            (_, .acknowledged), (_, .registered), (_, .full), (_, .outcome):
+            (_, .acknowledged), (_, .registered), (_, .full), (_, .outcome), (_, .records), (.records, .never):
             plan(.retry(attempt.wish), after: dice.between(150, 500))
         }
     }
@@ -153,6 +159,7 @@ extension World {
         }
         let instance = producer.instance
         producer.acknowledge(mark)
+        if producer.instance != instance { producer.endConfirmedAt[instance] = time }
         if let partner = producer.partner { producers[partner.index].shareAcknowledgements(of: producer) }
         expectServed(mark)
         producer.waitsSince = producer.unanswered.isEmpty ? nil : time

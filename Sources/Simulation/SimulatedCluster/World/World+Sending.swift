@@ -70,6 +70,9 @@ extension World {
         if place.kind == .ordinaryToken {
             trace(node, "writes the fallback \(String(decoding: item.payload, as: UTF8.self))")
             checkLease(node)
+        } else if item.isSignOutEnd {
+            checkLease(node)
+            checkSignOutEnd(node, place)
         } else {
             checkWrite(node, place, item)
         }
@@ -102,6 +105,7 @@ extension World {
         checkPlace(node, mark.producer)
         checkAge(node, item)
         checkFollows(node, place, mark)
+        checkAudience(node, place, mark)
         checkTime(node, mark)
         checkExpiry(node, event)
         checkOrder(node, place, mark, item)

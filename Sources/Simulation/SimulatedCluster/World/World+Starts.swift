@@ -42,7 +42,9 @@ extension World {
                 index: phones.count, producer: mark.producer, instance: mark.instance, device: start.device,
                 activity: start.activity, token: start.token, name: device.name)
             device.phones[mark.instance] = phone.index
-            add(phone, at: Destination(kind: .token, app: producer(of: mark).app, address: start.token))
+            if !fans.isEmpty { began(phone, of: fans[device.index], channel: start.channel) }
+            guard let token = start.token else { continue }
+            add(phone, at: Destination(kind: .token, app: producer(of: mark).app, address: token))
             plan(.retry(.register(phone: phone.index)), after: dice.between(100, 3_000))
         }
     }
@@ -104,7 +106,8 @@ extension World {
                 if scheme.startsSufferedAt.contains(where: (at..<at + Self.startMilliseconds).contains) { continue }
                 checkFallbacks(producer.index, instance, startedAt: at)
                 for device in startDevices where device.producer == producer.index && !device.isDead {
-                    guard let since = device.registeredAt, since + Self.startMilliseconds <= at else { continue }
+                    let owedSince: Int64? = fans.isEmpty ? device.registeredAt : fans[device.index].owedSince(instance)
+                    guard let since = owedSince, since + Self.startMilliseconds <= at else { continue }
                     report.startsOwed += 1
                     guard device.phones[instance] == nil else { continue }
                     return fail(

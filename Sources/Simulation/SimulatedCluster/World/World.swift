@@ -47,6 +47,8 @@ struct World {
     var producers: [Producer] = []
     var phones: [Phone] = []
     var startDevices: [StartDevice] = []
+    /// In the plan `audiences`, one for each of `startDevices`.
+    var fans: [Fan] = []
     /// Phones by destination.
     var audience: [Destination: [Phone]] = [:]
     /// The important event that is watched, by producer.
@@ -204,6 +206,7 @@ struct World {
         // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
         for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
+        if violation == nil { checkFans() }
         if violation == nil { askStatuses() }
         report.milliseconds = time
         report.traceHash = hash.value
