@@ -28,7 +28,7 @@ def start_users(producer: Producer, stop: threading.Event) -> int:
         fields = {"user": f"user-{count}", "device": "phone", "kind": "start", "attributes_type": "Match"}
         token = workload.token(workload.START_TOKEN, count)
         producer.request("devices/tokens", workload.encode(fields | {"token": token}))
-        producer.publish(f"ride-{count}", workload.start(), f"user=user-{count}")
+        producer.publish(f"ride-{count}", workload.start(), f"event=start&user=user-{count}")
         count += 1
     return count
 
