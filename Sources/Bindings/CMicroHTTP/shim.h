@@ -88,7 +88,12 @@ static void crl_http_notify(void *cls, struct MHD_Connection *connection, void *
 }
 static void *crl_http_begin(void *cls, const char *target, struct MHD_Connection *connection) {
     struct crl_http_callbacks *callbacks = (struct crl_http_callbacks *)cls;
-    return callbacks->begin(callbacks->context, target, connection, crl_http_remembered(connection));
+    void *request = callbacks->begin(callbacks->context, target, connection, crl_http_remembered(connection));
+    // `begin` has copied the target. The library would now parse the query too, and with a few hundred parameters run
+    // out of connection memory and never respond. So the query is emptied in the library's own, writable, read buffer.
+    char *query = target ? strchr((char *)target, '?') : NULL;
+    if (query) query[1] = '\0';
+    return request;
 }
 static enum MHD_Result crl_http_handle(void *cls, struct MHD_Connection *connection, const char *url,
                                        const char *method, const char *version, const char *bytes, size_t *count,

@@ -13,6 +13,9 @@ enum ObjectBody {
         do throws(JSONFault) {
             try JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: 1 << 16)) { members.append($0) }
         } catch {
+            if error.reason == .tooLarge {
+                return HTTPAnswer(refusing: .malformed, "The object has \(body.count) bytes; the limit is 65536")
+            }
             return HTTPAnswer(invalidJSON: error, in: body)
         }
         var missing = Set(known.filter(\.isRequired).map(\.name))
