@@ -42,6 +42,14 @@ import Wire
         #expect(html.contains("<strong>2</strong> <span>failed: BadDeviceToken") && html.contains("&lt;b&gt;"))
     }
 
+    @Test func anEmptyTopicIsACauseUntilADeviceFollowsIt() {
+        func start(_ counts: JSONValue) -> JSONValue {
+            ["names": [["event": "start", "outcome": "failed", "reason": "no-follower", "start_counts": counts]]]
+        }
+        #expect(why(start(["known": 0])).text.contains("No device followed the topics"))
+        #expect(why(start(["channel": 1])).text.contains("registered after it was due"))
+    }
+
     @Test func noAllClearWithoutEvidence() {
         let cases: [(JSONValue, String)] = [
             (["is_whole": false, "found": [Self.token]], "incomplete"),

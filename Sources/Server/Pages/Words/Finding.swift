@@ -118,6 +118,16 @@ extension Finding {
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",
                 advice: "Publish the start again with a new event ID. On release 0.2, end the activity first.")
         }
+        // A start keeps the outcome of its first pass, although devices can be started later.
+        if key.event == "start", key.reason == "no-follower" || key.reason == "no-start-token" {
+            let reached: [String] = ["pending", "overdue", "joined", "channel", "dismissed", "ended"]
+            if reached.contains(where: { key.details.figure("start_counts", $0) > 0 }) { return nil }
+        }
+        if key.event == "start", key.reason == "no-follower" {
+            return Finding(
+                fact: "No device followed the topics of \(key.link) when its start was due.",
+                advice: "Check each topic with `carillon topic show`. Devices that follow one later are still started.")
+        }
         if let miss = key.miss {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return Finding(
@@ -180,6 +190,8 @@ extension Finding {
                 "The \(event) is pending: \(key.wait)."
             } else if key.outcome == "apns_accepted" {
                 "APNs accepted the \(event)\(age)."
+            } else if key.event == "start", key.outcome == "failed" {
+                "APNs accepted the \(event) for devices that registered after it was due."
             } else {
                 "No response from APNs is on record for the \(event)\(age)."
             }
