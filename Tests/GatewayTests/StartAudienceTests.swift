@@ -7,11 +7,9 @@ import Wire
 
 /// Starts with topics, several recipients and translated alerts: permissions, lint and size.
 @Suite struct StartAudienceTests {
-    private let node: LoneNode = LoneNode {
-        let grant = AccessControl.Grant(
-            apps: ["shop"], prefixes: [""], devices: [], starts: ["fan-"], topics: ["team."])
-        $0.access = AccessControl(producers: ["scores": grant], admins: [:], insecure: false)
-    }
+    private let linters: AppLinters = AppLinters([
+        [AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]
+    ])
     private static let fields: String = #""event":"start","attributes-type":"T","attributes":{},"alert":{"title":"a"}"#
 
     private func event(
@@ -24,7 +22,7 @@ import Wire
     }
 
     private func review(_ publish: Publish) -> EventReview {
-        EventReview(publish, app: 0, node.gateway.settings.linters, nowMilliseconds: 1_790_000_000_000)
+        EventReview(publish, app: 0, linters, nowMilliseconds: 1_790_000_000_000)
     }
 
     private func nack(_ publish: Publish) -> Nack? {
@@ -32,6 +30,11 @@ import Wire
     }
 
     @Test func everyUserAndTopicNeedsPermissionAlsoWhenForwarded() throws {
+        let node: LoneNode = LoneNode {
+            let grant = AccessControl.Grant(
+                apps: ["shop"], prefixes: [""], devices: [], starts: ["fan-"], topics: ["team."])
+            $0.access = AccessControl(producers: ["scores": grant], admins: [:], insecure: false)
+        }
         let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
         _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
         let forbidden: [Audience] = [

@@ -5,7 +5,7 @@ internal import Loops
 internal import Telemetry
 internal import Wire
 
-/// Publishes the match to the channel and the activity, and tracks the outcome of each event.
+/// Publishes the match to its activity, and tracks the outcome of each event.
 ///
 /// `say` runs on the demo's thread; results and receipts arrive on other threads.
 final class Commentary: Sendable {
@@ -19,8 +19,9 @@ final class Commentary: Sendable {
         var outcomes: [Outcome: Int] = [:]
         var ackNanoseconds = LatencyHistogram()
         var apnsNanoseconds = LatencyHistogram()
-        /// The last acknowledged ball of channel and activity.
-        var lastAcknowledged: [Key.Kind: Int] = [:]
+        /// The last acknowledged ball.
+        var lastAcknowledged: Int = 0
+        fileprivate var endTag: UInt64 = 0
         fileprivate var sentAt: [UInt64: Int64] = [:]
     }
 
@@ -28,15 +29,15 @@ final class Commentary: Sendable {
     private let client: CarillonProducer
     private let app: String
     let bundleID: String
-    let channel: Target
     let activity: Target
     private static let name = "match/ipl-2024-final"
+    static let topics: [String] = ["team.srh", "team.kkr"]
 
     init(_ cluster: DemoCluster) throws(Fault) {
-        guard let channel = Target(app: cluster.app, kind: .channel, name: Self.name),
-            let activity = Target(app: cluster.app, kind: .activity, name: Self.name)
-        else { throw Fault(.internalTrouble) }
-        (self.channel, self.activity) = (channel, activity)
+        guard let activity = Target(app: cluster.app, kind: .activity, name: Self.name) else {
+            throw Fault(.internalTrouble)
+        }
+        self.activity = activity
         (app, bundleID) = (cluster.app, cluster.bundleID)
         let ledger = Lock(Ledger())
         self.ledger = ledger
@@ -62,29 +63,42 @@ final class Commentary: Sendable {
 
     // MARK: The control plane
 
-    /// Makes the channel and returns its ID.
-    func openChannel() async throws(Refusal) -> String {
-        let answer = try await client.channel(
-            ChannelRequest(
-                sequence: 0, action: .create, app: app, channel: Self.name, storage: .mostRecent))
-        return answer.channels.first?.channelID ?? ""
-    }
-
-    /// Registers tokens of the activity.
-    func register(_ tokens: [String]) async throws(Refusal) {
-        for text in tokens {
-            guard let token = PushToken(text) else { continue }
-            try await client.register(Registration(sequence: 0, target: activity, token: token))
+    /// Registers devices with their topics and push-to-start tokens.
+    func register(_ devices: [DeviceRegistration]) throws(Fault) {
+        let result = try Waiting.value { [self] () async throws(Refusal) in
+            try await client.register(devices: devices, app: app)
         }
+        if let failure = result.errors.first { throw failure.fault }
     }
 
-    /// What the node says of the last event of a key; waits up to five seconds for it to be final, because a phone
+    /// Registers update tokens of the activity.
+    func register(_ tokens: [TokenRegistration]) throws(Fault) {
+        let result = try Waiting.value { [self] () async throws(Refusal) in
+            try await client.register(tokens: tokens, activity: activity)
+        }
+        if let failure = result.errors.first { throw failure.fault }
+    }
+
+    /// Starts the match for the followers of both teams.
+    func start(_ payload: [UInt8]) throws(Fault) {
+        guard let id = EventID("toss") else { throw Fault(.internalTrouble) }
+        let start = Publish(target: activity, id: id, payload: payload, audience: Audience(topics: Self.topics))
+        _ = try Waiting.value { [self] () async throws(Refusal) in try await client.publish(start) }
+    }
+
+    /// The cluster's count of the starts.
+    func funnel() throws(Fault) -> FunnelView {
+        let report = try Waiting.value { [self] () async throws(Refusal) in try await client.activity(activity) }
+        return report.funnel ?? FunnelView()
+    }
+
+    /// What the node says of an event; waits up to five seconds for it to be final, because a phone
     /// shows a state before APNs' answer is back.
-    func finalOutcome(_ target: Target, ball: Int) async throws(Refusal) -> Outcome {
+    func finalOutcome(ball: Int) async throws(Refusal) -> Outcome {
         guard let id = EventID("ball-\(ball)") else { return .unknown }
         let deadline = Clock.bootMilliseconds() + 5000
         while true {
-            let outcome = try await client.status(target, id: id).outcome
+            let outcome = try await client.status(activity, id: id).outcome
             if outcome.isFinal || Clock.bootMilliseconds() > deadline { return outcome }
             try? await Task.sleep(nanoseconds: 50_000_000)
         }
@@ -94,23 +108,20 @@ final class Commentary: Sendable {
 
     // MARK: Events
 
-    /// Publishes one event for both keys; false when the client has no room.
+    /// Announces the ball that ends the match.
+    func expectEnd(ball: Int) { ledger.withLock { $0.endTag = UInt64(ball) } }
+
+    /// Publishes one event; false when the client has no room.
     func say(_ payload: [UInt8], ball: Int, important: Bool) -> Bool {
         guard let id = EventID("ball-\(ball)") else { return false }
         let now = Clock.monotonicNanoseconds()
-        let events = [channel, activity].enumerated().map { index, target in
-            (
-                tag: UInt64(ball) << 1 | UInt64(index),
-                event: Publish(
-                    sequence: 0, target: target, id: id, payload: payload, important: important,
-                    revision: Int64(ball), receipts: true)
-            )
-        }
+        let event = Publish(
+            target: activity, id: id, payload: payload, important: important, revision: Int64(ball), receipts: true)
         ledger.withLock { ledger in
-            for event in events { ledger.sentAt[event.tag] = now }
-            ledger.published += events.count
+            ledger.sentAt[UInt64(ball)] = now
+            ledger.published += 1
         }
-        return client.submit(events)
+        return client.submit([(tag: UInt64(ball), event: event)])
     }
 }
 
@@ -120,9 +131,10 @@ extension Commentary.Ledger {
         case .success:
             acknowledged += 1
             if let sent = sentAt[result.tag] { ackNanoseconds.record(now - sent) }
-            let kind: Key.Kind = result.tag & 1 == 0 ? .channel : .activity
-            lastAcknowledged[kind] = max(lastAcknowledged[kind] ?? 0, Int(result.tag >> 1))
+            lastAcknowledged = max(lastAcknowledged, Int(result.tag))
         case .failure(let refusal) where refusal.fault.code == .superseded: overtaken += 1
+        // After a failover, the end can overtake the retries of earlier balls.
+        case .failure(let refusal) where refusal.fault.code == .ended && result.tag < endTag: overtaken += 1
         case .failure(let refusal): refused.append(refusal.description)
         }
     }
@@ -130,7 +142,6 @@ extension Commentary.Ledger {
     fileprivate mutating func note(_ report: EventReport, _ now: Int64) {
         outcomes[report.outcome, default: 0] += 1
         guard report.outcome == .apnsAccepted, let ball = Int(report.id.description.dropFirst(5)) else { return }
-        let tag = UInt64(ball) << 1 | (report.key.kind == .channel ? 0 : 1)
-        if let sent = sentAt[tag] { apnsNanoseconds.record(now - sent) }
+        if let sent = sentAt[UInt64(ball)] { apnsNanoseconds.record(now - sent) }
     }
 }

@@ -5,6 +5,7 @@ internal import Loops
 internal import Overview
 internal import SimulatedAPNs
 internal import Terminal
+internal import Wire
 
 /// One run of the demo from the start of its processes to the verdict.
 final class Demo {
@@ -34,20 +35,18 @@ final class Demo {
         watch.start()
         try waitForNodes(watch)
         if let console { screen.note("Watch it in a browser: \(console)") }
-        let channelID = try Waiting.value { () async throws(Refusal) in try await commentary.openChannel() }
-        let crowd = try Crowd(plan, control, channelID: channelID, commentary)
+        let crowd = try Crowd(plan, control, commentary)
+        let channelID: String = try start(commentary, crowd)
         if let sabotage = plan.sabotage.flatMap(Faults.Sabotage.init(rawValue:)) {
             try control.setFaults([.sabotage(sabotage)])
             screen.note("Sabotage: \(sabotage.rawValue). The final checks should fail.")
         }
-        screen.note(
-            "Channel match/ipl-2024-final: \(plan.channelDevices) subscribers, plus \(plan.tokenDevices) by token.")
         let view = DemoView(screen: screen, plan: plan, control: control, channelID: channelID, commentary, watch)
         let takeOver = try TakeOver(
-            cluster, control, channelID: channelID, target: commentary.channel, screen)
+            cluster, control, channelID: channelID, target: commentary.activity, screen)
         try play(commentary, crowd, view, takeOver)
         screen.close()
-        let verdict = try Promises(control, channelID: channelID, commentary, board, wickets: wickets)
+        let verdict = try Promises(control, crowd, commentary, board, wickets: wickets)
             .check(screen, takeOver)
         watch.stop()
         takeOver.close()
@@ -66,6 +65,18 @@ final class Demo {
         }
         guard cluster.nodes.count > 1 else { return }
         screen.note("\(cluster.nodes.count) nodes are ready; \(watch.coordinator) is the coordinator.")
+    }
+
+    /// Starts the match by topic, and returns the ID of the channel that the cluster has created for it.
+    private func start(_ commentary: Commentary, _ crowd: Crowd) throws(Fault) -> String {
+        try commentary.start(MatchPayload.start(board))
+        try crowd.awaitStarts()
+        let funnel: FunnelView = try commentary.funnel()
+        guard !funnel.channelID.isEmpty else { throw Fault(.channelFailed, "the start did not get a channel") }
+        screen.note(
+            "One start for \(Commentary.topics.joined(separator: " and ")) targeted \(funnel.targeted) phones. "
+                + "Those on iOS 18 use a channel, and \(funnel.tokenReported) on iOS 17 reported a token.")
+        return funnel.channelID
     }
 
     /// Publishes ball after ball, evenly over the time of the plan, then the end.
@@ -88,7 +99,9 @@ final class Demo {
             Waiting.pause(milliseconds: 20)
         }
         try crowd.change(at: 1)
+        try crowd.awaitStarts()
         board.finish()
+        commentary.expectEnd(ball: board.ball)
         try hand(MatchPayload.end(board), important: true, commentary)
         try awaitTakeOver(takeOver)
         try view.settle(board)

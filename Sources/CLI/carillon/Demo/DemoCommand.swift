@@ -9,17 +9,18 @@ enum DemoCommand {
         "demo", "Replay a cricket match through a cluster to simulated phones.",
         details: """
             Starts an APNs simulator and three nodes on loopback with new keys, and publishes every ball of the 2024 \
-            Indian Premier League final (data from Cricsheet, match 1426312). During the second innings, it kills \
-            the node that owns the channel with SIGKILL, then restarts it. Exits with status 0 if every online device \
+            Indian Premier League final (data from Cricsheet, match 1426312). One start reaches the followers of \
+            both teams: by a channel on iOS 18, and by tokens on iOS 17. During the second innings, it kills \
+            the node that owns the match with SIGKILL, then restarts it. Exits with status 0 if every online device \
             shows the final score, no device reverted to an older state, no acknowledged event was lost, no alert \
-            was duplicated and the channel failed over; otherwise with status 1. With --existing, it uses the \
+            was duplicated and the match failed over; otherwise with status 1. With --existing, it uses the \
             configured cluster, whose simulator must be running with the schemas in Deploy/match.json.
             """,
         options: [
             .flag("plain", "Print lines instead of a live view; for pipes and CI."),
             .integer("seconds", 5...3600, "How long the match takes.").fallback("60"),
-            .integer("devices", 1...1_000_000, "Devices subscribed to the channel.").fallback("3000"),
-            .integer("tokens", 1...10_000, "Devices with their own update token.").fallback("300"),
+            .integer("devices", 1...1_000_000, "Devices on iOS 18, which use the channel.").fallback("3000"),
+            .integer("tokens", 1...10_000, "Devices on iOS 17, which use update tokens.").fallback("300"),
             .integer("nodes", 1...9, "Cluster size; one node is killed if there are several.").fallback("3"),
             .flag("no-kill", "Do not kill a node."),
             .word("sabotage", DemoPlan.sabotages, "Inject a fault that the final checks must detect."),

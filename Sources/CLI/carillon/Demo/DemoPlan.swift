@@ -8,7 +8,7 @@ struct DemoPlan {
     let offlinePercent: Int
     let latePercent: Int
     let sabotage: String?
-    /// Whether the owner of the channel is killed on the way.
+    /// Whether the owner of the match is killed on the way.
     var kills = true
 
     /// Devices that join when the match is half over.

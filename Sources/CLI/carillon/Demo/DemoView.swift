@@ -125,7 +125,7 @@ final class DemoView {
                 + "\(node.figure("admit", "deferred_by_channel")), by app rate limit "
                 + "\(node.figure("admit", "deferred_by_app"))",
             "match    \(Bar.text(Double(elapsed) / Double(plan.seconds * 1000), columns: 24))  "
-                + "ball \(ledger.published / 2)",
+                + "ball \(ledger.published)",
         ].map { TextWidth.cut($0, to: columns) }
     }
 }

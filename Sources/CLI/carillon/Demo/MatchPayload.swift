@@ -14,6 +14,10 @@ enum MatchPayload {
           "monotone": "ball"}}}
         """
 
+    static func start(_ board: Scoreboard) -> [UInt8] {
+        payload(board, event: "start", alert: "The final is under way")
+    }
+
     static func update(_ board: Scoreboard, alert: String?) -> [UInt8] {
         payload(board, event: "update", alert: alert)
     }
@@ -28,6 +32,11 @@ enum MatchPayload {
         json.name("aps")
         json.beginObject()
         json.member("event", event)
+        if event == "start" {
+            json.member("attributes-type", attributesType)
+            json.name("attributes")
+            json.value(.object([]))
+        }
         json.name("content-state")
         json.beginObject()
         json.member("ball", Int64(board.ball))

@@ -9,13 +9,13 @@ internal import Wire
 /// Checks the promises at the end of the demo against what the simulated devices saw.
 struct Promises {
     private let control: SimulatorControl
-    private let channelID: String
+    private let crowd: Crowd
     private let commentary: Commentary
     private let board: Scoreboard
     private let wickets: Int
 
-    init(_ control: SimulatorControl, channelID: String, _ commentary: Commentary, _ board: Scoreboard, wickets: Int) {
-        (self.control, self.channelID, self.commentary) = (control, channelID, commentary)
+    init(_ control: SimulatorControl, _ crowd: Crowd, _ commentary: Commentary, _ board: Scoreboard, wickets: Int) {
+        (self.control, self.crowd, self.commentary) = (control, crowd, commentary)
         (self.board, self.wickets) = (board, wickets)
     }
 
@@ -25,16 +25,20 @@ struct Promises {
         let ended = try reached(.ended)
         let state = try control.state()
         let ledger = commentary.state
-        let lost = try lostEvents(ledger)
+        let lost = try lostEvent(ledger)
+        let startProblem: String? = try crowd.startProblem()
         let devices = "\(state.devicesOnline) of \(state.devices) devices are online"
         screen.note("")
         screen.note("\(board.line). \(board.result).")
         screen.note(
             "\(ledger.published) events published, \(ledger.acknowledged) acknowledged, "
                 + "\(state.counter("accepted")) requests accepted by APNs, \(state.counter("delivered")) deliveries, "
-                + "\(state.counter("rings")) alerts for \(wickets) wickets and the result.")
+                + "\(state.counter("rings")) alerts for the start, \(wickets) wickets and the result.")
         let verdicts =
             [
+                verdict(
+                    screen, startProblem == nil, "there was one start per device, including late followers",
+                    startProblem ?? ""),
                 verdict(
                     screen, final == nil && ended == nil,
                     "every online device shows the final score and has ended (\(devices))",
@@ -43,7 +47,7 @@ struct Promises {
                 verdict(
                     screen, state.counter("went_back") == 0, "no device reverted to an older state",
                     state.counter("went_back")),
-                verdict(screen, lost.isEmpty, "no acknowledged event was lost", lost.joined(separator: ", ")),
+                verdict(screen, lost == nil, "no acknowledged event was lost", lost ?? ""),
                 verdict(
                     screen, state.counter("rang_twice") == 0, "no alert was duplicated", state.counter("rang_twice")),
                 verdict(
@@ -65,7 +69,7 @@ struct Promises {
         return [
             verdict(
                 screen, takeOver.wasTakenOver,
-                "the channel failed over to \(takeOver.successor) (time to the next update: \(gap))"),
+                "the match failed over to \(takeOver.successor) (time to the next update: \(gap))"),
             verdict(
                 screen, reasons.isEmpty, "the killed node rejoined and the cluster is healthy",
                 reasons.joined(separator: "; ")),
@@ -83,20 +87,12 @@ struct Promises {
         }
     }
 
-    /// Keys whose last acknowledged event did not reach APNs, or that were not acknowledged to the end.
-    private func lostEvents(_ ledger: Commentary.Ledger) throws(Fault) -> [String] {
-        var lost: [String] = []
-        for (kind, target) in [(Key.Kind.channel, commentary.channel), (.activity, commentary.activity)] {
-            let last = ledger.lastAcknowledged[kind] ?? 0
-            let commentary = commentary
-            let outcome = try Waiting.value { () async throws(Refusal) in
-                try await commentary.finalOutcome(target, ball: last)
-            }
-            if last != board.ball || outcome != .apnsAccepted {
-                lost.append("\(kind.name): ball \(last) of \(board.ball), \(outcome.rawValue)")
-            }
-        }
-        return lost
+    /// Describes the loss if the last event was not acknowledged or did not reach APNs.
+    private func lostEvent(_ ledger: Commentary.Ledger) throws(Fault) -> String? {
+        let (commentary, last) = (commentary, ledger.lastAcknowledged)
+        let outcome = try Waiting.value { () async throws(Refusal) in try await commentary.finalOutcome(ball: last) }
+        guard last != board.ball || outcome != .apnsAccepted else { return nil }
+        return "ball \(last) of \(board.ball), \(outcome.rawValue)"
     }
 
     private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ count: Int) -> Bool {

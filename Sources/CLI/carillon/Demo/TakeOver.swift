@@ -7,7 +7,7 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// Kills the owner of the match's channel in the middle of the second innings, watches the take-over, and restarts the
+/// Kills the owner of the match in the middle of the second innings, watches the take-over, and restarts the
 /// killed node.
 final class TakeOver {
     private enum State {
@@ -55,11 +55,11 @@ final class TakeOver {
     /// Whether there was a kill.
     var hasKilled: Bool { !victim.isEmpty }
 
-    /// Kills the channel's current owner.
+    /// Kills the match's current owner.
     func strike() throws(Fault) {
         guard case .waiting = state else { return }
         guard let owner = owner()?.name else {
-            screen.note("Skipping the failover: no node reported the channel's owner.")
+            screen.note("Skipping the failover: no node reported the match's owner.")
             return
         }
         acceptedBefore = try control.channel(channelID).accepted

@@ -96,6 +96,7 @@ enum ControlReport {
             Member("ended", .bool(report.hasEnded)),
             Member("stamp", report.stampSeconds.map { .integer($0) } ?? .null),
             Member("shown_at_ms", .integer(report.shownAtMilliseconds)), Member("state", state(report.state)),
+            Member("alert", state(report.alert)),
             Member("rings", .integer(Int64(report.rings))), Member("rang_twice", .integer(Int64(report.rangTwice))),
             Member("went_back", .integer(Int64(report.wentBack))),
             Member("decode_failures", .integer(Int64(report.decodeFailures))),

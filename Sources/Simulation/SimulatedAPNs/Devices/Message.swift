@@ -14,6 +14,8 @@ public final class Message: Sendable {
     public let stateHash: UInt64
     /// Identity of what rings: a hash of the alert and the content; nil when the message does not ring.
     public let ring: UInt64?
+    /// Bytes of `alert` as they came; empty when absent.
+    public let alert: [UInt8]
     /// When APNs accepted it, milliseconds since 1970.
     public let acceptedAtMilliseconds: Int64
     /// Whether the content state decodes, for each schema that the receivers use.
@@ -28,7 +30,7 @@ public final class Message: Sendable {
     }
 
     init(
-        sequence: UInt64, event: EventKind?, stampSeconds: Int64?, state: [UInt8], ring: UInt64?,
+        sequence: UInt64, event: EventKind?, stampSeconds: Int64?, state: [UInt8], ring: UInt64?, alert: [UInt8],
         acceptedAtMilliseconds: Int64, verdicts: [Verdict]
     ) {
         self.sequence = sequence
@@ -37,6 +39,7 @@ public final class Message: Sendable {
         self.state = state
         self.stateHash = contentHash(state)
         self.ring = ring
+        self.alert = alert
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
         self.verdicts = verdicts
     }
@@ -44,7 +47,7 @@ public final class Message: Sendable {
     /// A copy of the message with the verdict of one more schema.
     func judged(by verdict: Verdict) -> Message {
         Message(
-            sequence: sequence, event: event, stampSeconds: stampSeconds, state: state, ring: ring,
+            sequence: sequence, event: event, stampSeconds: stampSeconds, state: state, ring: ring, alert: alert,
             acceptedAtMilliseconds: acceptedAtMilliseconds, verdicts: verdicts + [verdict])
     }
 

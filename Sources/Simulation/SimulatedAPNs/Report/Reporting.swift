@@ -42,7 +42,8 @@ extension SimulatedAPNs {
             index: index, device: activity.device, isOnline: devices[activity.device].isOnline,
             bundleID: activity.bundleID, channelID: channelID, hasEnded: activity.hasEnded,
             stampSeconds: activity.stampSeconds, shownAtMilliseconds: activity.shownAtMilliseconds,
-            state: activity.shown?.state ?? [], rings: activity.rings, rangTwice: activity.rangTwice,
+            state: activity.shown?.state ?? [], alert: activity.shown?.alert ?? [], rings: activity.rings,
+            rangTwice: activity.rangTwice,
             wentBack: activity.wentBack, decodeFailures: activity.decodeFailures, history: activity.history)
     }
 

@@ -111,6 +111,8 @@ public struct ActivityReport: Hashable, Sendable {
     public var shownAtMilliseconds: Int64
     /// State shown, as it came.
     public var state: [UInt8]
+    /// The alert that came with that state; empty if it had none.
+    public var alert: [UInt8]
     /// Alerts that rang.
     public var rings: Int
     /// Times it rang again for the same alert and content.

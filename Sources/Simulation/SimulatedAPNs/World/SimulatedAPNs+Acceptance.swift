@@ -96,7 +96,7 @@ extension SimulatedAPNs {
         sequence += 1
         return Message(
             sequence: sequence, event: reading.event, stampSeconds: reading.stampSeconds, state: reading.state,
-            ring: reading.ring, acceptedAtMilliseconds: now,
+            ring: reading.ring, alert: reading.alert, acceptedAtMilliseconds: now,
             verdicts: used.map { verdict($0, reading.state, reading.alertIsFlat) })
     }
 
