@@ -97,7 +97,7 @@ def main(old: Path, new: Path) -> None:
         check("CRL-S102" in nodes.log("n3"), "0.2 refuses the upgraded data directory")
         shutil.rmtree(nodes.directory / "data/n3")
         nodes.start("n3")
-        wait_for("0.2 to report node-left-behind", lambda: "node-left-behind" in nodes.log("n3"), pause=0.2)
+        wait_for("0.2 to report node-left-behind", lambda: "CRL-T129" in nodes.log("n3"), pause=0.2)
         producer.publish("match", workload.update(goals=1))
         wait_for("a broadcast", lambda: record.reached[1])
         print("ok: 0.2 with an empty directory stays out, and the cluster still delivers")
