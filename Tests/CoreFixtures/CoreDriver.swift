@@ -33,10 +33,13 @@ package struct CoreDriver {
     private var lastOrigin: UInt64 = 0
 
     /// Outcomes are written at once unless a test asks otherwise, so that `commit` makes everything durable.
-    package init(settings: OwnerSettings = OwnerSettings(apps: ["shop"]), settlementMilliseconds: Int64 = 0) {
+    package init(
+        settings: OwnerSettings = OwnerSettings(apps: ["shop"]), settlementMilliseconds: Int64 = 0,
+        admission: AdmissionSettings = AdmissionSettings()
+    ) {
         self.settings = settings
         self.settings.settlementMilliseconds = settlementMilliseconds
-        core = OwnerCore(settings: self.settings)
+        core = OwnerCore(settings: self.settings, admission: admission)
         open()
     }
 

@@ -102,6 +102,7 @@ extension Gateway {
                 key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
                 atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
         report.mayHaveArrived = receipt.mayHaveArrived && report.isMoved
+        report.isDemoted = receipt.isDemoted
         if Self.isForwarded(origin) {
             guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
             tell(call, .message(.receipt(report)), isAnswer: false)

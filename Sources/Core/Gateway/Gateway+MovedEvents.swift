@@ -39,9 +39,10 @@ extension Gateway {
             || EventOutcome.failed(reason: said.reason).blamesSettings
         let deniesArrival = said.outcome == .failed ? !isRefused : [.expired, .superseded].contains(said.outcome)
         if event.mayHaveArrived, deniesArrival { said = (.unknown, EventReport.movedReason, .init()) }
-        let report = EventReport(
+        var report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
             atMilliseconds: event.askedAtMilliseconds, counts: said.counts)
+        if case .outcome(_, let status) = answer { report.isDemoted = status.isDemoted }
         effects.append(.receipt(.message(.receipt(report)), to: session.connection))
     }
 }

@@ -71,6 +71,12 @@ import Testing
         #expect(change.settings.delivery.loops == 1)
     }
 
+    @Test func theClusterCeilingAppliesAtOnce() throws {
+        let change = try change(base, base + "[budget.app]\ncluster_per_second = 50\n")
+        #expect(change.changed == ["budget.app.cluster_per_second"] && change.waiting.isEmpty)
+        #expect(change.settings.clusterPerSecond(of: change.settings.apps[0]) == 50)
+    }
+
     /// Nodes tell each other where they are.
     @Test func otherNodesCountOnlyWhereTheyVote() throws {
         let text = Settings.defaultFile(nodes: 3)

@@ -28,7 +28,7 @@ extension Decoder {
         case .success(.lint(let target)):
             return flaw(
                 of: HTTPAnswer(linting: request.body, for: target, PayloadLinter(), nowMilliseconds: requestTime))
-        case .success(.receipts), .success(.changes): return nil
+        case .success(.receipts), .success(.changes), .success(.budget): return nil
         }
     }
 

@@ -78,7 +78,11 @@ enum EventCommand {
                 "destinations": .count(counts.destinations), "reached": .count(counts.reached),
                 "superseded": .count(counts.superseded), "expired": .count(counts.expired),
                 "failed": .count(counts.failed), "gone": .count(counts.gone), "unknown": .count(counts.unknown),
+                "demoted": .bool(report.isDemoted),
             ])
+        if report.isDemoted {
+            program.console.say("Demoted to priority 5: \(report.key) has used its budget.app.priority_10_per_hour.")
+        }
         return .success
     }
 }

@@ -60,6 +60,9 @@ struct NewCluster {
             key_id = "\(keyID)"
             key_file = "\(keyFile)"
 
+            [budget.app]
+            priority_10_per_hour = 60   # per activity; further plain updates go at priority 5
+
             # Your backend. Its HTTP token is in \(Self.tokenFile).
             [producer.\(Self.producer)]
             apps = ["\(app)"]

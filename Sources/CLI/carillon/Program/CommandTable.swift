@@ -37,6 +37,7 @@ enum CommandTable {
         (LintCommand.command, LintCommand.run),
         (SchemaCommand.command, SchemaCommand.run),
         (StatusCommand.command, StatusCommand.run),
+        (BudgetCommand.command, BudgetCommand.run),
         (ReloadCommand.command, ReloadCommand.run),
         (MembersCommand.command, MembersCommand.run),
         (ShardsCommand.command, ShardsCommand.run),

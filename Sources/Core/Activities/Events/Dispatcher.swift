@@ -129,6 +129,7 @@ final class Dispatcher {
         if sending.isEnd, sending === name.newest { starts.noteEnd(of: name) }
         guard !sending.isSettled else { return }
         let followers = name.release(sending, now: now)
+        if !sending.isUnoffered { scheduler.chargePriority(sending, of: name) }
         offer(sending, of: name, to: isBulk ? followers.furthestBehindFirst : followers)
         guard sending.isUnoffered else { return }
         if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: name) }

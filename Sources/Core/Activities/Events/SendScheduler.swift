@@ -7,6 +7,9 @@ final class SendScheduler {
     private static let withheldPauseMilliseconds: Int64 = 10_000
 
     private(set) var admission: Admission
+    private(set) var priorities: PriorityAllowance
+    /// The apps whose requests wait for the send budget in their lanes.
+    var exhaustedApps: Set<UInt16> = []
 
     private let context: OwnerContext
     private let access: RightsCheck
@@ -18,6 +21,7 @@ final class SendScheduler {
         // Leave room for every name, even adopted ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
         self.admission = Admission(settings: admission)
+        priorities = PriorityAllowance(perHour: admission.priority10PerHour)
     }
 
     private var now: Moment { context.now }
@@ -58,5 +62,13 @@ final class SendScheduler {
 
     func withdraw(ticket: UInt64) { admission.withdraw(ticket: ticket) }
 
-    func remove(_ name: Name) { withdraw(ticket: name.tickets.first) }
+    /// Counts an event that is being released against its key's allowance, which may lower its priority.
+    func chargePriority(_ sending: Sending, of name: Name) {
+        priorities.charge(sending, of: name, now: now.bootMilliseconds)
+    }
+
+    func remove(_ name: Name) {
+        withdraw(ticket: name.tickets.first)
+        priorities.remove(name)
+    }
 }

@@ -45,4 +45,6 @@ package struct Receipt: Hashable, Sendable {
     package var mayHaveArrived: Bool
     /// `Sending.firstBatch`. A receipt that waits for a commit may outlive its `Sending`.
     var firstBatch: UInt64
+    /// Whether its priority was lowered from 10 to 5.
+    package var isDemoted: Bool = false
 }

@@ -89,4 +89,6 @@ package struct StatusAnswer: Hashable, Sendable {
     package var outcome: EventOutcome
     /// Destinations so far; all zero once the event is settled.
     package var tally: Tally
+    /// Whether its priority was lowered from 10 to 5. Known until the event is settled and replaced.
+    package var isDemoted: Bool = false
 }

@@ -36,7 +36,8 @@ extension Name {
             producer: sending.record.producer, origin: sending.origin,
             key: sending.record.instance == 1 ? key : key.with(instance: sending.record.instance),
             eventID: sending.record.eventID, outcome: outcome, tally: sending.tally,
-            mayHaveArrived: sending.mayHaveArrivedAnywhere, firstBatch: sending.firstBatch)
+            mayHaveArrived: sending.mayHaveArrivedAnywhere, firstBatch: sending.firstBatch, isDemoted: sending.isDemoted
+        )
     }
 
     /// The answer to `status`; nil if the event is not among the recent ones.
@@ -48,7 +49,8 @@ extension Name {
         let isDeferred = sending?.isDeferred == true && known.outcome == .accepted
         return StatusAnswer(
             eventID: eventID, key: key.with(instance: known.instance), sequence: known.sequence,
-            outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : sending?.tally) ?? Tally())
+            outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : sending?.tally) ?? Tally(),
+            isDemoted: sending?.isDemoted ?? false)
     }
 
     /// How many followers have no outcome for the last released event; all tokens if no event is on its way.

@@ -222,7 +222,8 @@ final class KeyInspector {
         {
             return .channel
         }
-        return name.deferral != nil ? .apns : .answer
+        if name.deferral != nil { return .apns }
+        return scheduler.exhaustedApps.contains(name.account.app) ? .budget(.app) : .answer
     }
 
     func showActivity(_ origin: UInt64, _ key: Key) {

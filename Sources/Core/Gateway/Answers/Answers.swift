@@ -26,9 +26,10 @@ extension GatewayMessage {
                 self = Self.gone(sequence)
                 return
             }
-            let report = EventReport(
+            var report = EventReport(
                 key: status.key, id: id, outcome: Outcome(status.outcome), reason: status.outcome.reason,
                 counts: EventReport.Counts(status.tally))
+            report.isDemoted = status.isDemoted
             self = .outcome(sequence: sequence, report)
         case .registered(let changed, let instance, let tokens), .unregistered(let changed, let instance, let tokens):
             self = .registered(

@@ -59,6 +59,8 @@ public struct APIRequest: Sendable {
         case lint(Target)
         /// A schema is made of the body.
         case schema
+        /// Collect the budgets of all nodes.
+        case budget
         /// The answer is already known.
         case answer(HTTPAnswer)
     }
@@ -94,6 +96,7 @@ public struct APIRequest: Sendable {
             }
             return .success(.answer(HTTPAnswer(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
         case .schema: return .success(.schema)
+        case .budget: return .success(.budget)
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
         case .changes: return target.map { .changes($0, after: request.header["last-event-id"] ?? "") }
         case .description: return .success(.answer(HTTPAnswer(200, Description.document)))

@@ -181,7 +181,8 @@ enum Description {
         case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
         case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
         case .command("publish", _): (type, schema) = ("application/json", acknowledgement)
-        case .command, .lint, .schema, .description, .code: (type, schema) = ("application/json", ["type": "object"])
+        case .command, .lint, .schema, .description, .code, .budget:
+            (type, schema) = ("application/json", ["type": "object"])
         }
         return .object([
             .init(

@@ -36,6 +36,8 @@ struct Route: Sendable {
         case receipts
         /// An open-ended stream of a name's newest state.
         case changes
+        /// The budgets of all nodes.
+        case budget
         /// The OpenAPI document.
         case description
         /// What a code means.
@@ -81,7 +83,7 @@ struct Route: Sendable {
     var isOpen: Bool {
         switch work {
         case .description, .code: true
-        case .command, .events, .lint, .schema, .receipts, .changes: false
+        case .command, .events, .lint, .schema, .receipts, .changes, .budget: false
         }
     }
 

@@ -35,6 +35,8 @@ public struct EventReport: Hashable, Sendable {
     public var counts: Counts
     /// With `isMoved`: whether the former owner has made a request to APNs that may have arrived.
     public var mayHaveArrived = false
+    /// Whether its priority was lowered from 10 to 5, because its key had used `priority_10_per_hour`.
+    public var isDemoted: Bool = false
 
     /// The reason in receipts of an event whose name has left the node that acknowledged it.
     public static let movedReason = "moved"
@@ -60,6 +62,7 @@ public struct EventReport: Hashable, Sendable {
         id = try header.requireEventID()
         outcome = try header.requireWord("outcome", Outcome.self)
         mayHaveArrived = try header.flag("may_have_arrived")
+        isDemoted = try header.flag("demoted")
         reason = try header.text("reason")
         atMilliseconds = try header.time("at_ms")
         counts = Counts()
@@ -78,6 +81,7 @@ public struct EventReport: Hashable, Sendable {
         header.string("outcome", outcome.rawValue)
         // `GatewayMessage.movedReport` needs the reason to come after this.
         header.flag("may_have_arrived", mayHaveArrived)
+        header.flag("demoted", isDemoted)
         header.text("reason", reason)
         header.count("at_ms", atMilliseconds)
         header.count("destinations", Int64(counts.destinations))

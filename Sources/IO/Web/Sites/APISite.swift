@@ -223,8 +223,17 @@ final class APISite: HTTPHandler {
                 return HTTPAnswer(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
             }
         case .success(.schema): return schemas.take(exchange)
+        case .success(.budget): return collectBudgets(exchange, work)
         case .success(.ask(let items)): return ask(items, exchange, work)
         }
+    }
+
+    /// Hands the request to the console, which queries all nodes and has limits of its own.
+    private func collectBudgets(_ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
+        guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+        end(exchange)
+        budget.chargePage(to: owner.name, now: arrivals.turnBegan)
+        return console.takeBudgetRequest(exchange, of: owner)
     }
 
     /// Decodes the body and charges its growth to the caller's account. Returns the refusal if that fails.

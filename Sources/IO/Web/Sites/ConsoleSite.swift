@@ -12,7 +12,8 @@ internal import Wire
 final class ConsoleSite {
     /// One request for a page.
     final class Visit {
-        let page: Page
+        /// Nil for `GET /v1/budget`, which needs only the status of each node.
+        let page: Page?
         let owner: AccessTokens.Owner
         let deadline: Int64
         /// The serving node's status. It is fetched first, because it lists the other nodes.
@@ -22,8 +23,12 @@ final class ConsoleSite {
         /// Numbers of the questions under way.
         var waiting: [Int64: Question] = [:]
 
-        init(_ page: Page, _ owner: AccessTokens.Owner, deadline: Int64) {
+        init(_ page: Page?, _ owner: AccessTokens.Owner, deadline: Int64) {
             (self.page, self.owner, self.deadline) = (page, owner, deadline)
+        }
+
+        func refusal(_ fault: Fault) -> HTTPAnswer {
+            page == nil ? HTTPAnswer(refusing: fault.code, fault.detail) : HTTPAnswer(page: fault)
         }
     }
 
@@ -84,12 +89,19 @@ final class ConsoleSite {
         }
     }
 
+    /// Serves `GET /v1/budget` for an authenticated caller.
+    func takeBudgetRequest(_ exchange: HTTPExchange, of owner: AccessTokens.Owner) -> HTTPAnswer? {
+        let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.patienceMilliseconds)
+        exchange.note = visit
+        return take(exchange, visit)
+    }
+
     /// The whole request has come.
     func take(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPAnswer? {
         let own = visits.values.count { ($0.note as? Visit)?.owner.name == visit.owner.name }
         guard visits.count < Self.visitsMax, own < Self.ownVisitsMax,
             node.limitReached(visit.owner.name, own + 1, 0) == nil
-        else { return HTTPAnswer(page: Fault(.overloaded)) }
+        else { return visit.refusal(Fault(.overloaded)) }
         visits[ObjectIdentifier(exchange)] = exchange
         exchange.isCharged = true
         let question = Question(.status)
@@ -98,7 +110,7 @@ final class ConsoleSite {
             return visit.waiting.isEmpty ? page(visit) : nil
         }
         ask([question], exchange, visit)
-        return visit.waiting.isEmpty ? HTTPAnswer(page: Fault(.overloaded)) : nil
+        return visit.waiting.isEmpty ? visit.refusal(Fault(.overloaded)) : nil
     }
 
     /// A fresh cached answer for the visitor's role, if there is one.
@@ -144,7 +156,7 @@ final class ConsoleSite {
             let question = visit.waiting.removeValue(forKey: number)
         else { return }
         let answer = Self.read(message)
-        if case .failure(let fault) = answer, visit.own == nil { return exchange.answer(HTTPAnswer(page: fault)) }
+        if case .failure(let fault) = answer, visit.own == nil { return exchange.answer(visit.refusal(fault)) }
         visit.answers[question] = answer
         if case .success(let document) = answer {
             if question.isShared {
@@ -171,7 +183,7 @@ final class ConsoleSite {
         let others = members.compactMap { $0["name"]?.string }.filter { $0 != ownName }
         visit.names = [ownName] + Set(others).sorted()
         let living = members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string }
-        let questions = visit.page.questions([ownName] + Set(living).subtracting([ownName]).sorted())
+        let questions = visit.page?.questions([ownName] + Set(living).subtracting([ownName]).sorted()) ?? []
         let statuses = visit.names.dropFirst().filter(living.contains).map { Question(.status, of: $0) }
         ask(
             (questions + statuses).filter { question in
@@ -181,7 +193,7 @@ final class ConsoleSite {
     }
 
     private func page(_ visit: Visit) -> HTTPAnswer {
-        guard let own = visit.own else { return HTTPAnswer(page: Fault(.noAnswer)) }
+        guard let own = visit.own else { return visit.refusal(Fault(.noAnswer)) }
         let now = Clock.bootMilliseconds()
         var earlier: [String: JSONValue] = [:]
         let nodes = visit.names.map { name -> NodeAnswer in
@@ -193,10 +205,11 @@ final class ConsoleSite {
             }
             return NodeAnswer(name: name, result: answer)
         }
+        guard let page = visit.page else { return HTTPAnswer(200, Array(BudgetReport.document(nodes).line.utf8)) }
         var known = Knowledge(
             own: ownName, nodes: nodes, answers: visit.answers, earlier: earlier, now: Clock.wallMilliseconds())
         known.mergeTraffic(with: &traffic)
-        return visit.page.answer(known)
+        return page.answer(known)
     }
 
     // MARK: Time

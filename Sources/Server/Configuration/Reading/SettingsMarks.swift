@@ -14,7 +14,8 @@ extension Settings {
                 app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)",
                 "\(app.deleteChannelsAfterMilliseconds)",
             ]
-            return ("app.\(app.name)", Self.mark([said, app.attributesTypes]))
+            let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
+            return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }
             + rights
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }

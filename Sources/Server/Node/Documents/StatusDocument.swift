@@ -72,6 +72,7 @@ struct StatusDocument {
         json.object("stages") { json in writeStages(readings, &json) }
         writeStore(readings, &json, now: now)
         writeApps(readings, &json)
+        writeBudgets(readings, &json, now: now)
         write(producers.reports, as: Figures.producers, &json)
         Figures.process.write(ProcessUsage.current(), &json)
         json.endObject()
@@ -115,6 +116,20 @@ struct StatusDocument {
             json.member("app", app.name)
             json.member("environment", app.environment)
             writeTrouble(of: app.apns, &json)
+        }
+    }
+
+    private func writeBudgets(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
+        let budgets = zip(settings.apps, readings.apns.apps).enumerated().map { index, app in
+            BudgetReading(
+                app: app.0.name, perSecond: settings.budgets.app.perSecond,
+                clusterPerSecond: settings.clusterPerSecond(of: app.0), usage: app.1.budget,
+                waitingKeys: core.owner.keysWaitingForBudget(app: UInt16(index)),
+                priority: core.owner.priorityUse(app: UInt16(index), now: now))
+        }
+        Figures.budgets.write(each: budgets, &json) { budget, json in
+            json.member("app", budget.app)
+            if budget.priority.busiestCount > 0 { json.member("priority_10_key", budget.priority.busiestName) }
         }
     }
 

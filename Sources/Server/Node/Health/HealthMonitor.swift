@@ -170,7 +170,10 @@ final class HealthMonitor {
         let channels = core.channelTroubles(now: now)
         let keys = core.owner.keyCount
         let silent = core.owner.counters.startsByType.silent(now: now)
-        return zip(settings.apps, apns.statistics().apps).enumerated().map { index, app in
+        let sending = apns.statistics().apps
+        let exhausted = sending.indices.filter { sending[$0].budget.waiting > 0 }
+        core.owner.noteBudgetExhausted(apps: Set(exhausted.map { UInt16($0) }))
+        return zip(settings.apps, sending).enumerated().map { index, app in
             var fact = NodeFacts.AppFact(name: app.0.name, keys: keys)
             if let trouble = app.1.trouble { fact.failing = (trouble.milliseconds, trouble.reason) }
             (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
@@ -195,6 +198,7 @@ final class HealthMonitor {
             fact.startsDoubted = core.owner.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
+            if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.names }
             (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.tokenCount)
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)

@@ -53,6 +53,7 @@ extension NodeCoreSettings {
             core: OwnerSettings(settings), clusterName: settings.cluster.name, voters: settings.voters,
             seeds: Self.seeds(settings, besides: node))
         admission = AdmissionSettings(settings)
+        ceilings = settings.ceilings
         membership = GossipSettings(settings.membership)
         let coordination = settings.coordinator
         consensus.electionMilliseconds =
@@ -197,6 +198,7 @@ extension APNsSettings {
         requestTimeoutMilliseconds = Int64(settings.delivery.streamTimeoutMilliseconds)
         connectTimeoutMilliseconds = Int64(settings.delivery.connectTimeoutMilliseconds)
         tokenRenewalMilliseconds = Int64(settings.delivery.tokenRenewMilliseconds)
+        appBudget = Budget(settings.budgets.app)
         offersMax = settings.limits.dispatchQueue
         // Nothing is sent before the core says that it holds a lease.
         leasedUntilBootMilliseconds = 0
@@ -270,6 +272,7 @@ extension AdmissionSettings {
         channelStored = Budget(settings.budgets.channelStored)
         channelUnstored = Budget(settings.budgets.channelUnstored)
         ticketsMax = settings.limits.keys
+        if settings.budgets.app.priority10PerHour > 0 { priority10PerHour = settings.budgets.app.priority10PerHour }
     }
 }
 

@@ -1,0 +1,68 @@
+internal import Codes
+internal import LiveActivity
+internal import Overview
+internal import Terminal
+
+/// `carillon budget`: each app's rate limit, its use, the nodes' shares and what waits.
+enum BudgetCommand {
+    static let command: Command = Command(
+        "budget", "Show each app's rate limit, its use, the nodes' shares and what waits.",
+        details: """
+            Rates are requests per second. LIMIT is the lowest of `per_second`, the node's share of \
+            `cluster_per_second` and the reduced rate after 429 responses. WAITING counts requests, and KEYS the \
+            channels and activities that are due behind them. P10/HOUR is the most events of priority 10 that one \
+            key has sent in its current hour; `-o wide` names it. Exits with status 1 if a node does not report.
+            """,
+        options: Program.askingOptions,
+        examples: [
+            CommandExample("carillon budget", "Shows the budgets of all apps."),
+            CommandExample("carillon budget -o json", "Prints the same document as GET /v1/budget."),
+        ])
+
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let circle = try NodeCircle(program, invocation)
+        defer { circle.close() }
+        let answers = circle.askStatus()
+        _ = try answers.documents()
+        let report = BudgetReport.document(answers)
+        var table = Table([
+            .text("APP"), .text("NODE"), .number("LIMIT"), .text("SET BY"), .number("SHARE"), .number("USED"),
+            .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"),
+            .text("P10 KEY", wide: true),
+        ])
+        for app in report["apps"]?.array ?? [] {
+            let name = app["app"]?.string ?? ""
+            let ceiling = rate(app, "cluster_per_second")
+            table.append(cells([name, "(all)", ceiling, ceiling == "-" ? "-" : "cluster_per_second", "-"], app))
+            for node in app["nodes"]?.array ?? [] {
+                let limits: [String] = [count(node, "limit_per_second"), cause(node), rate(node, "share_per_second")]
+                table.append(cells([name, node["node"]?.string ?? ""] + limits, node))
+            }
+        }
+        program.console.show(table, json: report)
+        let missing = report["missing"]?.array ?? []
+        for node in missing {
+            program.console.say("\(node["node"]?.string ?? "") is not included: \(node["reason"]?.string ?? "")")
+        }
+        return missing.isEmpty ? .success : .failed
+    }
+
+    private static func cells(_ first: [String], _ row: JSONValue) -> [Table.Cell] {
+        let fields = ["used_per_second", "waiting_requests", "waiting_keys", "priority_10_hour_max", "demoted"]
+        let counts: [String] = fields.map { count(row, $0) }
+        return (first + counts + [row["priority_10_key"]?.string ?? ""]).map { Table.Cell($0) }
+    }
+
+    private static func cause(_ node: JSONValue) -> String {
+        let limit = count(node, "limit_per_second")
+        if limit == rate(node, "throttled_per_second") { return "429 responses" }
+        return limit == count(node, "share_per_second") ? "share" : "per_second"
+    }
+
+    private static func count(_ row: JSONValue, _ field: String) -> String { String(row[field]?.integer ?? 0) }
+
+    /// A rate for which 0 stands for none.
+    private static func rate(_ row: JSONValue, _ field: String) -> String {
+        row[field]?.integer ?? 0 > 0 ? count(row, field) : "-"
+    }
+}

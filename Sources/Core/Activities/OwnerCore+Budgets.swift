@@ -1,0 +1,15 @@
+package import Delivery
+
+/// What the owner knows about the budgets of apps.
+extension OwnerCore {
+    /// How many keys of the app are due and not yet released.
+    package func keysWaitingForBudget(app: UInt16) -> Int { scheduler.admission.queuedCount(app: app) }
+
+    /// The app's events of priority 10.
+    package func priorityUse(app: UInt16, now: Moment) -> PriorityUse {
+        scheduler.priorities.use(of: app, now: now.bootMilliseconds)
+    }
+
+    /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.
+    package func noteBudgetExhausted(apps: Set<UInt16>) { scheduler.exhaustedApps = apps }
+}

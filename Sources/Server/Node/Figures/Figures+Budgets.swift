@@ -1,0 +1,61 @@
+internal import Activities
+internal import Delivery
+
+/// One app's budget on this node.
+struct BudgetReading {
+    let app: String
+    let perSecond: Double
+    /// 0 without a ceiling.
+    let clusterPerSecond: Double
+    let usage: BudgetUsage
+    let waitingKeys: Int
+    let priority: PriorityUse
+}
+
+/// The metrics of each app's budget.
+extension Figures {
+    static let budgets: FigureSection<BudgetReading> = FigureSection(
+        [FigureStep(each: "budgets", by: [("app", "app")])],
+        [
+            .gauge("per_second", "Configured rate limit of the node.") { whole($0.perSecond) },
+            .gauge(
+                "cluster_per_second", "Configured ceiling of the cluster; 0 if there is none.",
+                metric: "carillon_budget_cluster_per_second"
+            ) { whole($0.clusterPerSecond) },
+            .gauge(
+                "share_per_second", "This node's share of the cluster ceiling.",
+                metric: "carillon_budget_share_per_second"
+            ) { whole($0.usage.sharePerSecond ?? 0) },
+            .gauge(
+                "throttled_per_second", "Reduced rate after 429 responses; 0 if the rate is not reduced.",
+                metric: "carillon_budget_throttled_per_second"
+            ) { whole($0.usage.throttledPerSecond ?? 0) },
+            .gauge(
+                "limit_per_second", "Effective rate limit of the node.", metric: "carillon_budget_limit_per_second"
+            ) { whole($0.usage.limitPerSecond) },
+            .gauge("used_per_second", "Requests in the last full second.") { $0.usage.usedPerSecond },
+            .gauge(
+                "waiting_requests", "Requests waiting for the app's budget.", metric: "carillon_budget_waiting_requests"
+            ) { $0.usage.waiting },
+            .gauge(
+                "waiting_keys", "Keys that are due and not yet released.", metric: "carillon_budget_waiting_keys"
+            ) { $0.waitingKeys },
+            .counter(
+                "slowdowns", "Rate reductions after 429 responses.", metric: "carillon_budget_slowdowns_total"
+            ) { $0.usage.slowdowns },
+            .counter(
+                "priority_10", "Events sent at priority 10.", metric: "carillon_priority_10_events_total"
+            ) { $0.priority.sent },
+            .gauge(
+                "priority_10_hour_max", "Most events of priority 10 that one key has sent in its current hour.",
+                metric: "carillon_priority_10_hour_max"
+            ) { $0.priority.busiestCount },
+            .counter(
+                "demoted", "Updates sent at priority 5 because their key had used its hourly allowance.",
+                metric: "carillon_priority_demoted_total"
+            ) { $0.priority.demoted },
+        ])
+
+    /// Rounds a rate, but not down to 0, which stands for none.
+    private static func whole(_ rate: Double) -> Int { rate > 0 ? max(1, Int(rate.rounded())) : 0 }
+}
