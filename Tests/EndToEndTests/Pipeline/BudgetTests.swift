@@ -98,7 +98,7 @@ extension EndToEnd {
             var receipts = client.receipts.makeAsyncIterator()
             for counter in 1...2 {
                 var event = Event.update(target, counter, id: "urgent\(counter)")
-                event.priority = 10
+                (event.priority, event.receipts) = (10, true)
                 _ = try await client.publish(event)
                 var receipt: EventReport?
                 while receipt == nil, let batch = await receipts.next() { receipt = batch.first { $0.id == event.id } }
