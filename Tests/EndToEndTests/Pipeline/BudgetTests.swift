@@ -30,6 +30,7 @@ extension EndToEnd {
             }
             let control = try cluster.startSimulator()
             try cluster.startNodes()
+            try #require(try run("status", "--watch", "--exit-when-healthy").status == .success)
             let client = try CarillonProducer(try cluster.clientSettings(admin: true))
             let match = try await activity("match/0", tokens: 600, client, control)
             var others: [Target] = []
