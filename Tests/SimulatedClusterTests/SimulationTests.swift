@@ -49,7 +49,9 @@ import Testing
 
     /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
     @Test func aPauseThatNoClockShowsIsExcused() {
-        var world = World(seed: 33_851, options: options(nodes: 3, chaos: 60_000))
+        var options = options(nodes: 3, chaos: 60_000)
+        options.plan = .clocks
+        var world = World(seed: 33_851, options: options)
         world.advance(to: 10_000)
         #expect(world.violation == nil)
         #expect(world.nodes[0].hiddenPause.explains(682, at: 10_000))

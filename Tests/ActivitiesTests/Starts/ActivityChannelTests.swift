@@ -80,6 +80,32 @@ import Wire
         #expect(late == ["late"] && endsOnNewest)
     }
 
+    @Test mutating func aStuckBroadcastDoesNotHoldAStartBack() {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        var goal = Stadium.event("goal")
+        goal.important = true
+        stadium.publish(goal)
+        stadium.wait(5_000)
+        stadium.publish(Stadium.event("kickoff"))
+        stadium.add([Stadium.fan("late")])
+        stadium.run()
+        let (newest, withToken) = (started(with: "state-kickoff"), started(with: "input-push-token"))
+        #expect(newest == ["late"] && withToken == ["unknown", "late"])
+    }
+
+    @Test mutating func theNextInstanceWaitsForAnEndThatOvertookAStart() {
+        stadium.publish(Stadium.start())
+        stadium.wait(5_000)
+        stadium.publish(Stadium.event("over", .end))
+        let early: [String] = stadium.publish(Stadium.start("next"))
+        stadium.inLanes.reverse()
+        stadium.run()
+        let last: EventKind? = stadium.arrived.last?.item.event
+        let later: [String] = stadium.publish(Stadium.start("next"))
+        #expect(early.count == 1 && last == .end && later.isEmpty)
+    }
+
     @Test(arguments: [false, true]) mutating func isDeletedEightHoursAfterTheEnd(isForgotten: Bool) throws {
         stadium.publish(Stadium.start())
         stadium.run()

@@ -34,6 +34,7 @@ final class ActivityChannels {
     private var deletions: TimeLine<Binding> = TimeLine()
     /// By the boot clock, each with the last version at the time.
     private var repeats: TimeLine<(Name, UInt64)> = TimeLine()
+    private var repeating: Set<Name> = []
     private let context: OwnerContext
     private let shards: OwnedShards
     private let buffer: WriteBuffer
@@ -82,6 +83,7 @@ final class ActivityChannels {
 
     /// Repeats the broadcast in a moment, unless a newer state has come by then.
     func repeatSoon(_ name: Name) {
+        repeating.insert(name)
         let time: Int64 = now.bootMilliseconds + Self.repeatMilliseconds
         repeats.append(TimeLine.Entry(name: (name, name.lastSequence), milliseconds: time))
     }
@@ -92,8 +94,21 @@ final class ActivityChannels {
     func repeatDue() {
         var done: Set<Name> = []
         while let (name, last) = repeats.takeDue(now.bootMilliseconds) {
+            if !done.contains(name) { repeating.remove(name) }
             if name.isUsed, name.current?.born ?? .max <= last, done.insert(name).inserted { repeatBroadcast(of: name) }
         }
+    }
+
+    /// Whether the end may have to be repeated for starts that it has overtaken. The next instance would replace it,
+    /// and those phones would keep their card.
+    func needsEnd(of plan: StartPlan) -> Bool {
+        let name = plan.name
+        guard let end = name.newest, end.isEnd, !end.isExpired(now: now),
+            now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds),
+            let channel = name.followers.channels.first(where: { $0.instance == plan.instance })
+        else { return false }
+        return !plan.attempts.isEmpty || repeating.contains(name)
+            || end.isReleased && !end.counts(channel) && channel.lacks(end)
     }
 
     func noteEnd(of name: Name) {

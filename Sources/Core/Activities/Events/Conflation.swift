@@ -28,6 +28,7 @@ final class Conflation {
         }
         let fate = name.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
+            if alertStamp != nil, old.unusedStamp != nil, name.beside?.isTooOld == true { old.isTooOld = true }
             settler.dropBeside(name)
             // The timestamp of a displaced alert is passed on too, or timestamps would run ahead of the clock.
             let unused = alertStamp == nil ? nil : old.unusedStamp

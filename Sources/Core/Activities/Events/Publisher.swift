@@ -152,6 +152,9 @@ final class Publisher {
             return starts.refusal(toAdd: event, to: name).map { .failure($0) } ?? .success(name.instance)
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
+            if instance != name.instance, let plan = starts.records[name], starts.channels.needsEnd(of: plan) {
+                return .failure(Fault(.overloaded, "the previous instance is still ending; retry in a second"))
+            }
             let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
             return lack.map { .failure(Fault(.overloaded, $0)) } ?? .success(instance)
         }

@@ -32,10 +32,14 @@ struct StartComposer {
         let isBehind = name.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
-        // The timestamp stays below every one that a later event can get. So a start uses none up, however long its
-        // audience takes, and phones accept the update that follows.
+        stamp = Self.timestamp(for: name, now: now)
+    }
+
+    /// The timestamp stays below every one that a later event can get. So a start uses none up, however long its
+    /// audience takes, and phones accept the update that follows.
+    static func timestamp(for name: Name, now: Moment) -> Int64 {
         let lowestFree = name.beside?.unusedStamp ?? name.newest?.unusedStamp ?? name.lastStamp + 1
-        stamp = max(now.wallSeconds, lowestFree) - 1
+        return max(now.wallSeconds, lowestFree) - 1
     }
 
     func variant(for device: StartCandidate, token: DeviceToken) -> Variant {

@@ -78,8 +78,12 @@ final class StartSender {
     private func stateToCarry(of name: Name) -> Sending? {
         var states: [Sending?] = [name.newest?.isDue(now: now) == true ? name.newest : name.standing]
         if name.newest?.isReleased == false {
-            let broadcast: Sending? = name.followers.channels.first { $0.instance == name.instance }?.underWay
-            states = (name.beside?.isReleased == true ? [name.beside, broadcast] : [broadcast, name.beside]) + states
+            if name.beside?.isReleased == false { states.insert(name.beside, at: 0) }
+            if let broadcast = name.followers.channels.first(where: { $0.instance == name.instance })?.underWay,
+                broadcast.record.stampSeconds >= StartComposer.timestamp(for: name, now: now)
+            {
+                states.insert(broadcast, at: 0)
+            }
         }
         return states.compactMap { $0 }.first { state in
             state.record.event == .update && state.record.instance == name.instance && !state.isExpired(now: now)
