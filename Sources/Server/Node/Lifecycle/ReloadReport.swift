@@ -54,7 +54,7 @@ struct ConfigurationState {
     var readingTaken: UInt64 = 0
 
     /// Writes the `configuration` object. `settings` are the ones in effect.
-    func write(_ settings: Settings, _ json: inout JSONWriter) {
+    func write(_ settings: Settings, isUpgraded: Bool, _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
         Figures.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
@@ -65,7 +65,10 @@ struct ConfigurationState {
             }
             // These stand apart, because a node that does not report one of the sections is said to lack it.
             json.object("values") { json in
-                for (key, value) in values.prefix(JSONWriter.listMax) { json.member(key, value) }
+                // 0.2 has lower default limits, which is no mistake while an upgrade lasts.
+                for (key, value) in values.prefix(JSONWriter.listMax) where isUpgraded || !key.hasPrefix("limits.") {
+                    json.member(key, value)
+                }
             }
             guard let refusal else { return }
             json.member("refused_at_ms", refusal.atMilliseconds)
