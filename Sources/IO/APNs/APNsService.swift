@@ -79,6 +79,9 @@ public final class APNsService: Sendable {
         return rest
     }
 
+    /// The most offers that wait for one sending loop.
+    package var longestQueue: Int { loops.reduce(0) { max($0, $1.offers.count) } }
+
     /// Apps and their provider keys that were read anew and can be used.
     public struct Keys: Sendable {
         fileprivate let contexts: [AppContext]

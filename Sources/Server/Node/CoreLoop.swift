@@ -160,7 +160,7 @@ actor CoreLoop {
     /// How long the loop may sleep, in milliseconds.
     private func sleepMilliseconds(now: Moment) -> Int {
         // Poll: the sending threads free mailbox space within about a millisecond, but do not signal it.
-        if core.lanesAreFull { return 1 }
+        if dispatcher.hasOffers { return 1 }
         // A finishing loop ends after a turn without work, so start that turn soon.
         if case .finishing = phase { return 1 }
         let longest = min(Self.sleepMilliseconds, producers.connectionLook)

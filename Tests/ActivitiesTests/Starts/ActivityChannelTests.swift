@@ -29,6 +29,21 @@ import Wire
         #expect(stadium.effects.receipts.last?.tally.accepted == 2)
     }
 
+    @Test mutating func aGoalWaitsOnlyForTheKeyIntervalAndTheChannelBudgetHolds() {
+        stadium.publish(Stadium.start())
+        stadium.run()
+        for second in 1...40 {
+            var event = Stadium.event("e\(second)")
+            event.important = second % 5 == 0
+            stadium.publish(event)
+            stadium.reportToken(of: "u\(second)")
+            stadium.wait(1_000)
+            stadium.respond()
+            if event.important { #expect(stadium.arrived.contains { $0.has("state-e\(second)") }) }
+        }
+        #expect((18...25).contains(stadium.arrived.count { $0.destination.kind == .channel }))
+    }
+
     @Test mutating func withoutAChannelAllUseTokens() {
         stadium.createsChannels = false
         stadium.publish(Stadium.start())

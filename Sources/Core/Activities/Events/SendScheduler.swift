@@ -42,11 +42,12 @@ final class SendScheduler {
             turn.notBefore = now.wallMilliseconds + Self.withheldPauseMilliseconds
         }
         if context.mutant == .audienceNotCounted { turn.cost = 1 }
+        if !name.isChannel, !name.followers.channels.isEmpty { turn.charge = name.channelCharge(of: turn) }
         guard turn != name.asked else { return }
         name.asked = turn
         admission.request(
             ticket: name.tickets.first, account: name.budgetAccount, payer: name.payer, cost: Int(turn.cost),
-            urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, now: now)
+            urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
 
     /// Appends the tickets of the keys whose turn has come, and charges their budgets.

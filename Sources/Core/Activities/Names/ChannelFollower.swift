@@ -20,4 +20,10 @@ extension Name {
         guard !isChannel, !followers.channels.isEmpty else { return account }
         return (followers.channels.first { $0.instance == instance } as? ChannelFollower)?.account ?? account
     }
+
+    /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
+    func channelCharge(of turn: Turn) -> ChannelCharge {
+        guard turn.releases else { return followers.channels.contains(where: \.isOwed) ? .broadcast : .free }
+        return waiting?.keepsPlace == true ? .broadcast : .routineBroadcast
+    }
 }

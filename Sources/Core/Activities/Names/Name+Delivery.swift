@@ -110,6 +110,7 @@ extension Name {
         var releases: Bool
         /// Whether it may use the reserve of the budgets.
         var isUrgent: Bool
+        var charge: ChannelCharge = .broadcast
         /// How many requests to APNs it causes.
         var cost: Int32
     }
@@ -159,7 +160,8 @@ extension Name {
     /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the
     /// older record, and are owed this one when their lanes have reported.
     @discardableResult func release(_ sending: Sending, now: Moment) -> [Follower] {
-        let lacking = audience(of: sending).filter { $0.lacks(sending) }
+        var lacking = audience(of: sending)
+        if !lacking.allSatisfy({ $0.lacks(sending) }) { lacking.removeAll { !$0.lacks(sending) } }
         offerCount += 1
         sending.markReleased(as: offerCount, to: lacking.count)
         if sending === newest { releasedAtMilliseconds = now.wallMilliseconds }

@@ -12,6 +12,7 @@ extension Admission {
         private(set) var payer: UInt32 = 0
         private(set) var cost = 1
         private(set) var urgent = false
+        var charge: ChannelCharge = .broadcast
         var waiting = false
         var place = Place.nowhere
         private(set) var order: UInt64 = 0
@@ -61,7 +62,7 @@ extension Admission {
             var cause = Deferral.key
             if let releasedAt { time = max(time, releasedAt + interval) }
             bucket?.refill(bootMilliseconds: clock)
-            if let available = bucket?.availableAt(1, urgent: urgent), available > time {
+            if let available = bucket?.availableAt(charge.threshold, urgent: urgent), available > time {
                 (time, cause) = (available, .channel)
             }
             if let notBefore, notBefore > now.wallMilliseconds {
@@ -86,7 +87,7 @@ extension Admission {
             waiting = false
             releasedAt = clock
             bucket?.refill(bootMilliseconds: clock)
-            bucket?.take(1)
+            if charge != .free { bucket?.take(1) }
         }
 
         /// When the key's interval has passed and its bucket is full again.

@@ -90,7 +90,7 @@ public struct Admission: Sendable {
     @discardableResult
     public mutating func request(
         ticket: UInt64, account: Account, payer: UInt32 = 0, cost: Int, urgent: Bool,
-        notBeforeMilliseconds: Int64? = nil, now: Moment
+        notBeforeMilliseconds: Int64? = nil, charge: ChannelCharge = .broadcast, now: Moment
     ) -> Bool {
         advance(now)
         // Keys that became due before this one line up before it.
@@ -102,7 +102,9 @@ public struct Admission: Sendable {
         if entries[slot].account != account { move(slot, to: account) }
         let wasWaiting = entries[slot].waiting
         addApps(upTo: account.app)
-        let keepsPlace = entries[slot].isQueued(urgent: urgent, notBefore: notBeforeMilliseconds)
+        let keepsPlace =
+            entries[slot].isQueued(urgent: urgent, notBefore: notBeforeMilliseconds) && entries[slot].charge == charge
+        entries[slot].charge = charge
         let cost = settings.cost(ofAudience: cost, app: account.app)
         entries[slot].ask(payer: payer, cost: cost, urgent: urgent, notBefore: notBeforeMilliseconds)
         if keepsPlace { return true }

@@ -1,7 +1,6 @@
 /// Events that the core has released and the sending threads have not taken yet.
 ///
-/// An event may have more followers than a mailbox holds, so its offers are taken in batches, in order. The core
-/// releases nothing more until the queue is empty, so there are few entries, each one event with all its followers.
+/// An event may have more followers than a mailbox holds, so its offers are taken in batches, in order.
 public struct OfferQueue: Sendable {
     private struct Entry: Sendable {
         var item: PushItem

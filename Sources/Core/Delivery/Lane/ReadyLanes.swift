@@ -1,7 +1,8 @@
 /// The slots of an outlet's lanes that have something to send.
 ///
 /// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes
-/// therefore queue apart, and so do ends and important events. The queues take turns so that none starves.
+/// therefore queue apart, and so do ends and important events. The queues take turns so that none starves. Among large
+/// audiences, plain updates get few turns while an alert waits.
 struct ReadyLanes {
     /// Where a lane waits.
     struct Place {
@@ -44,10 +45,15 @@ struct ReadyLanes {
     }
 
     private static let queues: Int = 4
+    private static let urgentBulkLine: Int = Place(isBulk: true, isUrgent: true, isAgain: true).line
+    private static let plainBulkLine: Int = Place(isBulk: true, isAgain: true).line
+    /// How many turns in a row plain updates for large audiences give up.
+    private static let yieldsMax: Int = 15
 
     /// Two for each queue, by `Place.line`.
     private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
     private var nextQueue: Int = 0
+    private var yields: Int = 0
     private(set) var count: Int = 0
 
     mutating func append(_ slot: Int32, at place: Place) {
@@ -65,6 +71,11 @@ struct ReadyLanes {
         var line = 2 * nextQueue
         while lines[line].count == 0 { line = (line + 1) % (2 * Self.queues) }
         nextQueue = (line / 2 + 1) % Self.queues
+        if line >= Self.plainBulkLine {
+            let urgent = Self.urgentBulkLine + (lines[Self.urgentBulkLine].count > 0 ? 0 : 1)
+            yields = lines[urgent].count > 0 && yields < Self.yieldsMax ? yields + 1 : 0
+            if yields > 0 { line = urgent }
+        }
         count -= 1
         return lines[line].removeFirst()
     }

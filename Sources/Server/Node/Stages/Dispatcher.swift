@@ -13,6 +13,8 @@ final class Dispatcher {
     /// The most offers per batch and the most batches per turn: together a few milliseconds of work.
     private static let pieceMax = 4_096
     private static let piecesPerTurn = 16
+    /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
+    private static let largeOffersMax: Int = 16_384
 
     private let apns: APNsService
     /// Where the sending threads post their results.
@@ -20,7 +22,7 @@ final class Dispatcher {
     private let tasks: TaskThread
     private let channelAnswers: Mailbox<ChannelResult>
     private var queueLimit: Int
-    private var released = OfferQueue()
+    private var released = OfferBacklog()
     /// The next piece of `released` to hand to the APNs loops.
     private var offers: [LaneOffer] = []
     /// Withdrawn tickets that could not be passed to the APNs loops yet.
@@ -44,7 +46,10 @@ final class Dispatcher {
     var isIdle: Bool { reportBatch.isEmpty && channelBatch.isEmpty }
 
     /// Whether offers wait for the sending threads.
-    var hasBacklog: Bool { !(offers.isEmpty && released.isEmpty) }
+    var hasOffers: Bool { !(offers.isEmpty && released.isEmpty) }
+
+    /// Whether so many wait that the core should release no more.
+    var hasBacklog: Bool { !offers.isEmpty || released.isFull }
 
     func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
 
@@ -68,7 +73,9 @@ final class Dispatcher {
         let size = min(Self.pieceMax, queueLimit)
         for _ in 0..<Self.piecesPerTurn {
             if offers.isEmpty {
-                released.take(atMost: size) { offers.append(LaneOffer(item: $0, destination: $1)) }
+                released.take(atMost: size, includesLarge: apns.longestQueue < Self.largeOffersMax) {
+                    offers.append(LaneOffer(item: $0, destination: $1))
+                }
             }
             guard !offers.isEmpty else { break }
             let rest = apns.offer(offers)

@@ -1,0 +1,17 @@
+/// How a release counts against the budget of the key's channel.
+public enum ChannelCharge: UInt8, Hashable, Sendable {
+    case broadcast
+    /// A broadcast that waits until it leaves room for two more, so that an alert can follow at once.
+    case routineBroadcast
+    /// Only tokens are sent to.
+    case free
+
+    /// What the budget must hold.
+    var threshold: Int {
+        switch self {
+        case .broadcast: 1
+        case .routineBroadcast: 3
+        case .free: 0
+        }
+    }
+}

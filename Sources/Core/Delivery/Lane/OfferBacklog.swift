@@ -1,0 +1,53 @@
+/// Released offers on their way to the sending threads. Handing over a large audience takes a good part of a second,
+/// so it queues apart, and the offers of other keys pass it.
+package struct OfferBacklog: Sendable {
+    private static let smallAudienceMax: Int = 4_096
+    /// With more large audiences waiting, events had better conflate in the core.
+    private static let largeCountMax: Int = 2
+
+    private var fast: OfferQueue = OfferQueue()
+    private var slow: OfferQueue = OfferQueue()
+    /// How many large audiences `slow` has taken since it was last empty.
+    private var largeCount: Int = 0
+    /// Later offers of these keys, and to tokens that were recalled from them, must stay behind what is in `slow`.
+    private var slowTickets: Set<UInt64> = []
+    private var recalled: Set<Destination> = []
+
+    package init() {}
+
+    package var isEmpty: Bool { fast.isEmpty && slow.isEmpty }
+
+    /// Whether the core should release nothing more.
+    package var isFull: Bool { !fast.isEmpty || largeCount > Self.largeCountMax }
+
+    package mutating func add(_ item: PushItem, _ destinations: [Destination]) {
+        let isLarge: Bool = destinations.count > Self.smallAudienceMax
+        guard
+            isLarge
+                || !slow.isEmpty && (slowTickets.contains(item.ticket) || !recalled.isDisjoint(with: destinations))
+        else { return fast.add(item, destinations) }
+        if isLarge { largeCount += 1 }
+        if item.isRecall { recalled.formUnion(destinations) }
+        slowTickets.insert(item.ticket)
+        slow.add(item, destinations)
+    }
+
+    /// Takes out at most `count` offers. Those of large audiences come last, and only if `includesLarge`.
+    package mutating func take(
+        atMost count: Int, includesLarge: @autoclosure () -> Bool, _ body: (PushItem, Destination) -> Void
+    ) {
+        guard fast.isEmpty else { return fast.take(atMost: count, body) }
+        guard !slow.isEmpty, includesLarge() else { return }
+        slow.take(atMost: count, body)
+        resetIfDrained()
+    }
+
+    /// Drops the offers of keys that this node no longer owns.
+    package mutating func withdraw(_ tickets: Set<UInt64>) {
+        fast.withdraw(tickets)
+        slow.withdraw(tickets)
+        resetIfDrained()
+    }
+
+    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowTickets, recalled) = (0, [], []) } }
+}

@@ -1,0 +1,39 @@
+import LiveActivity
+import Testing
+
+@testable import Delivery
+
+/// What may pass a large audience on the way to APNs.
+@Suite struct OvertakingTests {
+    private func token(_ number: Int) -> Destination {
+        Destination(kind: .token, app: 0, address: Array("\(number)".utf8))
+    }
+
+    private func item(_ ticket: UInt64) -> PushItem {
+        PushItem(
+            ticket: ticket, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+    }
+
+    @Test func onlyUnrelatedOffersPassIt() {
+        var backlog = OfferBacklog()
+        backlog.add(item(1), (0..<5_000).map(token))
+        #expect(!backlog.isFull)
+        backlog.add(PushItem(recalling: 1, upTo: 9), [token(7)])
+        backlog.add(item(2), [token(7)])
+        backlog.add(item(3), [token(-1)])
+        var tickets: [UInt64] = []
+        while !backlog.isEmpty {
+            backlog.take(atMost: 1_000, includesLarge: true) { item, _ in tickets.append(item.ticket) }
+        }
+        #expect(tickets.count == 5_003 && tickets.first == 3 && tickets.last == 2)
+    }
+
+    @Test func itsAlertsGoAheadOfItsPlainUpdatesWithoutStarvingThem() {
+        var ready = ReadyLanes()
+        for slot: Int32 in 0..<200 { ready.append(slot, at: ReadyLanes.Place(isBulk: true, isUrgent: slot >= 100)) }
+        let order = (0..<200).compactMap { _ in ready.removeFirst() }
+        #expect(order.prefix(96).count { $0 < 100 } == 3 && Set(order).count == 200)
+    }
+}
