@@ -10,7 +10,7 @@ extension Gateway {
     /// Refuses a start that names nobody, or any user or topic that the session may not start.
     func refusal(ofStart publish: Publish, _ app: UInt16, _ session: Session) -> Nack? {
         guard publish.hasAudience else {
-            let detail: String = "A start needs a topic, a user or a device"
+            let detail: String = "A start needs a topic, a user or a device (over ZeroMQ: `topics`, `user`, `device`)"
             return Nack(.badField, sequence: publish.sequence, detail: detail, field: "user")
         }
         let (access, app) = (settings.access, settings.apps[Int(app)])

@@ -38,7 +38,7 @@ extension Code {
         "CRL-P108", "superseded",
         "The event conflicts with one that was already accepted for this channel or activity.",
         "The current state is unchanged. An update needs at least the current revision, and a second"
-            + " start needs an end first.")
+            + " start must add a device, user or topic.")
     /// The instance has ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and accepts no more events.",
@@ -91,7 +91,7 @@ extension Code {
     /// The user took the activity off the screen of the named device.
     public static let dismissed = Code(
         "CRL-P121", "dismissed", "The user dismissed this activity, so it is not restarted on that device.",
-        "If the user wants it back, end the activity and start it again.")
+        "If the user wants it back, the app can start it and register its update token.")
     /// The owner of the key's shard changes.
     public static let shardMoves = Code(
         "CRL-P122", "shard-moves",

@@ -111,17 +111,13 @@ struct NamePage {
         }
         let tokens = Self.phones(document["followers"]?.array ?? [])
         let hasEnded: Bool = document["name"]?.text("event") == "end"
-        let onChannel: [JSONValue] = (document["starts"]?.array ?? []).filter { $0.text("state") == "channel" }
         let rows = tokens.map { token -> HTML in
             let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
             let trouble = token.text("quarantine")
             var state: HTML = hasEnded ? "ended" : "registered \(Figure.time(token["registered_at_ms"]?.integer))"
             if token["is_behind"]?.bool == true { state = "first update pending" }
             if token.text("kind") != "update" {
-                let isOnChannel: Bool = onChannel.contains {
-                    $0.text("user") == token.text("user") && $0.text("device") == token.text("device")
-                }
-                state = isOnChannel ? "on a channel" : "has no update token"
+                state = token["is_on_channel"]?.bool == true ? "on a channel" : "has no update token"
             }
             if !trouble.isEmpty { state = "<mark>token rejected</mark>" }
             let address = Link(

@@ -92,6 +92,7 @@ struct WhyPage {
             """
         if keys.contains(where: { $0.details.figure("priority") == 5 }) {
             text += " The latest update has priority 5, which iOS may delay; use priority 10 for urgent updates."
+            text += " Updates beyond `priority_10_per_hour` are demoted to 5."
         }
         if keys.contains(where: \.typeName.isEmpty) {
             text += " Decoding was not checked: that needs exactly one matching type in the app's `schema_file`."
@@ -102,7 +103,8 @@ struct WhyPage {
     private static let unknown: String = """
         The app may not have registered its tokens from `pushTokenUpdates` and `pushToStartTokenUpdates`, or APNs \
         reported them as invalid and they were removed. If you published a start for this user, search for the \
-        activity's name. If an activity is missing, check the response that its producer received.
+        activity's name. If an activity is missing, check the response that its producer received. For a topic, \
+        run `carillon topic show`.
         """
     private static let idle: String = """
         No start or update token is linked to it. Check that the start names its user or a topic that it \

@@ -48,6 +48,12 @@ extension Finding {
         let state = start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
             self = problem
+        } else if key.event == "end", state == "channel" || state == "pending" {
+            self.init(isCause: false, fact: "APNs accepted the start. \(key.link) has ended since.")
+        } else if state == "channel", key.event == "update", key.details["has_automatic_channel"] != nil {
+            self = Self.problem(of: key) ?? Self.progress(of: key, now: 0)
+        } else if state == "refused", ["expired", "ended", "unregistered"].contains(start.text("reason")) {
+            self.init(fact: "The start was withdrawn before it was sent (\(start.text("reason"))).")
         } else if state == "sending", let problem = Self.stall(of: key) {
             self = problem
         } else if state == "joined", lacksToken, key.event != "end" {

@@ -118,6 +118,9 @@ enum Words {
             )
         case "dismissed": ("The user dismissed the activity.", "It gets no more updates.")
         case "ended": ("The activity has ended on the phone.", "")
+        case "signed-out":
+            ("The user signed out, which ended the activity.", "Register the device again to restart it.")
+        case "wanted": ("The start is waiting to be sent again.", "")
         default: (state, "")
         }
     }
