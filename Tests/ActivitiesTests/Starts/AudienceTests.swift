@@ -133,14 +133,14 @@ import Wire
         stadium.add((0..<3_000).map { Stadium.fan("u\($0)") })
         stadium.publish(Stadium.start())
         for _ in 0..<5 { stadium.wait(100) }
-        #expect(stadium.inLanes.count == 1_024)
+        #expect(stadium.inLanes.count == 64)
         stadium.crash()
         stadium.respond(count: 10)
         stadium.handOff()
         stadium.run()
         #expect(stadium.starts.count == 3_000 && Set(stadium.started).count == 3_000)
         let funnel = try #require(stadium.driver.show()?.funnel)
-        #expect(funnel.unknown == 1_024 && funnel.accepted == 3_000 - 1_024 && !funnel.isInProgress)
+        #expect(funnel.unknown == 64 && funnel.accepted == 3_000 - 64 && !funnel.isInProgress)
         stadium.send(.forget(origin: 1, key: CoreDriver.activity()))
         #expect(!stadium.driver.disk.keys.contains { $0.kind == StoredKind.startPlan.rawValue })
     }
@@ -203,7 +203,18 @@ import Wire
         stadium.effects = []
         stadium.run()
         let counts = stadium.effects.map { [$0].writes.count { $0.kind == StoredKind.deviceToken.rawValue } }
-        #expect(counts.filter { $0 > 0 } == [200, 200, 100])
+        #expect(counts.max() == 200 && counts.reduce(0, +) == 500)
+    }
+
+    @Test mutating func underALowBudgetFewStartsWaitInTheLanes() {
+        stadium.add((0..<1_000).map { Stadium.fan("u\($0)") })
+        stadium.publish(Stadium.start())
+        for _ in 0..<60 {
+            stadium.wait(100)
+            stadium.respond(count: 5)
+            #expect(stadium.inLanes.count <= 100)
+        }
+        #expect(stadium.starts.count == 300)
     }
 
     @Test mutating func aLostPageStartsNobodyAgain() {

@@ -74,7 +74,13 @@ final class ActivityChannels {
     }
 
     /// Broadcasts the newest state again, without its alert, for phones that subscribed just after it.
-    func repeatBroadcast(of name: Name) {
+    func repeatBroadcast(for plan: StartPlan) {
+        guard plan.attempts.isEmpty || !repeating.contains(plan.name) else { return }
+        plan.hasMissedBroadcast = false
+        if plan.attempts.isEmpty { repeatBroadcast(of: plan.name) } else { repeatSoon(plan.name) }
+    }
+
+    private func repeatBroadcast(of name: Name) {
         guard let binding = binding(of: name), let state = name.current else { return }
         // A broadcast without a response may already have passed those phones by.
         guard !name.followers.channels.contains(where: { $0.hasUnderWay(state) }) else { return repeatSoon(name) }

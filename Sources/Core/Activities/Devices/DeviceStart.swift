@@ -26,6 +26,8 @@ package enum StartState: UInt8, Hashable, Sendable {
     case overdue = 11
     /// A lane gave the start back unsent, and it will be offered again. Stored only in pages.
     case wanted = 12
+    /// A sign-out has ended the activity on the device. It is started again if the user returns.
+    case signedOut = 13
 
     /// The state's name in the protocol and on the command line.
     package var name: String {
@@ -42,6 +44,7 @@ package enum StartState: UInt8, Hashable, Sendable {
         case .ended: "ended"
         case .overdue: "overdue"
         case .wanted: "wanted"
+        case .signedOut: "signed-out"
         }
     }
 
@@ -50,7 +53,7 @@ package enum StartState: UInt8, Hashable, Sendable {
     /// Whether the start certainly created no activity on the device.
     var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
 
-    var mayBeStarted: Bool { self == .wanted || hasFailed }
+    var mayBeStarted: Bool { self == .wanted || self == .signedOut || hasFailed }
 }
 
 /// The start of one instance of an activity on one device: there is never a second.

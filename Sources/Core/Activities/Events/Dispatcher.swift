@@ -134,7 +134,9 @@ final class Dispatcher {
         guard sending.isUnoffered else { return }
         if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: name) }
         guard sending === name.newest else { return }
-        if sending.record.event == .update { monitor.noteTokenless(name) }
+        // A start that is still to be sent will carry the state.
+        let awaitsStart = starts.records[name]?.anchor.map { !$0.sending.isDue(now: now) } ?? false
+        if sending.record.event == .update, !awaitsStart { monitor.noteTokenless(name) }
         if !keys.channels.isAwaited(by: name) { name.unsentSinceMilliseconds = nil }
     }
 

@@ -35,6 +35,8 @@ package struct ActivityToken: Hashable, Sendable {
     package var isBehind: Bool
     /// Why it is in quarantine; nil when it is in use.
     package var fault: TokenFault?
+    /// Whether the token's device was started on a channel, and so needs no update token.
+    package var isOnChannel: Bool = false
 }
 
 /// The start of an activity on a device.

@@ -2,7 +2,6 @@ import Delivery
 
 /// Records what an app says about an activity on its device: its update token, its dismissal or its end.
 final class AppReports {
-    static let signedOut: String = "signed-out"
 
     private let context: OwnerContext
     private let outbox: OwnerOutbox
@@ -71,10 +70,7 @@ final class AppReports {
         guard let plan = records[owner.name], plan.instance == owner.instance,
             let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
-        var status = plan.ledger.status(at: place)
-        guard status.state == .joined else { return }
-        (status.state, status.reason) = (.refused, Self.signedOut)
-        records.set(status, at: place, in: plan)
+        if plan.ledger.status(at: place).state == .joined { records.set(.signedOut, at: place, in: plan) }
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {

@@ -12,7 +12,7 @@ package struct StartFunnel: Hashable, Sendable {
     package var dismissed: Int = 0
     /// Sent without a response, and not repeated.
     package var unknown: Int = 0
-    /// By reason: Apple's, or `no-start-token`, `limited`, `expired` or `unregistered`.
+    /// By reason: Apple's, or `no-start-token`, `limited`, `expired`, `ended` or `unregistered`.
     package var failed: [String: Int] = [:]
     /// Whether a start is scheduled or still being sent.
     package var isInProgress: Bool = false

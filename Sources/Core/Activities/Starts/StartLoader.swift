@@ -180,7 +180,7 @@ final class StartLoader {
             switch start.state {
             case .sending, .unknown: .sent
             case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
-            case .joined: [.sent, .accepted, .tokenReported]
+            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
             case .channel: [.sent, .accepted, .onChannel]
             case .refused, .limited, .tokenless: .hadFallback
             case .wanted: []

@@ -77,13 +77,15 @@ final class StartPlan {
         funnel.targeted = ledger.count
         for (status, count) in ledger.totals {
             let (state, marks) = (status.state, status.marks)
+            // A device may report a dismissal without ever having been in the audience.
+            if state == .dismissed, marks.isEmpty { funnel.targeted -= count }
             if marks.contains(.sent) { funnel.sent += count }
             if marks.contains(.accepted) { funnel.accepted += count }
             if marks.contains([.accepted, .onChannel]) { funnel.onChannel += count }
             if marks.contains(.tokenReported) { funnel.tokenReported += count }
             if state == .dismissed { funnel.dismissed += count }
             if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }
-            if state.hasFailed, status.reason != AppReports.signedOut {
+            if state.hasFailed {
                 funnel.failed[status.reason.isEmpty ? state.name : status.reason, default: 0] += count
             }
         }

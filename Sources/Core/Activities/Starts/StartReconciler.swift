@@ -108,9 +108,7 @@ final class StartReconciler {
         outcomes.note(report, of: request)
         if report.outcome == .overloaded { queue.pause(request, for: 1_000, because: .lanes) }
         review(request)
-        guard request.plan.hasMissedBroadcast, request.plan.attempts.isEmpty else { return }
-        request.plan.hasMissedBroadcast = false
-        channels.repeatBroadcast(of: request.name)
+        if request.plan.hasMissedBroadcast { channels.repeatBroadcast(for: request.plan) }
     }
 
     private func maySend(_ request: StartRequest) -> Bool {

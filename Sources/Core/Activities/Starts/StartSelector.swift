@@ -138,9 +138,10 @@ final class StartSelector {
     private func isWanted(
         _ status: StartLedger.Status, _ token: DeviceToken?, by request: StartRequest, _ isFirstPass: Bool
     ) -> Bool {
-        guard status.state.hasFailed else { return status.state == .wanted }
+        guard status.state.hasFailed else {
+            return status.state == .wanted || status.state == .signedOut && token != nil
+        }
         if isFirstPass, status.since < request.dueAt { return true }
-        if status.reason == AppReports.signedOut { return token != nil }
         guard let token, token.fault == nil,
             context.now.isWithin(context.settings.lateStartMilliseconds, ofStored: status.since)
         else { return false }

@@ -191,7 +191,9 @@ final class StartSender {
         let device = request.plan.ledger.device(at: attempt.place)
         limits.uncount(device, for: request)
         if attempt.isObsolete { return (.refused, "unregistered") }
-        guard report.outcome != .expired, request.closure == nil else { return (.refused, "expired") }
+        guard report.outcome != .expired, request.closure == nil else {
+            return (.refused, request.closure == .superseded ? "ended" : "expired")
+        }
         if report.offer.counts { request.walk.retry(device) } else { request.walk.addLatecomer(device) }
         return (.wanted, "")
     }

@@ -148,8 +148,11 @@ final class DeliveryMonitor {
         if outcome == .apnsAccepted { return misses.clear(name, upTo: sequence) }
         guard outcome.isMiss, sequence >= (misses[name]?.sequence ?? 0) else { return }
         if name.recent.hasAccepted(where: { $0 >= sequence }) { return }
+        // The channel of a start that found no device has no subscribers.
+        let hasSubscribers =
+            name.isChannel || name.tokenCount > 0 || !name.followers.channels.isEmpty && name.newest?.isStart == false
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
-        guard isRefusal || outcome.blamesSettings || name.followers.count(of: name.instance) > 0 || name.isChannel
+        guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {
             return noteTokenless(name)
         }

@@ -163,6 +163,7 @@ final class KeyInspector {
                 if tokens.reportedToken(of: start, name) == nil, let token = registry.table.tokens(of: start.name).first
                 {
                     found = ActivityToken(token, of: start.name)
+                    found?.isOnChannel = start.state == .channel
                 }
             }
             if let found, ArraySlice(found.name.user).holds(text) || ArraySlice(found.name.device).holds(text) {

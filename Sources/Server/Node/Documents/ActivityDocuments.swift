@@ -297,6 +297,7 @@ struct ActivityDocuments {
         write(token.name, &json)
         json.member("registered_at_ms", token.registeredAtMilliseconds)
         json.member("is_behind", token.isBehind)
+        if token.isOnChannel { json.member("is_on_channel", true) }
         json.member("quarantine", token.fault?.name ?? "")
     }
 
