@@ -131,9 +131,7 @@ final class DeviceRegistry {
     /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
     /// fault.
     func noteUse(of destination: Destination, mayWait: Bool = true) {
-        guard let token = table.token(destination),
-            token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
-        else { return }
+        guard let token = table.token(destination), needsRenewal(token) else { return }
         if mayWait, token.fault == nil { return renewals.add(destination) }
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: true, now: now.bootMilliseconds) }
         startTrials[destination.app]?.trust(destination)
@@ -141,6 +139,10 @@ final class DeviceRegistry {
         guard !shards.owns(Shard.registry) else { return renew(destination) }
         if token.fault != nil, let row = table.row(of: destination) { unconfirmed.insert(row) }
         outbox.emit(.deviceTokenUsed(destination))
+    }
+
+    func needsRenewal(_ token: DeviceToken) -> Bool {
+        token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
     }
 
     func renewUsedTokens() {

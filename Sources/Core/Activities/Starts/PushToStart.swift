@@ -43,7 +43,8 @@ final class PushToStart {
             context: context, outbox: outbox, registry: registry, tokens: tokens, records: records, index: index,
             limits: limits, fallbacks: fallbacks)
         sender = StartSender(
-            context: context, outbox: outbox, buffer: buffer, access: access, records: records, limits: limits,
+            context: context, outbox: outbox, buffer: buffer, access: access, registry: registry, records: records,
+            limits: limits,
             overdue: overdue, fallbacks: fallbacks)
         reconciler = StartReconciler(
             shards: shards, buffer: buffer, access: access, registry: registry, index: index,

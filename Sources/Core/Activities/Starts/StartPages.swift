@@ -16,6 +16,7 @@ struct StartPages {
 
     private(set) var all: [Page] = []
     private var dirty: [Int] = []
+    private var lastTouched: Int = 0
 
     /// The records before this place have their own rows.
     var firstPlace: Int { all.first?.places.lowerBound ?? .max }
@@ -34,13 +35,14 @@ struct StartPages {
 
     /// Notes that the record at `place` has changed.
     mutating func touch(_ place: Int) {
-        var (low, high) = (0, all.count - 1)
+        var (low, high) = all[lastTouched].places.contains(place) ? (lastTouched, lastTouched) : (0, all.count - 1)
         while low < high {
             let middle = (low + high) / 2
             if all[middle].places.upperBound <= place { low = middle + 1 } else { high = middle }
         }
         if !all[low].isDirty { dirty.append(low) }
         all[low].isDirty = true
+        lastTouched = low
     }
 
     mutating func takeDirty() -> [Page] {

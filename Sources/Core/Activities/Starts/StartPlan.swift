@@ -14,6 +14,20 @@ final class StartPlan {
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false
+        /// Whether the registry has to hear that APNs accepted the token.
+        var renewsToken: Bool = true
+    }
+
+    /// A push-to-start token with its hash, which is costly to compute and needed several times.
+    struct Token: Hashable {
+        private let mark: Int
+        let destination: Destination
+
+        init(_ destination: Destination) { (mark, self.destination) = (destination.hashValue, destination) }
+
+        var hashValue: Int { mark }
+
+        func hash(into hasher: inout Hasher) { hasher.combine(mark) }
     }
 
     let name: Name
@@ -25,7 +39,7 @@ final class StartPlan {
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
     var anchor: StartRequest?
-    var attempts: LargeMap<Destination, Attempt> = LargeMap()
+    var attempts: LargeMap<Token, Attempt> = LargeMap()
     /// Identifies the attempts to the lanes.
     var ticket: UInt64 = 0
     /// False once the next instance has begun, or the activity is forgotten or has moved.

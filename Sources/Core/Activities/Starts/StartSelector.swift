@@ -7,6 +7,7 @@ final class StartSelector {
         let place: Int
         let device: StartCandidate
         let token: DeviceToken
+        let key: StartPlan.Token
     }
 
     /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
@@ -102,7 +103,7 @@ final class StartSelector {
             if runs { status.marks.insert(.tokenReported) }
             let place = records.put(status, of: name, at: known, in: plan)
             if status.state == .sending, let device, let token = device.token {
-                chosen.append(Choice(place: place, device: device, token: token))
+                chosen.append(Choice(place: place, device: device, token: token, key: .init(token.destination)))
                 limits.count(name, producer, for: request)
                 continue
             }

@@ -13,19 +13,22 @@ final class StartSender {
     private let outbox: OwnerOutbox
     private let buffer: WriteBuffer
     private let access: RightsCheck
+    private let registry: DeviceRegistry
     private let records: StartRecords
     private let limits: StartLimits
     private let overdue: OverdueStarts
     private let fallbacks: FallbackSender
 
     init(
-        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, access: RightsCheck, records: StartRecords,
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, access: RightsCheck, registry: DeviceRegistry,
+        records: StartRecords,
         limits: StartLimits, overdue: OverdueStarts, fallbacks: FallbackSender
     ) {
         self.context = context
         self.outbox = outbox
         self.buffer = buffer
         self.access = access
+        self.registry = registry
         self.records = records
         self.limits = limits
         self.overdue = overdue
@@ -48,7 +51,7 @@ final class StartSender {
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former name.
-            guard !plan.attempts.contains(choice.token.destination) else {
+            guard !plan.attempts.contains(choice.key) else {
                 records.set(.unknown, at: choice.place, in: plan)
                 continue
             }
@@ -102,8 +105,8 @@ final class StartSender {
             records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
             let attempt = StartPlan.Attempt(
                 request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
-                state: state)
-            plan.attempts.updateValue(attempt, forKey: choice.token.destination)
+                state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token))
+            plan.attempts.updateValue(attempt, forKey: choice.key)
             request.window.take()
         }
         if !item.offer.counts { request.sending.wentToOthers = true }
@@ -122,14 +125,16 @@ final class StartSender {
     /// Applies a lane's report. Returns its request; nil if the report is about no start that is in flight.
     func settle(_ report: LaneReport) -> StartRequest? {
         guard let plan = busy[report.ticket] else { return nil }
-        guard report.isFinal else { return plan.attempts[report.destination]?.request }
+        let key = StartPlan.Token(report.destination)
+        guard report.isFinal else { return plan.attempts[key]?.request }
         guard
-            let attempt = plan.attempts.removeValue(forKey: report.destination, if: { $0.offer == report.offer.number })
+            let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == report.offer.number })
         else { return nil }
         if plan.attempts.isEmpty {
             busy.removeValue(forKey: report.ticket)
             plan.attempts = LargeMap()
         }
+        if attempt.renewsToken, report.outcome == .accepted { registry.noteUse(of: report.destination) }
         var report = report
         if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
         attempt.request.window.giveBack(after: now.bootMilliseconds - attempt.offeredAt)
@@ -202,9 +207,10 @@ final class StartSender {
 
     /// Recalls the starts for a token, of all activities unless `plan` is given. Returns their requests.
     @discardableResult func recall(from token: Destination, in plan: StartPlan? = nil) -> [StartRequest] {
-        (plan.map { [$0] } ?? busy.all.map(\.value)).compactMap { plan in
-            guard let attempt = plan.attempts[token] else { return nil }
-            plan.attempts.change(token) { $0.isObsolete = true }
+        let key = StartPlan.Token(token)
+        return (plan.map { [$0] } ?? busy.all.map(\.value)).compactMap { plan in
+            guard let attempt = plan.attempts[key] else { return nil }
+            plan.attempts.change(key) { $0.isObsolete = true }
             buffer.afterWrites(plan.name.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
             return attempt.request
         }
@@ -214,7 +220,7 @@ final class StartSender {
     func recall(_ plan: StartPlan) {
         guard !plan.attempts.isEmpty else { return }
         let item = PushItem(recalling: plan.ticket, upTo: plan.name.offerCount)
-        let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key))
+        let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key.destination))
         if buffer.heldCount(of: plan.name.shard) > 0 { buffer.afterWrites(plan.name.shard, recall) }
         outbox.emit(recall)
     }

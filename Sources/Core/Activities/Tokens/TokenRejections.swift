@@ -187,7 +187,8 @@ final class TokenRejections {
             trials[destination.app]?.noteServed(now: now.bootMilliseconds)
             registry.noteServed(app: destination.app)
         }
-        guard destination.kind == .token else { return registry.noteUse(of: destination) }
+        // `StartSender` does this for start tokens, most of which need no lookup.
+        if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
         guard let entry, !entry.wasServed || entry.doubt != nil else { return }
         entry.setServed(true)
         guard entry.doubt != nil else { return }
