@@ -102,7 +102,7 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
     @Test func noNumberCanBeNegativeAndNoLimitZero() {
         let zeroIsFine = [
             "budget.app.reserve_percent", "simulator.answer_delay_ms", "simulator.past_limit_s",
-            "simulator.followers", "delivery.gather_ms",
+            "simulator.followers", "delivery.gather_ms", "delivery.late_start_ms", "budget.app.priority_10_per_hour",
             "demo.offline_percent", "demo.late_percent",
         ]
         for section in SectionDescription.all where !section.isNamed {

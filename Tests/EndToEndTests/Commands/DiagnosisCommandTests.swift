@@ -63,15 +63,14 @@ extension EndToEnd {
             _ = try await client.publish(scheduled)
             await client.close()
             try run(trial, "publish --activity match/2", payload: Self.update)
-            for (text, cause) in [
-                ("ann", "names a channel"), ("match/1", "names a channel"), ("match/2", "was superseded"),
-            ] {
+            for text in ["ann", "match/1"] {
                 let isExplained = try eventually {
                     let why = try trial.run(["why", text])
-                    return why.status == .failed && why.output.contains(cause)
+                    return why.status == .failed && why.output.contains("names a channel")
                 }
                 #expect(isExplained, "\(text)")
             }
+            #expect(try trial.run(["why", "match/2"]).status != .failed, "the update has not cancelled the start")
         }
     }
 }

@@ -155,7 +155,7 @@ public struct APIRequest: Sendable {
             if route.takesEventID, audience.take(name, value) { continue }
             guard let member = route.query.first(where: { $0.name == name }) else { continue }
             guard query.count(where: { $0.0 == name }) == 1 else {
-                return .failure(Refused(HTTPAnswer(refusing: .badField, "Give `\(name)` only once", field: name)))
+                return .failure(Refused(HTTPAnswer(refusing: .malformed, "Give `\(name)` only once", field: name)))
             }
             if let refusal = member.write(value, into: &json) { return .failure(Refused(refusal)) }
         }

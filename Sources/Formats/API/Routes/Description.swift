@@ -136,12 +136,11 @@ enum Description {
     }
 
     private static func records(_ record: JSONValue) -> JSONValue {
-        let many: JSONValue = ["type": "array", "items": record]
-        return [
+        [
             "required": true,
             "description": "Objects succeed or fail independently: check `refused` and `errors` in the response.",
             "content": [
-                "application/json": ["schema": ["oneOf": .array([record, many])]],
+                "application/json": ["schema": record],
                 "application/x-ndjson": ["schema": ["type": "string", "description": "One object per line."]],
             ],
         ]
