@@ -26,7 +26,8 @@ enum PublishCommand {
             .flag("begin", "Begin a new instance if the latest one has ended."),
             .text("topic", "NAME", "For a start: the devices that follow this topic.").repeatable(),
             .word(
-                "channel-storage", ["none", "newest"], "For a topic start: what its channel stores; newest by default."),
+                "channel-storage", ["none", "newest"],
+                "For a topic start: what its channel stores; newest by default."),
             .text("user", "ID", "For a start: the user on whose devices the activity starts.").fallback("")
                 .repeatable(),
             .text("device", "ID", "For a start: which device of the user; all of them by default.").fallback("")

@@ -46,6 +46,8 @@ final class StartConditions {
             let isOver = now.bootMilliseconds - since >= RightsCheck.withheldMilliseconds
             return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)
         }
+        // Trials may have begun while the start waited for the budget.
+        if awaitsTrials(request) { return .wait(.devices) }
         guard !request.walk.hasBegun else { return .send }
         if request.wantsChannel, channels.awaitsChannel(for: request) { return .wait(.channel) }
         // The end of the previous instance goes first.
@@ -53,8 +55,7 @@ final class StartConditions {
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
-    /// Whether the first pass would fail only because this node has not heard of a token yet, or because trials have
-    /// yet to show whether APNs accepts refused tokens again.
+    /// Whether the first pass would fail only because this node has not heard of a token yet.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
         let (record, app) = (request.sending.record, request.name.account.app)
         // A node that has just returned may still know devices that signed out while it was down.
@@ -68,8 +69,14 @@ final class StartConditions {
         guard context.knowsDevices else { return true }
         let mayLag = waited >= 0 && context.devicesKnownUntil <= request.dueAt
         guard request.isSingle else { return mayLag && waited < Self.catchUpMilliseconds }
-        if mayLag, registry.findsNoToken(record, app) { return true }
-        return waited < StartTrials.waitMilliseconds && registry.awaitsScouts(app)
-            && registry.hasRefusedDevice(record, app)
+        return mayLag && registry.findsNoToken(record, app)
+    }
+
+    /// Whether trials have yet to show if APNs accepts refused tokens again.
+    private func awaitsTrials(_ request: StartRequest) -> Bool {
+        let app = request.name.account.app
+        return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
+            && request.sending.tally.offered == 0 && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
+            && registry.hasRefusedDevice(request.sending.record, app)
     }
 }
