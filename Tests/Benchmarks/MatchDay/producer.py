@@ -55,7 +55,8 @@ class Producer:
             if not problems:
                 return response
             for problem in problems:
-                if "retry_ms" not in problem or time.monotonic() > deadline:
+                is_temporary = "retry_ms" in problem or problem["type"] == "/v1/errors/draining"
+                if not is_temporary or time.monotonic() > deadline:
                     raise Refused(f"{path}: {problem}")
             self.retries[" ".join(problems[0].get(key, "") for key in ("type", "detail")).strip()] += 1
             time.sleep(RETRY_SECONDS)

@@ -38,7 +38,7 @@ extension Route {
             .get, base + "/devices", "List devices", .command("devices", ["action": "list"]),
             query: [
                 user, device, .text("topic", 128, "Only devices that follow this topic."),
-                .text("cursor", 20, "The `next` of the previous page."),
+                .text("cursor", 512, "The `next` of the previous page."),
                 .integer("limit", 1...1000, "The page size. Default: 100."),
             ]),
         Route(.get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"])),
