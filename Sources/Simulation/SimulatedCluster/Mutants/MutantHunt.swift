@@ -60,19 +60,19 @@ package struct MutantHunt: Sendable {
 
     private static let consensus = [
         MutantHunt(.voteNotPersisted, .votes, [.oneVotePerTerm], hint: 1),
-        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 2),
+        MutantHunt(.ignoreLogFreshness, .none, [.acceptedSurvives], hint: 3),
         MutantHunt(.majorityTooSmall, .none, [.oneLeaderPerTerm, .acceptedSurvives], hint: 1),
         MutantHunt(.staleTailAcknowledged, .tails, [.stateMachineSafety, .acceptedSurvives], hint: 2),
         MutantHunt(.truncateNotSaved, .tails, [.logMatching], hint: 3),
         MutantHunt(.commitEarlierTermWithoutNoOp, .tails, [.acceptedSurvives, .stateMachineSafety], hint: 2),
         MutantHunt(.ackBeforeSave, .none, [.acceptedSurvives], hint: 1),
-        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 12),
+        MutantHunt(.doubleVote, .none, [.oneVotePerTerm, .oneLeaderPerTerm], hint: 3),
         MutantHunt(.snapshotKeepsConflictingTail, .tails, [.logMatching, .stateMachineSafety], hint: 2),
         MutantHunt(.singleStepRuleDropped, .voters, [.oneLeaderPerTerm], hint: 2),
     ]
 
     private static let membership = [
-        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 31)
+        MutantHunt(.newRunIgnored, .none, [.restartIsSeen], hint: 23)
     ]
 
     private static let coordinator = [
@@ -85,7 +85,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
-            [.versionsAreUnique], hint: 118),
+            [.versionsAreUnique], hint: 115),
         MutantHunt(.clockRuleDropped, .clocks, [.leaseBeforeWrite], hint: 2),
         MutantHunt(.clockStepIgnored, .clocks, [.stampsGrow, .leaseBeforeWrite], hint: 22),
         MutantHunt(.zonesIgnored, .none, nodes: 5, [.oneOwnerPerEpoch], hint: 5),
@@ -98,17 +98,17 @@ package struct MutantHunt: Sendable {
         MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
         MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 11),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 40),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 17),
         MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
-        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 1),
+        MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 5),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
         MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 25),
+        MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 248),
     ]
 
     private static let owner = [
@@ -120,7 +120,7 @@ package struct MutantHunt: Sendable {
         // This mutant breaks liveness, which I17 checks.
         MutantHunt(.noReassertion, .none, [.lastStateArrives], hint: 1),
         MutantHunt(.timesForgotten, .times, [.nothingIsEarly], hint: 1),
-        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 2),
+        MutantHunt(.reassertionRings, .none, [.ringsOnce], hint: 3),
         MutantHunt(.stampFromClockOnly, .none, [.stampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.stampsGrow], hint: 1),
         MutantHunt(
@@ -128,27 +128,27 @@ package struct MutantHunt: Sendable {
             hint: 1),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
-            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 1),
-        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 8),
-        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 14),
+            .sendBeforeCommit, .none, [.stampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
+        MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 14),
+        MutantHunt(.repeatsForgotten, .none, [.ringsOnce], hint: 17),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.ringsOnce], hint: 1),
         MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 2),
+        MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
-        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 2),
+        MutantHunt(.audienceNotCounted, .budgets, [.budgetsHold], hint: 4),
         MutantHunt(.importantNotHeld, .followers, [.followersAreServed], hint: 1),
         MutantHunt(.givenBackForgotten, .followers, [.lastStateArrives, .followersAreServed], hint: 1),
         MutantHunt(.newChannelLacksNothing, .none, faults: [.lostChannels], [.lastStateArrives], hint: 1),
-        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.ringsOnce], hint: 49),
+        MutantHunt(.passedOnAlertRingsForAll, .drains, faults: [.apple], [.ringsOnce], hint: 1),
         MutantHunt(.expiryNotPassedOn, .expiry, [.nothingIsLate], hint: 2),
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
         MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 3),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 15),
         MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
@@ -161,6 +161,6 @@ package struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.answersAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.answersAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 3),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 26),
     ]
 }

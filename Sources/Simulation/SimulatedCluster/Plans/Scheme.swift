@@ -40,6 +40,8 @@ struct Scheme: Sendable {
     var hadSickness = false
     /// Until this time APNs answers 503 to starts.
     var startsPutOffUntil: Int64 = 0
+    /// Until when APNs defers the pushes to half of the update tokens.
+    var tokensPutOffUntil: Int64 = .min
     /// When a coordinator last reported a clock that is too far off for a lease.
     var clockRefusedAt = Int64.min
     /// When starts or their fallback alerts met a sick connection.

@@ -12,7 +12,10 @@ extension World {
         let node = nodes[scheme.dice.below(nodes.count)]
         guard !node.leaves, node.gateway.stage == .serving else { return }
         node.leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
-        drain(node)
+        guard faults == .apple else { return drain(node) }
+        // Alerts then reach only some tokens before the handoff, and the next owner has to finish them.
+        scheme.tokensPutOffUntil = min(time + 12_000, options.chaosMilliseconds)
+        plan(.drain(node.index, run: node.run), after: 2_000)
     }
 
     // MARK: Starts that APNs has put off
@@ -25,7 +28,10 @@ extension World {
 
     private var isGentle: Bool { scheme.plan == .drains && faults.isDisjoint(with: Self.ungentle) }
 
-    func isPutOff(_ place: Destination) -> Bool { place.kind == .startToken && time < scheme.startsPutOffUntil }
+    func isPutOff(_ place: Destination) -> Bool {
+        place.kind == .startToken && time < scheme.startsPutOffUntil
+            || place.kind == .token && time < scheme.tokensPutOffUntil && (place.address.last ?? 0) % 2 == 1
+    }
 
     /// Where nothing else goes wrong, APNs puts a new start off, and its owner or every node is told to stop meanwhile.
     /// Or a node leaves: the owner, or another, which gives the owner a new epoch.
