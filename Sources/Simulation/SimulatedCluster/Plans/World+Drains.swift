@@ -8,14 +8,25 @@ internal import Wire
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.
 extension World {
     mutating func plotDrains() {
-        guard !isGentle, claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000)) else { return }
+        guard !isGentle, faults != .apple, claimTurn(restMilliseconds: scheme.dice.between(4_000, 9_000)) else {
+            return
+        }
         let node = nodes[scheme.dice.below(nodes.count)]
         guard !node.leaves, node.gateway.stage == .serving else { return }
         node.leaves = nodes.count > 3 && scheme.dice.chance(perMille: 300)
-        guard faults == .apple else { return drain(node) }
-        // Alerts then reach only some tokens before the handoff, and the next owner has to finish them.
-        scheme.tokensPutOffUntil = min(time + 12_000, options.chaosMilliseconds)
-        plan(.drain(node.index, run: node.run), after: 2_000)
+        drain(node)
+    }
+
+    /// Where only APNs has faults, an alert reaches half its tokens and stays the newest event while its owner stops.
+    mutating func drainOwner(ofAlert producer: Producer) {
+        guard scheme.plan == .drains, faults == .apple, hasPlan, producer.key.kind == .activity, !producer.startsByPush,
+            time + 15_000 < options.chaosMilliseconds,
+            let owner = nodes[0].core.state.placement[shardNumber(ofProducer: producer.index)].owner,
+            let node = node(withID: owner), claimTurn(restMilliseconds: 16_000)
+        else { return }
+        scheme.tokensPutOffUntil = time + 13_000
+        producer.pause = time..<time + 15_000
+        plan(.drain(node.index, run: node.run), after: 1_500)
     }
 
     // MARK: Starts that APNs has put off

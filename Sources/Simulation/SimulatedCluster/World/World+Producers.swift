@@ -65,6 +65,7 @@ extension World {
         if scheme.plan == .memory { registerAgain(producer) }
         producer.noteMade(event, at: time)
         if event.kind == .start { drainOwner(ofStart: event.mark) }
+        if event.hasAlert { drainOwner(ofAlert: producer) }
         attempt(.publish(event.mark))
     }
 
