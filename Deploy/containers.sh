@@ -374,6 +374,8 @@ echo "fully rejoined $(cat "$work/whole") after its container was started"
 
 stage "all containers stop and start again, all addresses change"
 # The simulator forgets its devices and channels with that, which APNs does not: nodes must bear it all the same.
+# It would reject all tokens of the demo's match, which is rightly unhealthy, so the match is removed first.
+as_producer activity forget match/ipl-2024-final --yes </dev/null >/dev/null
 stopping=$(date +%s%3N)
 pod stop --time 30 carillon_n1_1 carillon_n2_1 carillon_n3_1 carillon_simulator_1 >/dev/null
 echo "stopped in $(since "$stopping")"
