@@ -217,6 +217,16 @@ import Wire
         #expect(stadium.starts.count == 300)
     }
 
+    @Test mutating func theNextOwnerSkipsStartedDevicesQuickly() {
+        stadium.add((0..<1_000).map { Stadium.fan("u\($0)") })
+        stadium.publish(Stadium.start())
+        stadium.run()
+        stadium.driver.core.maySend = false
+        stadium.add([Stadium.fan("last")])
+        stadium.crash()
+        #expect(stadium.inLanes.contains { $0.address == "last" })
+    }
+
     @Test mutating func aLostPageStartsNobodyAgain() {
         stadium.add([Stadium.fan("a")])
         stadium.publish(Stadium.start())

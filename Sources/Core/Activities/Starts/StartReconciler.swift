@@ -136,19 +136,25 @@ final class StartReconciler {
                 })
         }
         let isFirstPass = request.walk.isInPass && !request.outcome.isFinal
-        let found = request.walk.next(request.window.room, of: request.targets, app: app, in: registry.table)
-        let devices = found.filter { device in
-            guard let place = plan.ledger.place(of: device) else { return true }
-            let status = plan.ledger.status(at: place)
-            if !status.state.mayBeStarted { request.skip(status) }
-            return status.state.mayBeStarted
-        }
+        let room = request.window.room
+        var (devices, seen): ([DeviceName], Int) = ([], 0)
+        // After a failover most devices have a record, and skipping them must not go at the window's pace.
+        repeat {
+            let found = request.walk.next(room, of: request.targets, app: app, in: registry.table)
+            seen += max(1, found.count)
+            devices = found.filter { device in
+                guard let place = plan.ledger.place(of: device) else { return true }
+                let status = plan.ledger.status(at: place)
+                if !status.state.mayBeStarted { request.skip(status) }
+                return status.state.mayBeStarted
+            }
+        } while devices.isEmpty && room > 0 && request.walk.isInPass && seen < Self.devicesPerTurn / 2
         if devices.isEmpty {
             review(request)
         } else {
             queue.requestBudget(for: StartQueue.Chunk(request: request, devices: devices, isFirstPass: isFirstPass))
         }
-        return found.count
+        return seen
     }
 
     /// Gives the request another turn if it can use one, and its outcome once the first pass is over.

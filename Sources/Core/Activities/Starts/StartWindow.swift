@@ -1,5 +1,5 @@
 /// Limits how many starts of one request are in flight. They are stored as `sending` first, so a crash turns exactly
-/// these into `unknown`. The window grows while APNs and the budget keep up, to about 1.5% of a large audience.
+/// these into `unknown`. The window grows while APNs and the budget keep up, to 1.9% of a large audience.
 struct StartWindow {
     private static let sizeMin: Int = 16
     private static let chunkMax: Int = 1_024
@@ -14,7 +14,7 @@ struct StartWindow {
     /// How many starts may be sent now. It is 0 until there is room for a chunk that is worth a write.
     var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
 
-    mutating func fit(audience count: Int) { sizeMax = max(2_048, min(16_384, count / 64)) }
+    mutating func fit(audience count: Int) { sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) }
 
     mutating func take() { used += 1 }
 
