@@ -18,6 +18,12 @@ public final class Sender {
 
     /// The most requests of an outlet in one dispatch, so that a large pool does not exhaust the burst in one call.
     private static let batchMax: Int = 4_096
+    /// While this many offers arrive between two dispatches, few requests leave. The offers still to come may replace
+    /// what waits in the lanes, and sending that first would only delay the newer state.
+    private static let floodMin: Int = 8_192
+    private static let requestsInFloodMax: Int = 256
+
+    private var offeredAtDispatch: Int = 0
 
     /// What waits for each destination.
     public let lanes: LaneTable
@@ -169,6 +175,8 @@ public final class Sender {
     /// Makes as many requests as the pools and the budget allow. `prepare` is called with the index of each route for
     /// which lanes wait, and returns nil if the route has no provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
+        let most: Int = lanes.counters.offered - offeredAtDispatch >= Self.floodMin ? Self.requestsInFloodMax : .max
+        offeredAtDispatch = lanes.counters.offered
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
             guard waiting(for: route) > 0, let departure = prepare(index) else {
@@ -179,7 +187,7 @@ public final class Sender {
             route.turn += 1
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
-                chooseRequests(outlet, of: route, now)
+                chooseRequests(outlet, of: route, room: min(most, route.pool.room), now)
                 effects.reserveCapacity(effects.count + lanes.effects.count)
                 for effect in lanes.takeEffects() {
                     switch effect {
@@ -201,12 +209,12 @@ public final class Sender {
     }
 
     /// Lets an outlet's lanes make the requests that the budget pays for.
-    private func chooseRequests(_ outlet: Outlet, of route: Route, _ now: Moment) {
+    private func chooseRequests(_ outlet: Outlet, of route: Route, room: Int, _ now: Moment) {
         let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
         guard ready > 0 else { return }
-        guard let budget else { return lanes.dispatch(outlet, atMost: route.pool.room, now: now) }
+        guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
-            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, route.pool.room, Self.batchMax),
+            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room, Self.batchMax),
             waiting: ready)
         let grant = budget.withBudget { $0[outlet.app, boot].take(claim, now: boot) }
         let sentBefore = lanes.counters.sent
