@@ -91,6 +91,7 @@ public enum SecretKind: String, Sendable {
 
     /// Whether the word is 40 random characters of Z85, alone or after `=`, with a symbol that paths and IDs lack.
     private static func isCurveKey(_ word: ArraySlice<UInt8>) -> Bool {
+        if word.starts(with: "http://".utf8) { return false }
         guard word.count == 40 || word.dropLast(40).last == UInt8(ascii: "=") else { return false }
         let key: ArraySlice<UInt8> = word.suffix(40)
         return key.allSatisfy { $0 < 0x7E && !"_;\\`|".utf8.contains($0) }
