@@ -1,16 +1,16 @@
 # Sourced by the build and test scripts: finds out what is missing, says so, installs it.
-# Debian 12; Swift 6.3 must be there
+# Needs apt and Swift 6.3. Use no package name that changes between Debian releases.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # what the Swift toolchain itself needs to compile and link
-toolchain_packages=(binutils gcc libc6-dev libstdc++-12-dev libcurl4 libedit2 libncurses6 libpython3.11 libxml2 libz3-4
+toolchain_packages=(binutils g++ libc6-dev libcurl4-openssl-dev libedit2 libncurses-dev libsqlite3-dev libxml2-dev
     tzdata zlib1g-dev)
 # libraries that Carillon is built on: sockets, HTTP/2, TLS, disk, configuration files, HTTP/1.1, gzip
 build_packages=(libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplusplus-dev libjemalloc-dev
-    libmicrohttpd-dev zlib1g-dev)
+    libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev)
 # what the tests talk to besides: a Python producer and independent HTTP/2 programs
-test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables)
+test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin)
 # producers and APNs clients of others, for the tests
 python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5')
 # what the benchmarks compare with
@@ -72,12 +72,29 @@ need_promtool() { # of Debian's package prometheus, without the server that the 
             cd "$home"
             apt-get download -qq prometheus 2>/dev/null ||
                 { as_root apt-get update -qq && apt-get download -qq prometheus; }
-            dpkg-deb --fsys-tarfile prometheus_*.deb | tar -x ./usr/bin/promtool
-            rm prometheus_*.deb
+            # Later releases have it in a package of its own.
+            if [[ $(dpkg-deb --contents prometheus_*.deb) != *./usr/bin/promtool* ]]; then
+                rm prometheus_*.deb
+                apt-get download -qq promtool
+            fi
+            dpkg-deb --fsys-tarfile prom*.deb | tar -x ./usr/bin/promtool
+            rm prom*.deb
         )
     fi
     PATH="$PATH:$home/usr/bin"
     export PATH
+}
+
+need_helm() { # from the PATH, or else from conda-forge, because Debian does not package it
+    PATH="$PATH:$PWD/.build/helm/bin"
+    export PATH
+    if command -v helm >/dev/null; then return; fi
+    if ! command -v micromamba >/dev/null; then
+        echo "helm is not on the PATH. Install Helm or micromamba, then run this again." >&2
+        exit 69
+    fi
+    echo "conda-forge package to install into .build/helm: kubernetes-helm"
+    micromamba create --quiet --yes --prefix "$PWD/.build/helm" --channel conda-forge kubernetes-helm=4.2.0
 }
 
 need_compose() { # podman-compose in a private environment under .build
