@@ -1,0 +1,122 @@
+# Prometheus alert rules. The runbooks are in Docs/Monitoring.md, "Alerts"; the tests are in alerts-test.yaml.
+# Page on `critical`, and handle `warning` the same day.
+groups:
+  - name: carillon
+    rules:
+      - alert: CarillonStatesLate
+        # The health condition excludes lag that affects only individual devices.
+        expr: |
+          carillon_newest_unsent_age_seconds > 15 and on (job, instance)
+            carillon_trouble{severity="unhealthy",
+              reason=~"states-late|budget-short|events-.+|channels-missing|apns-serves-nothing|apns-cut-off"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "An update on {{ $labels.instance }} has waited {{ $value }} s for APNs to accept it"
+      - alert: CarillonNodeDown
+        expr: up{job="carillon"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is down or cannot be scraped"
+      - alert: CarillonShardsUnserved
+        expr: sum by (job) (carillon_cluster_shards_active) < 4097
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Only {{ $value }} of 4097 shards are available; updates on the rest are not being sent"
+      - alert: CarillonAPNsFails
+        expr: carillon_apns_failing_seconds > 30
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "APNs requests from {{ $labels.instance }} have been failing for {{ $value }} s"
+      - alert: CarillonAPNsRefuses
+        expr: |
+          sum by (job) (rate(carillon_apns_requests_total{status!~"200|410|429"}[5m]))
+            / sum by (job) (rate(carillon_apns_requests_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "APNs is rejecting {{ $value | humanizePercentage }} of all requests"
+      - alert: CarillonProviderTokenOld
+        expr: carillon_provider_token_age_seconds > 3300
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The provider token is {{ $value }} s old; APNs rejects it at 3600 s"
+      - alert: CarillonDiskFails
+        expr: |
+          rate(carillon_store_failed_commits_total[5m]) > 0
+            or on (job, instance) carillon_trouble{reason=~"disk-failing|directory-gone|database-damaged"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Disk writes are failing on {{ $labels.instance }}, or its database is corrupt"
+      - alert: CarillonDiskFilling
+        expr: |
+          carillon_trouble{reason="disk-filling"} > 0
+            or on (job, instance) predict_linear(carillon_store_free_bytes[6h], 86400) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full, or will be within a day"
+      - alert: CarillonDescriptorsRunOut
+        expr: carillon_open_fds / carillon_max_fds >= 0.9
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
+      - alert: CarillonCopiesMissing
+        expr: sum by (job) (carillon_cluster_copies_short) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} shards are under-replicated"
+      - alert: CarillonTrouble
+        expr: sum by (job, reason) (carillon_trouble{severity="unhealthy"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Health condition {{ $labels.reason }} is active; run carillon status"
+      - alert: CarillonConfigurationsDiffer
+        # The delay allows for a rolling configuration change.
+        expr: |
+          count by (job) (count_values by (job) ("fingerprint", carillon_configuration_fingerprint > 0)) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The nodes run with {{ $value }} different configurations"
+      - alert: CarillonStartsWithoutToken
+        # carillon status shows the affected apps and attributes types.
+        expr: sum by (job) (carillon_trouble{reason="starts-silent"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No update tokens are being registered after starts of {{ $value }} attributes types"
+      - alert: CarillonAcksSlow
+        expr: |
+          histogram_quantile(0.99, sum by (job, le) (rate(carillon_ack_seconds_bucket[5m]))) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "p99 acknowledgment latency is {{ $value | humanizeDuration }}"
+      - alert: CarillonChannelsNearLimit
+        expr: max by (job) (carillon_channels) > 8000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "There are {{ $value }} channels; APNs allows 10,000 per app"
+      - alert: CarillonAlertsCutShort
+        # increase() misses counts from before a node's first scrape, so also match nodes that have just started:
+        # their loop counter has reset, or they were absent while Prometheus was already scraping the job.
+        expr: |
+          sum by (job) (
+            increase(carillon_cluster_alerts_cut_short_total[15m]) > 0
+              or carillon_cluster_alerts_cut_short_total > 0 and on (job, instance) (
+                resets(carillon_core_turns_total[15m]) > 0
+                  or (carillon_core_turns_total unless last_over_time(carillon_core_turns_total[5m] offset 15m))
+                    and on (job) up offset 15m))
+        labels: {severity: warning}
+        annotations:
+          summary: "A crash or handoff interrupted alerts; some devices may have been updated without the alert"

@@ -1,0 +1,101 @@
+{{/* The apps with their defaults, as YAML. */}}
+{{- define "carillon.apps" -}}
+{{- $example := dict "cricket" (dict "bundleId" "com.example.cricket" "environment" "simulator") }}
+{{- $apps := .Values.apps | default $example | deepCopy }}
+{{- range $app := $apps }}
+{{- $_ := merge $app (dict "environment" "production") }}
+{{- if eq $app.environment "simulator" }}
+{{- $_ := mergeOverwrite $app (dict "teamId" "SIMTEAM001" "keyId" "SIMKEY0001" "secretKey" "AuthKey_SIMKEY0001.p8") }}
+{{- $_ := set $app "existingSecret" (include "carillon.simulatorSecret" $) }}
+{{- end }}
+{{- $_ := merge $app (dict "secretKey" (printf "AuthKey_%s.p8" $app.keyId)) }}
+{{- end }}
+{{- toYaml $apps }}
+{{- end }}
+
+{{/* The bundle IDs that the simulator serves. Empty if it is not needed. */}}
+{{- define "carillon.simulated" -}}
+{{- range include "carillon.apps" . | fromYaml }}
+{{- if eq .environment "simulator" }}{{ .bundleId }} {{ end }}
+{{- end }}
+{{- end }}
+
+{{/* The settings that the chart derives, as YAML. They must not depend on replicaCount, or scaling restarts pods. */}}
+{{- define "carillon.settings" -}}
+{{- $name := include "carillon.fullname" . -}}
+config_version: 1
+cluster:
+  voters: [{{ $name }}-0, {{ $name }}-1, {{ $name }}-2]
+  seeds:
+    {{- range until 3 }}
+    - {{ $name }}-{{ . }}=tcp://{{ $name }}-{{ . }}.{{ $name }}-peers:7711
+    {{- end }}
+    - tcp://{{ $name }}-join:7711
+keys:
+  directory: /etc/carillon/keys
+  shared_node_key: cluster
+this_node:
+  producers: tcp://*:7701
+  control: tcp://*:7711
+  data: tcp://*:7721
+  http: tcp://*:7781
+  http_unencrypted_for_everyone: true
+  probes: tcp://*:7791
+  data_dir: /data/node
+  shutdown_delay_ms: {{ mul .Values.shutdownDelaySeconds 1000 }}
+app:
+  {{- range $key, $app := include "carillon.apps" . | fromYaml }}
+  {{ quote $key }}:
+    bundle_id: {{ quote $app.bundleId }}
+    environment: {{ $app.environment }}
+    team_id: {{ quote $app.teamId }}
+    key_id: {{ quote $app.keyId }}
+    key_file: /etc/carillon/secrets/{{ $key }}.p8
+  {{- end }}
+network:
+  {{- with .Values.proxy.url }}
+  {{- if contains "@" . }}
+  {{- fail "proxy.url would expose credentials in a ConfigMap: put them in proxy.existingSecret" }}
+  {{- end }}
+  proxy: {{ quote . }}
+  no_proxy: {{ append $.Values.proxy.noProxy (print $name "-simulator") | toJson }}
+  {{- end }}
+  {{- with .Values.trustedProxies }}
+  trusted_proxies: {{ toJson . }}
+  {{- end }}
+{{- if include "carillon.simulated" . }}
+environment:
+  simulator:
+    send_host: {{ $name }}-simulator
+    manage_host: {{ $name }}-simulator
+    ca_file: /etc/carillon/secrets/simulator-ca.pem
+simulator:
+  host: 0.0.0.0
+  credentials_dir: /etc/carillon/simulator
+  control_socket: /run/carillon/control.sock
+  followers: {{ int .Values.simulator.phones }}
+{{- end }}
+{{- end }}
+
+{{/* A map as a TOML table. Takes a list of its path and the map. Helm's toToml would write integers as floats. */}}
+{{- define "carillon.table" -}}
+{{- $path := first . }}
+{{- $lines := list }}
+{{- $tables := "" }}
+{{- range $key, $value := last . }}
+{{- if kindIs "map" $value }}
+{{- $tables = print $tables (include "carillon.table" (list (append $path $key) $value)) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- $lines = append $lines (printf "%s = %s\n" $key (toRawJson $value)) }}
+{{- end }}
+{{- end }}
+{{- if and $path (or $lines (gt (len $path) 1)) }}{{ printf "\n[%s]\n" (join "." $path) }}{{ end }}
+{{- join "" $lines }}{{ $tables }}
+{{- end }}
+
+{{/* The data of the ConfigMap. */}}
+{{- define "carillon.files" -}}
+{{- $settings := mergeOverwrite (include "carillon.settings" . | fromYaml) (deepCopy .Values.config) }}
+{{- $toml := print (include "carillon.table" (list list $settings)) "\n" .Values.extraConfig | trim }}
+{{- merge (dict "cluster.toml" (print $toml "\n")) .Values.extraFiles | toYaml }}
+{{- end }}

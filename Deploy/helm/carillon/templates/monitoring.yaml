@@ -1,0 +1,29 @@
+{{- /* The rules aggregate by job, so each release needs its own. */}}
+{{- $job := print .Release.Namespace "/" (include "carillon.fullname" .) }}
+{{- if .Values.serviceMonitor.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  {{- include "carillon.metadata" (list . "" "node") | nindent 2 }}
+    {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  selector:
+    matchLabels: {{- include "carillon.selector" (list . "peers") | nindent 6 }}
+  endpoints:
+    - port: probes
+      interval: {{ quote .Values.serviceMonitor.interval }}
+      relabelings:
+        - {action: replace, targetLabel: job, replacement: {{ quote $job }}}
+        - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
+{{- if .Values.prometheusRule.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "carillon.metadata" (list . "" "node") | nindent 2 }}
+    {{- with .Values.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+spec:
+  {{- .Files.Get "files/alerts.yaml" | replace `job="carillon"` (printf "job=%q" $job) | nindent 2 }}
+{{- end }}

@@ -1,0 +1,37 @@
+{{- /*
+Drains departing nodes, and resumes those that an earlier scale-down drained. An upgrade that keeps the replica count
+runs neither job, so it can repair a cluster that is down. A rollback uses the hooks as they were rendered for its
+target, which cannot know the count that it starts from, so it always runs them.
+*/}}
+{{- if ne .Values.hooks.scaling "never" }}
+{{- $name := include "carillon.fullname" . }}
+{{- $wanted := int .Values.replicaCount }}
+{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- $isScaling := or (eq .Values.hooks.scaling "always") (and $current (ne $current $wanted)) }}
+{{- $timeout := int .Values.hooks.timeoutSeconds }}
+{{- $pods := list }}
+{{- range until $wanted }}{{ $pods = append $pods (printf "%s-%d" $name .) }}{{ end }}
+{{- $drain := list "node" "drain" "--within" (printf "%ds" $timeout) "--ignore-unknown" "--all-except" }}
+{{- $commands := list (concat $drain $pods) }}
+{{- if gt $wanted 3 }}
+{{- $commands = prepend $commands (concat (list "node" "resume" "--ignore-unknown") (slice $pods 3)) }}
+{{- end }}
+{{- range $order, $command := $commands }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "carillon.metadata" (list $ (print "-" (index $command 1)) "admin") | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-rollback{{ if $isScaling }},pre-upgrade{{ end }}
+    helm.sh/hook-weight: {{ quote $order }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 1
+  activeDeadlineSeconds: {{ add $timeout 60 }}
+  template:
+    metadata:
+      labels: {{- include "carillon.selector" (list $ "admin") | nindent 8 }}
+    spec: {{- include "carillon.adminPod" (list $ $command) | nindent 6 }}
+{{- end }}
+{{- end }}

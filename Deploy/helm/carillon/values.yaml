@@ -1,0 +1,167 @@
+# See Docs/Kubernetes.md. Setting names in snake_case are those of Docs/Reference/Configuration.md.
+
+image:
+  # Build it with Deploy/Dockerfile and push it to your registry.
+  repository: localhost/carillon
+  # Defaults to the chart's appVersion.
+  tag: ""
+  # Takes precedence over the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Nodes are named after their pods, so these two cannot change after the installation.
+nameOverride: ""
+fullnameOverride: ""
+
+# At least 3. The first three pods are the voters. Change it with helm upgrade, which drains departing nodes.
+replicaCount: 3
+
+# Your apps by name. Without any, the chart runs the APNs simulator with the app "cricket".
+apps: {}
+#  ride:
+#    bundleId: com.example.ride
+#    teamId: ABCDE12345
+#    keyId: ABC123DEFG
+#    existingSecret: apns              # holds the .p8
+#    secretKey: AuthKey_ABC123DEFG.p8  # the default
+#    environment: production           # the default; or sandbox, or simulator, which needs only bundleId
+
+# Sections of cluster.toml, merged over what the chart writes. A change restarts the pods one at a time.
+# Every producer, reader and admin gets an HTTP token. Set one to null to remove it.
+config:
+  budget:
+    app:
+      priority_10_per_hour: 60
+  producer:
+    server:
+      apps: ["*"]
+      prefixes: [""]
+      devices: [""]
+      starts: [""]
+      makes_channels: true
+  reader:
+    eyes:
+      payloads: true
+  admin:
+    # The chart's hooks and test run as this admin.
+    ops:
+      apps: ["*"]
+# TOML that is appended to cluster.toml. It cannot repeat a section.
+extraConfig: ""
+# Files beside cluster.toml by name, such as schemas and CA certificates.
+extraFiles: {}
+
+keys:
+  # A Secret with the node key and the token hashes, instead of generated ones. Needed with helm template.
+  existingSecret: ""
+  # Required with existingSecret: the Secret and key that hold an admin's HTTP token.
+  adminToken:
+    existingSecret: ""
+    secretKey: admin.ops
+  # Secrets with more keys, such as producer.scores.key for a ZeroMQ producer.
+  extraSecrets: []
+
+# An HTTP CONNECT proxy toward APNs.
+proxy:
+  url: ""
+  noProxy: []
+  # A Secret and key that hold USER:PASSWORD.
+  existingSecret: ""
+  secretKey: credentials
+# Addresses or CIDR ranges whose X-Forwarded-For header is trusted, such as those of your ingress controller.
+trustedProxies: []
+
+simulator:
+  # Simulated phones that subscribe to every new channel.
+  phones: 1
+  # A Secret with the files of a simulator's credentials directory, instead of generated ones.
+  existingSecret: ""
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+
+hooks:
+  # When an upgrade drains and resumes nodes. "auto" does so if the replica count changes, which helm template cannot
+  # detect. The other values are "always" and "never".
+  scaling: auto
+  timeoutSeconds: 600
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+
+persistence:
+  size: 10Gi
+  # Empty uses the default class, and "-" uses none.
+  storageClass: ""
+
+# Enough for a trial. For production, see the sizing in Docs/Production.md.
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+
+service:
+  # HTTP is unencrypted: terminate TLS in front of it before you expose it.
+  type: ClusterIP
+  annotations: {}
+
+ingress:
+  enabled: false
+  className: ""
+  annotations: {}
+  host: ""
+  tlsSecret: ""
+
+networkPolicy:
+  enabled: false
+  # NetworkPolicy peers that may use HTTP and ZeroMQ. Include your ingress controller.
+  clients:
+    - podSelector: {}
+  # Peers that may read metrics.
+  monitoring:
+    - namespaceSelector: {}
+
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
+
+prometheusRule:
+  enabled: false
+  labels: {}
+
+podDisruptionBudget:
+  enabled: true
+
+zones:
+  # The label of Kubernetes nodes over which pods are spread. A node reads its zone from the same label of its pod.
+  label: topology.kubernetes.io/zone
+  # DoNotSchedule makes the spread mandatory.
+  whenUnsatisfiable: ScheduleAnyway
+# Replaces the spread over zones.
+topologySpreadConstraints: []
+# Replaces the preference for separate machines.
+affinity: {}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+serviceAccountName: ""
+podAnnotations: {}
+podLabels: {}
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# How long a stopping node keeps serving while load balancers remove it.
+shutdownDelaySeconds: 5
+terminationGracePeriodSeconds: 60
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 900
+  runAsGroup: 900
+  fsGroup: 900
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}

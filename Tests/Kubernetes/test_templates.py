@@ -1,0 +1,100 @@
+"""Checks of the Helm chart that need no cluster."""
+
+import json
+import tempfile
+import tomllib
+import unittest
+from pathlib import Path
+from typing import Any
+
+import yaml
+from release import CARILLON, CHART, run
+
+RIDE = {"bundleId": "com.example.ride", "teamId": "ABCDE12345", "keyId": "ABC123DEFG", "existingSecret": "apns"}
+EVERYTHING = {
+    "replicaCount": 5,
+    "apps": {"ride": RIDE, "trial": {"bundleId": "com.example.trial", "environment": "simulator"}},
+    "config": {"limits": {"device_tokens": 20_000_000}, "producer": {"server": {"prefixes": ['a"\\\n<é']}}},
+    "extraConfig": '[log]\nlevel = "debug"',
+    "proxy": {"url": "http://proxy.example:3128", "existingSecret": "proxy"},
+    "trustedProxies": ["10.0.0.0/8"],
+    "ingress": {"enabled": True, "host": "push.example", "tlsSecret": "tls"},
+    "networkPolicy": {"enabled": True},
+    "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
+    "prometheusRule": {"enabled": True},
+}
+
+
+def render(**values: Any) -> dict[str, Any]:
+    text = run("helm", "template", "carillon", CHART, "--namespace", "push", "-f", "-", stdin=json.dumps(values))
+    return {f"{item['kind']}/{item['metadata']['name']}": item for item in yaml.safe_load_all(text) if item}
+
+
+def settings(**values: Any) -> dict[str, Any]:
+    return tomllib.loads(render(**values)["ConfigMap/carillon"]["data"]["cluster.toml"])
+
+
+class TemplateTests(unittest.TestCase):
+    def test_lint(self) -> None:
+        for values in ({}, EVERYTHING):
+            self.assertIn(
+                "0 chart(s) failed", run("helm", "lint", "--strict", CHART, "-f", "-", stdin=json.dumps(values))
+            )
+
+    def test_alert_rules_match_the_tested_ones(self) -> None:
+        objects = render(**EVERYTHING)
+        job = objects["ServiceMonitor/carillon"]["spec"]["endpoints"][0]["relabelings"][0]["replacement"]
+        rules = (CHART / "../../monitoring/alerts.yaml").read_text().replace('job="carillon"', f'job="{job}"')
+        advice = "copy Deploy/monitoring/alerts.yaml to Deploy/helm/carillon/files"
+        self.assertEqual(objects["PrometheusRule/carillon"]["spec"], yaml.safe_load(rules), advice)
+
+    def test_defaults_include_the_settings_of_init(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            file = Path(directory, "cluster.toml")
+            run(CARILLON, "init", "--config", file)
+            expected = tomllib.loads(file.read_text())
+        del expected["node"], expected["simulator"]["starts_with_node"]
+        del expected["app"]["cricket"]["key_file"], expected["producer"]["server"]["apps"]
+
+        def subset(actual: Any, shape: Any) -> Any:
+            if not isinstance(shape, dict):
+                return actual
+            return {key: subset(actual[key], shape[key]) for key in shape if key in actual}
+
+        self.assertEqual(subset(settings(), expected), expected)
+
+    def test_values_reach_the_configuration_unchanged(self) -> None:
+        actual = settings(**EVERYTHING)
+        self.assertEqual(repr(actual["limits"]["device_tokens"]), "20000000")
+        self.assertEqual(actual["producer"]["server"]["prefixes"], ['a"\\\n<é'])
+        self.assertEqual(actual["log"]["level"], "debug")
+        self.assertEqual(actual["network"]["proxy"], "http://proxy.example:3128")
+        self.assertEqual([app["environment"] for app in actual["app"].values()], ["production", "simulator"])
+
+    def test_tokens_follow_the_sections(self) -> None:
+        objects = render(config={"producer": {"server": None}, "reader": {"wall": {}}})
+        self.assertEqual(set(objects["Secret/carillon-tokens"]["data"]), {"admin.ops", "reader.eyes", "reader.wall"})
+
+    def test_existing_secrets_render_reproducibly(self) -> None:
+        values = {"apps": {"ride": RIDE}, "keys": {"existingSecret": "k", "adminToken": {"existingSecret": "t"}}}
+        objects = render(**values)
+        self.assertEqual(objects, render(**values))
+        self.assertEqual([name for name in objects if "Secret" in name or "simulator" in name], [])
+
+    def test_invalid_values_are_named(self) -> None:
+        for name, values in {
+            "replicaCount": {"replicaCount": 2},
+            "replicas": {"replicas": 5},
+            "teamId": {"apps": {"ride": {"bundleId": "com.example.ride"}}},
+            "keys.adminToken": {"keys": {"existingSecret": "keys"}},
+            "config.admin.ops": {"config": {"admin": {"ops": None}}},
+            "ingress.host": {"ingress": {"enabled": True}},
+            "proxy.existingSecret": {"proxy": {"url": "http://user:password@proxy.example"}},
+            "terminationGracePeriodSeconds": {"shutdownDelaySeconds": 50},
+        }.items():
+            with self.subTest(name), self.assertRaisesRegex(RuntimeError, name):
+                render(**values)
+
+
+if __name__ == "__main__":
+    unittest.main()
