@@ -32,6 +32,9 @@ package final class OwnerCore {
     let reports: ReportHandler
     let loader: ShardLoader
     let inspector: KeyInspector
+    private lazy var eraser: UserEraser = UserEraser(
+        shards: shards, registry: registry, tokens: tokens, signOuts: registrar.signOuts, starts: starts,
+        retention: retention)
 
     /// Makes a core that owns nothing. `shardSeed` is the cluster's.
     package init(
@@ -96,6 +99,9 @@ package final class OwnerCore {
         for name in keys.names.slots { name?.vacate() }
     }
 
+    /// Grows whenever this node learns of an erasure.
+    package var erasureRevision: Int { registry.erasures.revision }
+
     /// Takes one input.
     package func handle(_ input: OwnerInput, now: Moment) {
         context.now = now
@@ -136,6 +142,7 @@ package final class OwnerCore {
         rejections.tryTokens()
         registry.renewUsedTokens()
         registrar.signOuts.endTurn()
+        if !buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
         starts.reconciler.followRegistry()
         dispatcher.releaseDue()
         if dispatcher.mayRelease { settler.settleExpired() }
@@ -159,7 +166,7 @@ package final class OwnerCore {
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
             buffer.settlementDeadline, registrar.signOuts.ends.deadline,
             dispatcher.mayRelease ? min(starts.reconciler.deadline, starts.channels.deadline) : .max,
-            starts.records.flushAt)
+            starts.records.flushAt, buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
         return next == .max ? nil : next
     }
 

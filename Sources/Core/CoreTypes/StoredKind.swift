@@ -30,6 +30,8 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case deviceProfile = 14
     /// A recent sign-out of a device or user. Row key: `RegistryKey`.
     case signOut = 15
+    /// A recent erasure of a user. Row key: `RegistryKey`, with a hash in place of the user.
+    case erasure = 16
 
     // Rows of the node itself, not of a shard.
 
@@ -50,7 +52,9 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     package var isInShardTable: Bool { rawValue < Self.node.rawValue }
 
     /// Whether rows of this kind lie in the registry's shard.
-    package var isOfRegistry: Bool { self == .deviceToken || self == .deviceProfile || self == .signOut }
+    package var isOfRegistry: Bool {
+        self == .deviceToken || self == .deviceProfile || self == .signOut || self == .erasure
+    }
 
     /// The kind of a row of a shard's table; nil if this program knows no such kind.
     package init?(inShardTable number: UInt8) {

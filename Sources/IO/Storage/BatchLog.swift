@@ -6,13 +6,15 @@ import Codes
 /// they meet the winning entry first, and a commit needs no index.
 final class BatchLog {
     /// A pass that removes replaced entries, one slice at a time. It ignores batches written after it began.
-    private struct Sweep {
+    struct Sweep {
         /// The newest batch when it began.
         let newest: Int64
         /// The batch at which the next slice starts.
         var next: Int64
         var seen = SeenNames()
         var keptBytes = 0
+        /// Set for a copy, which has no older values that a removal must hide.
+        var dropsRemovals: Bool = false
     }
 
     /// Adjacent batches, and the entries to keep from them.
@@ -143,11 +145,7 @@ final class BatchLog {
     func sweepSlice() throws(Fault) {
         var walk = sweep.take() ?? Sweep(newest: newest, next: newest)
         let slice = try nextSlice(&walk)
-        guard let numbers = slice.numbers else {
-            try database.execute("UPDATE swept SET up_to = \(walk.newest), bytes = \(walk.keptBytes)")
-            (sweptUpTo, sweptBytes) = (walk.newest, walk.keptBytes)
-            return
-        }
+        guard let numbers = slice.numbers else { return try finish(walk) }
         if slice.kept.count < slice.bytes {
             let removed = slice.count - (slice.kept.isEmpty ? 0 : 1)
             // Delete first, because on a full disk the insert can only use the space that this frees.
@@ -162,6 +160,38 @@ final class BatchLog {
         walk.next = numbers.lowerBound - 1
         walk.keptBytes += slice.kept.count
         sweep = walk
+    }
+
+    /// Sweeps one slice into another log, and leaves this one as it is. Returns false when the sweep is complete.
+    func copySlice(_ walk: inout Sweep, to other: BatchLog) throws(Fault) -> Bool {
+        let slice = try nextSlice(&walk)
+        guard let numbers = slice.numbers else {
+            try other.finish(walk)
+            return false
+        }
+        if !slice.kept.isEmpty { try other.put(slice.kept, as: numbers.upperBound) }
+        walk.next = numbers.lowerBound - 1
+        walk.keptBytes += slice.kept.count
+        return true
+    }
+
+    /// Copies a slice of the unswept batches after `number`. Returns the number of the last one.
+    func copy(after number: Int64, to other: BatchLog) throws(Fault) -> Int64 {
+        let forwards = try database.prepare("SELECT entries FROM batches WHERE number > \(number) ORDER BY number")
+        var (last, size): (Int64, Int) = (number, 0)
+        while size < sliceBytes, last < newest {
+            guard try forwards.step(), let entries = forwards.bytes(0) else {
+                throw Fault(.storageCorrupt, "a batch after \(number) is missing", at: database.path)
+            }
+            (last, size) = (last + 1, size + entries.count)
+            try other.put(entries, as: last)
+        }
+        return last
+    }
+
+    private func finish(_ walk: Sweep) throws(Fault) {
+        try database.execute("UPDATE swept SET up_to = \(walk.newest), bytes = \(walk.keptBytes)")
+        (sweptUpTo, sweptBytes) = (walk.newest, walk.keptBytes)
     }
 
     private func nextSlice(_ walk: inout Sweep) throws(Fault) -> Slice {
@@ -179,7 +209,8 @@ final class BatchLog {
             slice.bytes += size
             for entry in walk.seen.insert(try entries()) {
                 // Keep a removal for one complete sweep. Until then an older value may exist, and would reappear.
-                if entry.value != nil || number > sweptUpTo { slice.kept.append(contentsOf: entry.bytes) }
+                let isKept: Bool = entry.value != nil || number > sweptUpTo && !walk.dropsRemovals
+                if isKept { slice.kept.append(contentsOf: entry.bytes) }
             }
         }
         return slice

@@ -6,6 +6,8 @@ public enum Chore: Sendable {
     case sweeping
     /// The write-ahead log is written back.
     case writingBack
+    /// The database is rewritten after an erasure.
+    case rewriting
 }
 
 /// Tracks housekeeping that has failed and not succeeded since. No caller waits for housekeeping, so these failures

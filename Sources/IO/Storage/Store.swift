@@ -15,6 +15,7 @@ public final class Store: Sendable {
     private let phase = Lock(Phase.opened)
     /// Whether `submit` has refused a batch and has taken no retry since.
     private let isBehind = Lock(false)
+    private let wantsRewrite: Lock<Bool> = Lock(false)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
     private static let lookMilliseconds: Int32 = 3_000
@@ -109,6 +110,9 @@ public final class Store: Sendable {
         return false
     }
 
+    /// Has the file rewritten in the background, so that no byte of what was deleted or replaced so far stays in it.
+    package func rewrite() { wantsRewrite.withLock { $0 = true } }
+
     /// Writes and reports what waits, closes the file and lets go of the directory. From any thread but the store's;
     /// a second call does nothing.
     public func stop() {
@@ -143,7 +147,9 @@ public final class Store: Sendable {
                 lookAt = Clock.bootMilliseconds() + Int64(Self.lookMilliseconds)
                 writer.lookForFile()
                 lookAtRoom(&writer)
+                if wantsRewrite.withLock({ exchange(&$0, with: false) }) { writer.wantsRewrite = true }
             }
+            let longest: Int32 = min(writer.continueRewrite(), Self.lookMilliseconds)
             // Read before taking: the mailbox is closed before the phase changes, so what was posted is taken.
             let stopping = phase.withLock { $0 != .running }
             mailbox.take(into: &batches)
@@ -153,7 +159,7 @@ public final class Store: Sendable {
                 return writer.finish()
             } else {
                 let rest = writer.doMaintenance()
-                poller.wait(milliseconds: rest < 0 ? Self.lookMilliseconds : min(rest, Self.lookMilliseconds)) { _ in }
+                poller.wait(milliseconds: rest < 0 ? longest : min(rest, longest)) { _ in }
                 thread.wakeup.clear()
             }
         }

@@ -1,14 +1,19 @@
+internal import CLinux
 import Codes
+import Glibc
 
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, the loader, the writer.
 final class StoreFile {
-    private let database: Database
+    private let directory: String
+    private let settings: StoreSettings
+    private var database: Database
+    private var freshCopy: FreshCopy?
     /// The places of the database file and its write-ahead log.
     private var places: (database: FilePlace, log: FilePlace)
     private let note: CommitNote
     private let lock: DirectoryLock
     private var isMarkedOpen: Bool = false
-    let batches: BatchLog
+    private(set) var batches: BatchLog
     static let pageBytes = 8192
     /// SQLite's smallest page. A file that another tool has rewritten need not have `pageBytes`.
     private static let pageBytesMin = 512
@@ -22,6 +27,8 @@ final class StoreFile {
         try DirectoryLock.makeDirectory(directory)
         lock = try DirectoryLock(directory: directory)
         if let name { try DirectoryName.claim(directory, for: name) }
+        (self.directory, self.settings) = (directory, settings)
+        unlink(FreshCopy.path(in: directory))
         let loss = LossCheck(directory: directory, settings: settings)
         try loss.checkFiles()
         // A new database gets its note first, so that no crash leaves a write-ahead log without one.
@@ -29,6 +36,15 @@ final class StoreFile {
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database
+        try Self.configure(database, settings)
+        let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
+        try loss.check(database, newest: batches.newest)
+        self.batches = batches
+        places = (try FilePlace(path), try FilePlace(path + "-wal"))
+        if let early { note = early } else { note = try CommitNote(directory: directory, newest: batches.newest) }
+    }
+
+    private static func configure(_ database: Database, _ settings: StoreSettings) throws(Fault) {
         // A page of a new file holds about ten rows, which halves the system calls and copies of the default size.
         try database.execute("PRAGMA page_size = \(Self.pageBytes); PRAGMA cache_size = \(-settings.cacheKibibytes)")
         // WAL with FULL: a commit has been synced when it returns. Exclusive: no shared-memory file, no other reader.
@@ -38,11 +54,39 @@ final class StoreFile {
         // Some builds of SQLite fill every page that is freed with zeros, which would write each batch twice.
         try database.execute("PRAGMA secure_delete = FAST")
         try Schema.prepare(database, settings)
-        let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
-        try loss.check(database, newest: batches.newest)
-        self.batches = batches
+    }
+
+    var isRewriting: Bool { freshCopy != nil }
+
+    /// Begins or continues replacing the file with a `FreshCopy`. When this throws, the next rewrite begins anew.
+    func rewriteSlice() throws(Fault) {
+        if freshCopy == nil { freshCopy = try FreshCopy(of: batches, directory: directory, settings: settings) }
+        guard let copy = freshCopy.take() else { return }
+        defer { withExtendedLifetime(copy) {} }
+        guard try copy.step() else { return freshCopy = copy }
+        try markClosed()
+        // The write-ahead log must be gone for good before the rename, or SQLite could apply it to the new file.
+        try database.execute("PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = NORMAL; PRAGMA user_version")
+        let path: String = database.path
+        try syncDirectory()
+        let failure: Fault? = rename(FreshCopy.path(in: directory), path) == 0 ? nil : Store.diskFault(path)
+        // If reopening fails, `checkPlaces` misses the write-ahead log and refuses all further commits.
+        try syncDirectory()
+        let reopened = try Database(path: path)
+        try Self.configure(reopened, settings)
+        (batches, database) = (try BatchLog(reopened, sliceBytes: settings.sliceBytes), reopened)
         places = (try FilePlace(path), try FilePlace(path + "-wal"))
-        if let early { note = early } else { note = try CommitNote(directory: directory, newest: batches.newest) }
+        if let failure { throw failure }
+    }
+
+    /// Gives back the space of an unfinished rewrite.
+    func abandonRewrite() { freshCopy = nil }
+
+    private func syncDirectory() throws(Fault) {
+        let descriptor: Int32 = crl_open(directory, O_RDONLY | O_CLOEXEC, 0)
+        guard descriptor >= 0 else { throw Store.diskFault(directory) }
+        defer { close(descriptor) }
+        guard fsync(descriptor) == 0 else { throw Store.diskFault(directory) }
     }
 
     /// Records a clean shutdown. Call it after the last commit.

@@ -30,6 +30,10 @@ struct StoreWriter {
     /// Commits since a checkpoint was last tried.
     private var commitsInLog = 0
     private static let commitsPerCheckpoint = 256
+    /// Whether a rewrite is still to begin, and when its next slice is due, in milliseconds since boot.
+    var wantsRewrite: Bool = false
+    private var rewriteAt: Int64 = 0
+    private static let rewritePauseMilliseconds: Int64 = 15
 
     init(
         file: StoreFile, settings: StoreSettings, figures: Lock<StoreStatistics>,
@@ -96,23 +100,41 @@ struct StoreWriter {
     }
 
     private var isSweepDue: Bool {
-        guard Clock.bootMilliseconds() >= sweepsRestUntil else { return false }
+        guard !file.isRewriting, Clock.bootMilliseconds() >= sweepsRestUntil else { return false }
         return file.batches.isSweeping || chores.isFailing(.sweeping)
             || file.batches.bytes > settings.sweepThreshold(sweptBytes: file.batches.sweptBytes, freeBytes: freeBytes)
     }
 
     /// Sweeps four times what came in, so that a sweep ends however fast batches are written.
     private mutating func keepUp(with bytes: Int) {
-        owedBytes = isSweepDue ? owedBytes + 4 * bytes : 0
-        while owedBytes >= settings.sliceBytes, isSweepDue, !resting {
+        owedBytes = isSweepDue || file.isRewriting ? owedBytes + 4 * bytes : 0
+        while owedBytes >= settings.sliceBytes, isSweepDue || file.isRewriting, !resting {
             owedBytes -= settings.sliceBytes
-            sweep()
+            if file.isRewriting { rewrite() } else { sweep() }
         }
+    }
+
+    /// Copies a slice if one is due, whether the writer is idle or not. Returns the milliseconds until the next.
+    mutating func continueRewrite() -> Int32 {
+        guard wantsRewrite || file.isRewriting else { return .max }
+        if rewriteAt <= Clock.bootMilliseconds() { rewrite() }
+        return Int32(clamping: max(0, rewriteAt - Clock.bootMilliseconds()))
+    }
+
+    private mutating func rewrite() {
+        if !file.isRewriting { wantsRewrite = false }
+        let failure = attempt { [file] () throws(Fault) in try file.rewriteSlice() }
+        if failure != nil { wantsRewrite = true }
+        rewriteAt = Clock.bootMilliseconds() + (failure == nil ? Self.rewritePauseMilliseconds : Self.restMilliseconds)
+        if !file.isRewriting { note(.rewriting, failure) }
+        figures.withLock { note(&$0) }
     }
 
     /// Tries to free space after a full-disk error: a checkpoint makes the write-ahead log reusable, and a sweep
     /// removes replaced entries. The log cannot grow on a full disk, so every slice is followed by a checkpoint.
     private mutating func makeRoom() {
+        wantsRewrite = wantsRewrite || file.isRewriting
+        file.abandonRewrite()
         checkpoint(truncate: false)
         resting = false
         for _ in 0..<Self.slicesForRoom where !resting && file.batches.hasUnswept {

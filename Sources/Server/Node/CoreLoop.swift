@@ -102,7 +102,7 @@ actor CoreLoop {
             port: parts.port, web: web, allowList: parts.allowList, book: parts.book, core: core, log: log,
             startedAtMilliseconds: startedAt)
         mesh = MeshTransport(mesh: parts.mesh, members: parts.members, core: core, log: log, settings: settings)
-        store = StoreLink(store: parts.store, commits: parts.mailboxes.commits, log: log)
+        store = StoreLink(store: parts.store, commits: parts.mailboxes.commits, log: log, settings: settings.storage)
         dispatcher = Dispatcher(
             apns: apns, reports: parts.mailboxes.reports, tasks: handle.tasks, wakeup: parts.thread.wakeup,
             settings: settings)

@@ -96,6 +96,7 @@ extension CoreLoop {
     private func watchHealth(now: Moment) {
         guard health.isDue(now: now) else { return }
         audit.tellLeftOut(now: now.bootMilliseconds)
+        store.followErasures(revision: core.owner.erasureRevision, now: now)
         health.check(gateway, now: now)
     }
 

@@ -71,7 +71,7 @@ import Wire
             TokenRow.destination(key: key, apps: apps) != nil
                 && (value.count < 2 || TokenDoubt(bytes: value) != nil || UnrungRow(bytes: value) != nil)
         case .deviceProfile: DeviceProfile.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
-        case .signOut: SignOut.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
+        case .signOut, .erasure: SignOut.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .deviceToken: DeviceRows.decodeToken(key: key, value: value, apps: apps) != nil
         case .start: DeviceRows.decodeStart(key: key, value: value) != nil
         case .startTimes: DeviceRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil

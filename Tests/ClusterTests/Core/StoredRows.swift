@@ -138,7 +138,7 @@ enum StoredRows {
                 unrung.bytes
             ),
             ("device-profile", .deviceProfile, profile.key, profile.value),
-            ("sign-out", .signOut, signOut.key, signOut.value),
+            ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
             ("tombstone", .record, name + [0], nil),
         ]
         var table = ShardTable()

@@ -33,6 +33,7 @@ enum CommandTable {
         (DeviceCommands.add, DeviceCommands.add),
         (DeviceCommands.list, DeviceCommands.list),
         (DeviceCommands.remove, DeviceCommands.remove),
+        (UserEraseCommand.command, UserEraseCommand.run),
         (DeviceCommands.topic, DeviceCommands.topic),
         (LintCommand.command, LintCommand.run),
         (SchemaCommand.command, SchemaCommand.run),

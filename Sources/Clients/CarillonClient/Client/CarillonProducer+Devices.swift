@@ -35,6 +35,13 @@ extension CarillonProducer {
         RemovedDevices(try await deviceDocument(try removal(.remove(ends: end), app, user, device)))
     }
 
+    /// Permanently removes a user's devices, tokens and start records, and the activities that were for that user
+    /// alone. It returns once the erasure is durable; the nodes complete it in the background.
+    @discardableResult
+    public func erase(user: String, app: String) async throws(Refusal) -> RemovedDevices {
+        RemovedDevices(try await deviceDocument(DeviceRequest(app: app, .erase, user: user)))
+    }
+
     /// Removes the update tokens of a user or device from an activity.
     @discardableResult
     public func removeTokens(

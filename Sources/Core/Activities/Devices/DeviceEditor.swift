@@ -75,6 +75,13 @@ final class DeviceEditor {
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
+    func erase(_ user: DeviceName) throws(Fault) -> DeviceAnswer {
+        let known = try devices(matching: user)
+        guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
+        registry.noteErasure(of: user)
+        return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
+    }
+
     func removeTokens(of pattern: DeviceName, kind: Destination.Kind, type: [UInt8]) throws(Fault) -> DeviceAnswer {
         let counts = try devices(matching: pattern).map { name in
             removeTokens(of: name) { $0.destination.kind == kind && (type.isEmpty || $0.attributesType == type) }

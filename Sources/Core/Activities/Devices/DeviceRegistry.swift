@@ -8,9 +8,11 @@ final class DeviceRegistry {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
     private static let freedPerTurn = 2_000
+    private static let erasureKeepMilliseconds: Int64 = 86_400_000
 
     private(set) var table = DeviceTable()
     private(set) var signOuts: SignOuts = SignOuts()
+    private(set) var erasures: Erasures = Erasures()
     /// The epoch in which this node last became the registry's owner.
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the rows that this turn has written.
@@ -110,6 +112,25 @@ final class DeviceRegistry {
         max(now.wallMilliseconds, (signOuts.covering(name)?.stopsUpTo ?? .min) + 1)
     }
 
+    func removeSignOut(of name: DeviceName) {
+        guard shards.owns(Shard.registry) else { return }
+        signOuts.set(nil, of: name)
+        store(SignOut().row(of: name, app: app(of: name)).tombstone)
+    }
+
+    /// Tells every node to remove what it has of the user so far.
+    func noteErasure(of name: DeviceName) {
+        let pseudonym = Erasures.pseudonym(of: name.user, app: name.app, seed: shards.shardSeed)
+        let erasure = SignOut(stopsUpTo: timeAfterSignOut(of: name))
+        erasures.set(erasure, of: pseudonym)
+        store(erasure.row(of: pseudonym, app: app(of: name), kind: .erasure))
+    }
+
+    /// When the device's user was erased, in milliseconds since 1970; nil if not recently.
+    func erasureTime(of name: DeviceName) -> Int64? {
+        erasures.time(of: Erasures.pseudonym(of: name.user, app: name.app, seed: shards.shardSeed))
+    }
+
     func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
@@ -155,8 +176,11 @@ final class DeviceRegistry {
     func forgetUnusedDeviceTokens(atMost count: Int) {
         guard shards.owns(Shard.registry) else { return }
         for name in signOuts.findExpired(after: context.settings.activityKeepMilliseconds, atMost: count, now: now) {
-            signOuts.set(nil, of: name)
-            store(SignOut().row(of: name, app: app(of: name)).tombstone)
+            removeSignOut(of: name)
+        }
+        for name in erasures.findExpired(after: Self.erasureKeepMilliseconds, atMost: count, now: now) {
+            erasures.set(nil, of: name)
+            store(SignOut().row(of: name, app: app(of: name), kind: .erasure).tombstone)
         }
         guard unusedDeviceTokens.hasWork(now: now) else { return }
         unusedDeviceTokens.search(table, atMost: count, now: now)
@@ -269,6 +293,7 @@ final class DeviceRegistry {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
         table = DeviceTable(generation: generation + 1)
         (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
+        erasures.removeAll()
         unread.dropDevices()
     }
 
@@ -325,10 +350,11 @@ final class DeviceRegistry {
         case .deviceProfile:
             guard let topics = row.hasValue ? DeviceProfile.decode(row)?.topics : [] else { return false }
             table.put(profile: row, topics: topics, app: app)
-        case .signOut:
+        case .signOut, .erasure:
             let signOut = SignOut.decode(row)
             guard signOut != nil || !row.hasValue else { return false }
-            signOuts.set(signOut, of: RegistryKey(row.bytes).name(app: app))
+            let name = RegistryKey(row.bytes).name(app: app)
+            if kind == .erasure { erasures.set(signOut, of: name) } else { signOuts.set(signOut, of: name) }
         default:
             guard !row.hasValue || DeviceTokenRow.hasValidValue(row) else { return false }
             apply(token: row, app: app)

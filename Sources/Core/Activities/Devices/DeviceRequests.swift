@@ -115,6 +115,7 @@ final class DeviceRequests {
         case .signOut(let pattern, let ends): return try editor.signOut(pattern, ends: ends)
         case .removeTokens(let pattern, let kind, let type):
             return try editor.removeTokens(of: pattern, kind: kind, type: type)
+        case .erase(let user): return try editor.erase(user)
         case .list(let query):
             let page = try registry.table.page(query, epoch: registry.adoptedEpoch) { name in
                 servedInTurn += 1

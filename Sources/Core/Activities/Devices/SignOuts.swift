@@ -11,9 +11,9 @@ struct SignOut: Hashable, Sendable {
     /// Those registered up to this time get an end first.
     var endsUpTo: Int64 = 0
 
-    func row(of name: DeviceName, app: String) -> RowContent {
+    func row(of name: DeviceName, app: String, kind: StoredKind = .signOut) -> RowContent {
         var copy = self
-        return RegistryKey.row(.signOut, name, app: app) { copy.code(&$0) }
+        return RegistryKey.row(kind, name, app: app) { copy.code(&$0) }
     }
 
     static func decode(_ row: RowContent) -> SignOut? {

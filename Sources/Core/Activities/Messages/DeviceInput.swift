@@ -11,6 +11,8 @@ package struct DeviceInput: Hashable, Sendable {
         /// Removes the start or ordinary tokens of a device, or of all devices of the user if `device` is empty. An
         /// empty `attributesType` means all types.
         case removeTokens(DeviceName, kind: Destination.Kind, attributesType: [UInt8])
+        /// Removes a user's devices, and has all nodes remove the rest of the user's data. `device` is empty.
+        case erase(DeviceName)
         case list(DeviceQuery)
     }
 

@@ -9,7 +9,9 @@ final class OwnedShards {
 
     /// How many nodes share the shards, including nodes that are down.
     var membersCount = 1
-    private var shardSeed: (UInt64, UInt64)
+    /// How often a shard was adopted or finished loading.
+    private(set) var openCount: Int = 0
+    private(set) var shardSeed: (UInt64, UInt64)
     private var places = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
 
     init(seed: (UInt64, UInt64)) {
@@ -62,6 +64,7 @@ final class OwnedShards {
     /// Takes ownership of a shard, or ends its read-ahead. Returns whether its rows are to be loaded.
     func open(_ adoption: Adoption) -> Bool {
         guard Int(adoption.shard) < places.count else { return false }
+        openCount += 1
         guard !owns(adoption.shard) else {
             defer { places[Int(adoption.shard)].isReadAhead = false }
             return places[Int(adoption.shard)].isReadAhead

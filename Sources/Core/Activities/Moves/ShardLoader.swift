@@ -126,7 +126,7 @@ final class ShardLoader {
         case .start, .startTimes, .startPlan, .activityChannel:
             return staged.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
                 ? nil : .unreadable(kind, value)
-        case .deviceToken, .deviceProfile, .signOut:
+        case .deviceToken, .deviceProfile, .signOut, .erasure:
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
             if context.mutant == .registryForgotten { return nil }
             return registry.observe(stored)

@@ -16,7 +16,7 @@ extension Fault {
         case .token: TokenRow.layoutVersion
         case .behind: UnrungRow.layoutVersion
         case .deviceProfile: DeviceProfile.layoutVersion
-        case .signOut: SignOut.layoutVersion
+        case .signOut, .erasure: SignOut.layoutVersion
         case .deviceToken: DeviceRows.tokenLayoutVersion
         case .start: DeviceRows.layoutVersion
         case .startTimes: DeviceRows.timesLayoutVersion

@@ -177,6 +177,13 @@ final class PushToStart {
 
     // MARK: Removal
 
+    /// Takes the other recipients out of a request and all rows that hold it.
+    func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
+        reconciler.narrow(request, to: recipients) { records.store(request) }
+        if request.name.newest === request.sending { buffer.touchRecord(request.name) }
+        if request.name.beside === request.sending { buffer.writeBeside(request.name) }
+    }
+
     /// The name's events without an outcome, including the starts that were added to it.
     func unsettledEvents(of name: Name) -> [Sending] {
         let added = records[name]?.requests.all.map(\.value.sending) ?? []

@@ -67,7 +67,7 @@ struct StartHistory {
         }
     }
 
-    private mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
+    mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
         guard let all = times[device], all.enumerated().contains(where: goes) else { return [] }
         var (gone, kept) = ([StartTime](), [StartTime]())
         for (place, time) in all.enumerated() {

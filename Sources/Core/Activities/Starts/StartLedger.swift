@@ -3,7 +3,8 @@ import Wire
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.
 ///
-/// An instance may have millions, so a record is 24 bytes and its device's name. Records are never removed.
+/// An instance may have millions, so a record is 24 bytes and its device's name. Records keep their places: an
+/// erased one only loses its name.
 struct StartLedger: RandomAccessCollection {
     /// What has happened to a start, whatever its state is now. Raw values are on disk.
     struct Marks: OptionSet, Hashable {
@@ -96,15 +97,20 @@ struct StartLedger: RandomAccessCollection {
     /// Adds the record of a device that has none.
     mutating func append(user: UnsafeRawBufferPointer, device: UnsafeRawBufferPointer, _ status: Status) {
         let code = code(status)
-        index.insert(hash: Self.hash(user, device), position: entries.count)
+        if !device.isEmpty { index.insert(hash: Self.hash(user, device), position: entries.count) }
         entries.append(
             Entry(
                 since: status.since, nameOffset: names.count, userLength: UInt8(user.count),
                 deviceLength: UInt8(device.count), code: code))
-        hasAnonymous = hasAnonymous || user.isEmpty
+        hasAnonymous = hasAnonymous || user.isEmpty && !device.isEmpty
         names += user
         names += device
         count(code, 1)
+    }
+
+    mutating func eraseName(at place: Int) {
+        index.remove(hash: withName(at: place, Self.hash), position: place)
+        (entries[place].userLength, entries[place].deviceLength) = (0, 0)
     }
 
     mutating func set(_ status: Status, at place: Int) {

@@ -78,6 +78,11 @@ final class StartLimits {
         for time in times { history.add(time, of: device, now: now) }
     }
 
+    func erase(_ device: DeviceName, where isErased: (StartTime) -> Bool) {
+        let removed = history.remove(of: device) { isErased($1) }
+        for shard in Set(removed.map(\.shard)).sorted() { writeTimes(shard, device) }
+    }
+
     func unload(_ shard: UInt16) { history.letGo(of: shard) }
 
     func dropOldTimes() {

@@ -45,6 +45,11 @@ struct StartPages {
         lastTouched = low
     }
 
+    mutating func touchName(_ place: Int) {
+        touch(place)
+        all[lastTouched].hasNewNames = true
+    }
+
     mutating func takeDirty() -> [Page] {
         let taken = dirty.map { all[$0] }
         for page in dirty { all[page] = Page(number: all[page].number, places: all[page].places) }

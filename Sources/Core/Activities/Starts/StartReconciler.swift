@@ -67,6 +67,20 @@ final class StartReconciler {
         access.endHold(of: request)
     }
 
+    /// Keeps only some of a request's recipients, and calls `store`. A request for nobody is then closed.
+    func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient], store: () -> Void) {
+        if request.closure == nil { index.remove(request) }
+        request.narrow(to: recipients)
+        store()
+        if request.closure == nil {
+            queue.cancel(request)
+            open(request)
+        }
+        guard recipients.isEmpty, !request.hasTopics else { return }
+        close(request, as: .superseded)
+        discard(request)
+    }
+
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
     func followRegistry() {
         let changed = registry.takeChangedDevices()
@@ -165,6 +179,7 @@ final class StartReconciler {
         else { return }
         outcomes.conclude(request)
         scheduleClosing(request)
+        if request.plan.isCurrent, request.targets.recipients.isEmpty, !request.hasTopics { discard(request) }
     }
 
     private func scheduleClosing(_ request: StartRequest) {

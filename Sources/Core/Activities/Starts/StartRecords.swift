@@ -87,6 +87,15 @@ final class StartRecords {
         set(StartLedger.Status(state: state, marks: marks), at: place, in: plan)
     }
 
+    /// Removes the device from a record, which goes on counting in the funnel.
+    func erase(at place: Int, in plan: StartPlan) {
+        let device = plan.ledger.device(at: place)
+        plan.ledger.eraseName(at: place)
+        set(.ended, at: place, in: plan)
+        guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
+        buffer.write(plan.name, .start, DeviceRows.startKey(plan.name.rowKey, device), nil)
+    }
+
     // MARK: Counts
 
     /// Adds all records of a plan to the counts, or with a `sign` of -1 takes them out.
@@ -156,6 +165,7 @@ final class StartRecords {
             return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
         }
         let start = plan.ledger[place]
+        guard start.name.isNamed else { return }
         let value = start.state == .wanted ? nil : DeviceRows.startValue(start)
         buffer.write(name, .start, DeviceRows.startKey(name.rowKey, start.name), value)
         holdHandoff(name.shard)

@@ -24,8 +24,8 @@ final class StartRequest {
 
     let plan: StartPlan
     let sending: Sending
-    let options: StartAudience
-    let targets: StartTargets
+    private(set) var options: StartAudience
+    private(set) var targets: StartTargets
     /// Whether the payload says how the activity gets its updates.
     let choosesSubscription: Bool
     var channelsMax: Int = .max
@@ -57,6 +57,13 @@ final class StartRequest {
 
     /// In milliseconds since 1970.
     var dueAt: Int64 { max(sending.record.acceptedAtMilliseconds, sending.record.notBeforeMilliseconds ?? .min) }
+
+    /// Keeps only some of the recipients. The walk begins anew.
+    func narrow(to recipients: [StartTargets.Recipient]) {
+        (targets.recipients, walk) = (recipients, AudienceWalk())
+        (options.user, options.device) = ([], [])
+        sending.record.fields.audience = options.packed
+    }
 
     /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
     func noteAccepted() { finding = .apnsAccepted }

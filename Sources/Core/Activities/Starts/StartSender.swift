@@ -195,7 +195,7 @@ final class StartSender {
         let request = attempt.request
         let device = request.plan.ledger.device(at: attempt.place)
         limits.uncount(device, for: request)
-        if attempt.isObsolete { return (.refused, "unregistered") }
+        if attempt.isObsolete || !device.isNamed { return (.refused, "unregistered") }
         guard report.outcome != .expired, request.closure == nil else {
             return (.refused, request.closure == .superseded ? "ended" : "expired")
         }

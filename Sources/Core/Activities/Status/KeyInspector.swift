@@ -244,7 +244,7 @@ final class KeyInspector {
             key: name.instanceKey, event: name.newest?.record.event,
             tokenCount: name.tokenCount,
             tokens: Array(views(name).prefix(ActivityAnswer.entriesMax)),
-            starts: ledger(of: name).suffix(ActivityAnswer.entriesMax).map {
+            starts: ledger(of: name).suffix(ActivityAnswer.entriesMax).filter(\.name.isNamed).map {
                 ActivityStart($0)
             }, funnel: starts.records[name]?.funnel)
     }

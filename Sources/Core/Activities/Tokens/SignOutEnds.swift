@@ -41,6 +41,10 @@ final class SignOutEnds {
     /// In milliseconds since boot.
     var deadline: Int64 { checks.first?.at ?? .max }
 
+    var count: Int { pending.count }
+
+    func token(at position: Int) -> TokenEntry { pending.entry(at: position).value.token }
+
     /// Takes a token that was just removed.
     func begin(for token: TokenEntry) {
         let name = token.name

@@ -53,9 +53,13 @@ final class SignOutEnforcer {
             tokens.active[token.destination] === token
         else { return }
         guard shards.serves(token.name.shard) else { return parked[token.name.shard, default: []].append(token) }
+        stop(token, ends: token.registeredAtMilliseconds <= signOut.endsUpTo)
+    }
+
+    func stop(_ token: TokenEntry, ends sendsEnd: Bool) {
         buffer.recall(from: token, of: token.name)
         tokens.remove(token.destination)
-        if token.registeredAtMilliseconds <= signOut.endsUpTo {
+        if sendsEnd {
             ends.begin(for: token)
             reports.noteSignOutEnd(of: token.owner)
         }

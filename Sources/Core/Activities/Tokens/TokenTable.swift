@@ -83,6 +83,11 @@ struct TokenTable {
         entries.key(like: destination) { $0.token.destination == destination }?.token
     }
 
+    /// For a scan of all tokens, hidden ones included.
+    var positionCount: Int { entries.count }
+
+    func token(at position: Int) -> TokenEntry { entries.entry(at: position).key.token }
+
     /// The tokens among so many entries in no order, and whether there are no others.
     func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
         (entries.prefix(most).map(\.key.token).filter { !$0.name.hasLeft }, entries.count <= most)

@@ -33,6 +33,7 @@ final class DeviceCall {
             return .unregister(tokenless(origin, target, name), end: reason.map(ActivityEnd.init))
         case .update(let lines): operation = .update(updates(in: lines))
         case .remove(let ends): operation = .signOut(name, ends: ends)
+        case .erase: operation = .erase(name)
         case .removeDeviceTokens(let kind, let type):
             operation = .removeTokens(
                 name, kind: kind == .start ? .startToken : .ordinaryToken, attributesType: Array(type.utf8))

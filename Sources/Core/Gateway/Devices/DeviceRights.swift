@@ -21,7 +21,7 @@ struct DeviceRights {
             // The registry hides the devices of other users.
             let isWholeTopic = user.isEmpty && request.device.isEmpty && !users.isEmpty
             return refusal(topic: Array(topic.utf8), field: "topic") ?? (isWholeTopic ? nil : refusal(user: user))
-        case .list, .remove, .removeDeviceTokens, .tokens, .removeUpdateTokens: return refusal(user: user)
+        case .list, .remove, .erase, .removeDeviceTokens, .tokens, .removeUpdateTokens: return refusal(user: user)
         }
     }
 

@@ -27,7 +27,7 @@ extension ProducerMessage {
         case .recover, .remove, .forget, .reload: true
         case .channel(let channel): [.create, .delete, .discard, .restore].contains(channel.action)
         case .register, .unregister: isAdmin
-        case .devices(let request): isAdmin && !request.isReadOnly
+        case .devices(let request): isAdmin && !request.isReadOnly || request.action == .erase
         default: false
         }
     }

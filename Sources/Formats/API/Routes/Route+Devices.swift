@@ -35,6 +35,9 @@ extension Route {
                 .flag("end", "End the activities that have update tokens. Only the app can end one on a channel."),
             ])),
         Route(
+            .post, base + "/users/erase", "Permanently erase a user's data", .command("devices", ["action": "erase"]),
+            body: .members([.text("user", 128, user.meaning, required: true)])),
+        Route(
             .get, base + "/devices", "List devices", .command("devices", ["action": "list"]),
             query: [
                 user, device, .text("topic", 128, "Only devices that follow this topic."),

@@ -6,6 +6,7 @@ public struct DeviceRequest: Hashable, Sendable {
         /// Registers an update token for each line.
         case tokens(Target, JSONLines)
         case remove(ends: Bool)
+        case erase
         case list(topic: String, cursor: UInt64, limit: Int)
         case topic(String)
         case removeUpdateTokens(Target, Registration.Reason?)
@@ -32,28 +33,28 @@ public struct DeviceRequest: Hashable, Sendable {
     package var target: Target? {
         switch action {
         case .tokens(let target, _), .removeUpdateTokens(let target, _): target
-        case .update, .remove, .list, .topic, .removeDeviceTokens: nil
+        case .update, .remove, .erase, .list, .topic, .removeDeviceTokens: nil
         }
     }
 
     package var lines: JSONLines? {
         switch action {
         case .update(let lines), .tokens(_, let lines): lines
-        case .remove, .list, .topic, .removeUpdateTokens, .removeDeviceTokens: nil
+        case .remove, .erase, .list, .topic, .removeUpdateTokens, .removeDeviceTokens: nil
         }
     }
 
     package var isReadOnly: Bool {
         switch action {
         case .list, .topic: true
-        case .update, .tokens, .remove, .removeUpdateTokens, .removeDeviceTokens: false
+        case .update, .tokens, .remove, .erase, .removeUpdateTokens, .removeDeviceTokens: false
         }
     }
 }
 
 extension DeviceRequest {
     private enum Word: String, CaseIterable {
-        case update, tokens, remove, list, topic
+        case update, tokens, remove, erase, list, topic
     }
 
     init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
@@ -68,6 +69,10 @@ extension DeviceRequest {
         case .remove:
             guard !(user + device).isEmpty else { throw header.fault("user", "specify a user, a device or both") }
             action = .remove(ends: try header.flag("end"))
+        case .erase:
+            guard !user.isEmpty else { throw header.fault("user", "specify the user to erase") }
+            guard device.isEmpty else { throw header.fault("device", "an erasure covers all devices of the user") }
+            action = .erase
         case .list:
             let topic = try header.name("topic", limit: Self.topicBytesMax) ?? []
             let text = try header.text("cursor")
@@ -115,7 +120,7 @@ extension DeviceRequest {
         header.text("device", device)
         header.flag("from_admin", isFromAdmin)
         switch action {
-        case .update, .tokens: break
+        case .update, .tokens, .erase: break
         case .remove(let ends): header.flag("end", ends)
         case .list(let topic, let cursor, let limit):
             header.text("topic", topic)
@@ -136,6 +141,7 @@ extension DeviceRequest {
         case .update: .update
         case .tokens: .tokens
         case .remove: .remove
+        case .erase: .erase
         case .list: .list
         case .topic: .topic
         case .removeUpdateTokens, .removeDeviceTokens: nil

@@ -6,6 +6,8 @@ public struct StorageSettings: Sendable, Hashable {
     public var activityKeepMilliseconds = 43_200_000
     /// Milliseconds for which deleted rows are remembered for replicas that were away.
     public var tombstoneKeepMilliseconds = 600_000
+    /// Milliseconds between the rewrites of the database that follow an erasure.
+    public var eraseIntervalMilliseconds: Int = 600_000
 
     /// With every default.
     public init() {}
@@ -31,6 +33,11 @@ extension StorageSettings: SettingsSection {
             """
             How long tombstones are kept for an offline replica, while the shard has fewer tombstones than live rows. \
             A replica that misses more receives the whole shard.
+            """),
+        .integer(
+            "erase_interval_ms", \.eraseIntervalMilliseconds, 1_000...21_600_000,
+            """
+            How soon after `user erase`, and at most how often, a node rewrites its database to remove the erased bytes.
             """),
     ]
 }

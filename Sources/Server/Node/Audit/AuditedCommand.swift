@@ -55,6 +55,7 @@ extension DeviceRequest {
         case .update: "device add"
         case .tokens: "register"
         case .remove: "device remove"
+        case .erase: "user erase"
         case .list: "device list"
         case .topic: "topic show"
         case .removeUpdateTokens, .removeDeviceTokens: "unregister"

@@ -187,7 +187,11 @@ struct NodeHealth {
                 time > housekeepingMilliseconds
             else { return [] }
             let what =
-                chore == .sweeping ? "compact its database" : "checkpoint its write-ahead log (\(logBytes >> 20) MiB)"
+                switch chore {
+                case .sweeping: "compact its database"
+                case .writingBack: "checkpoint its write-ahead log (\(logBytes >> 20) MiB)"
+                case .rewriting: "remove erased users from its database"
+                }
             return [(facts.name, "\(facts.name) has been unable to \(what) for \(seconds(time)): \(code.slug)")]
         },
         Rule(.diskSlow) { facts in

@@ -1,5 +1,7 @@
+internal import Activities
 internal import Cluster
 internal import Codes
+internal import Configuration
 internal import CoreTypes
 internal import Delivery
 internal import Loops
@@ -13,6 +15,7 @@ final class StoreLink {
     private let store: Store
     private let commits: Mailbox<Commit>
     private let log: Logger
+    private var rewrites: RewriteSchedule
     private var commitBatch: [Commit] = []
     private var lastBatch: UInt64 = 0
     private var durableBatch: UInt64 = 0
@@ -21,7 +24,10 @@ final class StoreLink {
     /// Batches that were rejected because the store's queue was full.
     private(set) var queueFullCount: UInt64 = 0
 
-    init(store: Store, commits: Mailbox<Commit>, log: Logger) {
+    init(store: Store, commits: Mailbox<Commit>, log: Logger, settings: StorageSettings) {
+        rewrites = RewriteSchedule(
+            intervalMilliseconds: Int64(settings.eraseIntervalMilliseconds),
+            tombstoneKeepMilliseconds: Int64(settings.tombstoneKeepMilliseconds))
         self.store = store
         self.commits = commits
         self.log = log
@@ -31,6 +37,12 @@ final class StoreLink {
     var isIdle: Bool { commitBatch.isEmpty && durableBatch >= lastBatch }
 
     func statistics() -> StoreStatistics { store.statistics() }
+
+    func followErasures(revision: Int, now: Moment) {
+        guard rewrites.takeDue(revision: revision, now: now.bootMilliseconds) else { return }
+        log.info("rewriting the database to remove erased data", stage: .replicate)
+        store.rewrite()
+    }
 
     /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.
     func write(_ batch: UInt64, _ writes: [StoreWrite], isRetry: Bool) {

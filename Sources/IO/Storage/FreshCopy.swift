@@ -1,0 +1,49 @@
+internal import CLinux
+import Codes
+
+/// A new database file that gets only the live entries of the one in use, a slice at a time.
+///
+/// SQLite leaves deleted bytes in free pages and in the unused parts of other pages, so no sweep in place can promise
+/// that they are gone. The copy has no journal: until it is complete, a crash simply discards it.
+final class FreshCopy {
+    private let database: Database
+    private let source: BatchLog
+    private let target: BatchLog
+    /// Nil once all batches that existed at the beginning are copied.
+    private var sweep: BatchLog.Sweep?
+    /// Batches after this one are copied unchanged.
+    private var copiedUpTo: Int64
+
+    static func path(in directory: String) -> String { directory + "/node.new.sqlite" }
+
+    /// `source` must not be swept while the copy exists.
+    init(of source: BatchLog, directory: String, settings: StoreSettings) throws(Fault) {
+        let path: String = Self.path(in: directory)
+        if let room = FreeSpace.look(directory), room.free < source.bytes + settings.keptLogBytes {
+            throw Fault(.storageFull, "no room for a second copy of the database", at: directory)
+        }
+        unlink(path)
+        try DirectoryLock.makePrivateFile(path)
+        let database = try Database(path: path)
+        try database.execute("PRAGMA page_size = \(StoreFile.pageBytes); PRAGMA journal_mode = OFF")
+        try database.execute("PRAGMA synchronous = FULL")
+        try Schema.prepare(database, settings)
+        target = try BatchLog(database, sliceBytes: settings.sliceBytes)
+        (self.database, self.source, copiedUpTo) = (database, source, source.newest)
+        sweep = BatchLog.Sweep(newest: source.newest, next: source.newest, dropsRemovals: true)
+    }
+
+    deinit { unlink(database.path) }
+
+    /// Copies one slice. Returns true if the copy is now complete and durable.
+    func step() throws(Fault) -> Bool {
+        if var walk = sweep.take() {
+            if try source.copySlice(&walk, to: target) { sweep = walk }
+            return false
+        }
+        try database.transaction { () throws(Fault) in copiedUpTo = try source.copy(after: copiedUpTo, to: target) }
+        guard copiedUpTo == source.newest else { return false }
+        try database.execute("UPDATE gaps SET count = \(copiedUpTo) - (SELECT count(*) FROM batches)")
+        return true
+    }
+}

@@ -1,0 +1,99 @@
+import CoreFixtures
+import CoreTypes
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// What an erasure removes from the rows, and what it leaves to others.
+@Suite final class ErasureTests {
+    private var stadium = Stadium()
+
+    init() { stadium.add(["annabel", "benjamin"].map { Stadium.fan($0, os: "17.5") }) }
+
+    private func erase(_ user: String) {
+        stadium.send(.devices(DeviceInput(origin: 1, .erase(DeviceName(app: 0, user: Array(user.utf8), device: [])))))
+    }
+
+    /// The kinds of the rows that contain the text.
+    private func rows(with text: String) -> [UInt8] {
+        stadium.driver.disk.filter { ($0.key.key + $0.value).contains(Array(text.utf8)) }.map(\.key.kind)
+    }
+
+    private func start(_ events: PublishInput...) {
+        for event in events { stadium.publish(event) }
+        stadium.run()
+    }
+
+    @Test(arguments: [false, true]) func aPersonalActivityGoesWithItsUser(isStartedByApp: Bool) {
+        start(isStartedByApp ? Stadium.event("s") : Stadium.start("s", user: "annabel"))
+        stadium.reportToken(of: "annabel")
+        #expect(rows(with: "state-s") != [])
+        erase("annabel")
+        stadium.run()
+        #expect(rows(with: "annabel") + rows(with: "state-s") == [])
+        #expect(rows(with: "benjamin") != [])
+    }
+
+    @Test(arguments: ["topic", "first", "second"]) func aSharedActivityGoesOnForTheOthers(audience: String) {
+        let (own, other) = (Stadium.start("a", user: "annabel"), Stadium.start("b", user: "benjamin"))
+        switch audience {
+        case "topic": start(Stadium.start())
+        case "first": start(own, other)
+        default: start(other, own)
+        }
+        for user in ["annabel", "benjamin"] { stadium.reportToken(of: user) }
+        stadium.run()
+        erase("annabel")
+        stadium.run()
+        #expect(rows(with: "annabel") == [])
+        stadium.crash()
+        start(Stadium.event("goal"))
+        let (started, updated) = (stadium.starts.count, stadium.arrived.filter { $0.has("state-goal") })
+        #expect(started == 2)
+        #expect(updated.map(\.destination).filter { $0.kind == .token } == [CoreDriver.token("tbenjamin")])
+    }
+
+    @Test func theNextOwnerFinishesAnErasure() {
+        start(Stadium.start())
+        stadium.send(.devices(DeviceInput(origin: 1, .signOut(Stadium.fan("annabel").name, ends: false))))
+        stadium.driver.core.pause(stadium.driver.core.shard(of: CoreDriver.activity()))
+        erase("annabel")
+        #expect(rows(with: "annabel") != [])
+        stadium.crash()
+        stadium.run()
+        #expect(rows(with: "annabel") == [])
+    }
+
+    @Test(arguments: [LaneReport.Outcome.accepted, .superseded]) func aStartInFlightLeavesNothing(
+        outcome: LaneReport.Outcome
+    ) {
+        for user in ["benjamin", "annabel"] { stadium.publish(Stadium.start(String(user.prefix(1)), user: user)) }
+        erase("annabel")
+        stadium.respond(outcome)
+        stadium.run()
+        #expect(rows(with: "annabel") == [])
+    }
+
+    @Test func aUserWhoReturnsKeepsTheNewData() {
+        erase("annabel")
+        stadium.run()
+        stadium.add([Stadium.fan("annabel")])
+        start(Stadium.start("s", user: "annabel"))
+        stadium.reportToken(of: "annabel")
+        let before = rows(with: "annabel").sorted()
+        stadium.crash()
+        stadium.run()
+        #expect(
+            rows(with: "state-s") != []
+                && Set(rows(with: "annabel")).isSuperset(of: before.filter { $0 != StoredKind.behind.rawValue }))
+    }
+
+    @Test func rewritesOutlastTheTombstonesAndThenStop() {
+        var schedule = RewriteSchedule(intervalMilliseconds: 600_000, tombstoneKeepMilliseconds: 600_000)
+        let minutes = (0..<300).filter { schedule.takeDue(revision: $0 < 100 ? 0 : 1, now: Int64($0) * 60_000) }
+        #expect(minutes == [110, 120, 130])
+    }
+}
