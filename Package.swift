@@ -78,7 +78,7 @@ let pure: [Target] = [
 ]
 
 let services: [Target] = [
-    module("Loops", ["CLinux"]),
+    module("Loops", ["Codes", "CLinux"]),
     module("Telemetry", ["Codes", "Loops", "CLinux"]),
     module("Configuration", ["Codes", "CToml", "CLinux"]),
     module("Terminal", ["Codes", "LiveActivity", "CLinux"]),

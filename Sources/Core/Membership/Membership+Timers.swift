@@ -127,7 +127,10 @@ extension Membership {
         guard !isLeaving else { return }
         var me = me
         me.isTwin = isTwin
-        var absent = seeds.filter { table.named($0.name)?.isPresent != true }
+        var absent = seeds.filter { $0.isNamed && table.named($0.name)?.isPresent != true }
+        for seed in seeds where !seed.isNamed && (isAlone || !absent.isEmpty) {
+            effects.append(.sendToSeed(name: seed.name, control: seed.control, .join(clusterName: clusterName, me)))
+        }
         for _ in 0..<min(isAlone ? settings.joinSeeds : 1, absent.count) {
             let seed = absent.remove(at: Int(random.below(Int64(absent.count))))
             counters.deadProbes += 1

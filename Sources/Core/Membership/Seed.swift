@@ -1,9 +1,12 @@
 /// An address of the configuration where a node of the cluster may be found.
 package struct Seed: Hashable, Sendable {
-    /// What the configuration calls the node; its certificate carries this name.
+    /// What the configuration calls the node; its certificate carries this name. Empty if any node may respond.
     package var name: String
     /// Where its control plane listens, `tcp://HOST:PORT`.
     package var control: String
+
+    /// Whether the address is that of one particular node.
+    package var isNamed: Bool { !name.isEmpty }
 
     /// Makes a seed.
     package init(name: String, control: String) {

@@ -1,7 +1,56 @@
 internal import CLinux
+package import Codes
 
-/// The rule for a directory of certificates or tokens that does not exist.
+/// Finds certificates and tokens in the key directory.
+///
+/// Callers name files as `DIRECTORY/ROLE/FILE`. The file may also be `DIRECTORY/ROLE.FILE`, because a Kubernetes Secret
+/// has no subdirectories. `NAME.private_key` stands for both `NAME.key` and `NAME.key_secret`.
 public enum KeyDirectory {
+    /// The ending of a file that holds only a secret CURVE key, from which the public key is derived.
+    package static let privateKeyEnding: String = ".private_key"
+
+    /// The existing file that `path` stands for, or `path` if there is none.
+    package static func locate(_ path: String) -> String {
+        var paths: [String] = [path]
+        if let slash = path.lastIndex(of: "/") { paths.append("\(path[..<slash]).\(path[slash...].dropFirst())") }
+        for ending in [".key", ".key_secret"] where path.hasSuffix(ending) {
+            paths += paths.map { String($0.dropLast(ending.count)) + privateKeyEnding }
+        }
+        return paths.first { access($0, F_OK) == 0 } ?? path
+    }
+
+    /// The sorted names of a role's files in both layouts; nil if the role has neither a directory nor flat files.
+    package static func names(in directory: String) throws(Fault) -> [String]? {
+        let parent: String = directory.lastIndex(of: "/").map { String(directory[...$0]) } ?? ""
+        let prefix: String = String(directory.dropFirst(parent.count)) + "."
+        let nested: [String]? = try entries(of: directory)
+        // Role directories may be readable inside a directory that cannot be listed.
+        let siblings: [String]? = nested != nil && access(parent + ".", R_OK) != 0 ? nil : try entries(of: parent + ".")
+        let flat: [String] = (siblings ?? []).filter { $0.hasPrefix(prefix) }
+            .map { String($0.dropFirst(prefix.count)) }.filter { $0.contains(".") }
+        guard nested != nil || !flat.isEmpty else { return nil }
+        let names: [String] = ((nested ?? []) + flat).map { name in
+            name.hasSuffix(privateKeyEnding) ? String(name.dropLast(privateKeyEnding.count)) + ".key" : name
+        }
+        return Set(names).sorted()
+    }
+
+    /// Whether a role has a directory or flat files.
+    package static func exists(_ directory: String) -> Bool {
+        access(directory, F_OK) == 0 || (try? names(in: directory)) != nil
+    }
+
+    private static func entries(of directory: String) throws(Fault) -> [String]? {
+        guard let stream = opendir(directory) else {
+            if crl_errno() == ENOENT { return nil }
+            throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: directory)
+        }
+        defer { closedir(stream) }
+        var names: [String] = []
+        while let entry = readdir(stream) { names.append(String(cString: crl_entry_name(entry))) }
+        return names.filter { $0 != "." && $0 != ".." }
+    }
+
     /// Whether a missing directory withdraws what it held. Kubernetes and git drop a directory with its last file, and
     /// that key must not stay in force. A volume that has vanished withdraws nothing: it leaves the directory above
     /// missing or empty, or a link that leads nowhere.

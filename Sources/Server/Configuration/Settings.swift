@@ -13,8 +13,10 @@ public struct Settings: Sendable, Hashable {
     public var coordinator = CoordinatorSettings()
     /// `[keys]`.
     public var keys = KeySettings()
-    /// `[node.NAME]`, by name; at least one.
+    /// `[node.NAME]`, by name; at least one, unless there is `thisNode`.
     public var nodes: [NodeSettings] = []
+    /// `[this_node]`. It is also among `nodes` if the process has a node name without a section of its own.
+    public var thisNode: NodeSettings?
     /// `[app.NAME]`, by name; at least one. An app's index here is its index everywhere in the process.
     public var apps: [AppSettings] = []
     /// `[environment.…]`; every environment has one.
@@ -46,6 +48,18 @@ public struct Settings: Sendable, Hashable {
     /// The node of this name.
     public func node(_ name: String) -> NodeSettings? { nodes.first { $0.name == name } }
 
+    /// The other named seeds, assuming that they use the ports of `[this_node]`; empty without that section.
+    public var seedNodes: [NodeSettings] {
+        cluster.seedEndpoints.compactMap { seed in
+            guard var other = thisNode, node(seed.name) == nil else { return nil }
+            (other.name, other.advertiseHost) = (seed.name, seed.control.host)
+            return other
+        }
+    }
+
+    /// The section that configures a node.
+    func section(of node: NodeSettings) -> String { node.name == thisNode?.name ? "this_node" : "node.\(node.name)" }
+
     /// Names of the nodes that vote when the cluster is made: as configured, or every node.
     public var voters: [String] { cluster.voters.isEmpty ? nodes.map(\.name) : cluster.voters }
 
@@ -57,7 +71,7 @@ public struct Settings: Sendable, Hashable {
 
     /// The node's secret certificate: as configured, or by convention.
     public func secretKeyFile(of node: NodeSettings) -> String {
-        node.secretKeyFile.isEmpty ? keys.secretFile(.node, node.name) : node.secretKeyFile
+        node.secretKeyFile.isEmpty ? keys.secretFile(.node, keys.nodeKeyName(node.name)) : node.secretKeyFile
     }
 }
 

@@ -36,8 +36,10 @@ enum ClusterRecoverCommand {
         let settings = try program.settings()
         let name = invocation.text("name") ?? ""
         let isMeant = invocation.flag("accept-loss")
-        let stopped = try stoppedNodes(invocation.text("stopped") ?? "", among: settings.nodes.map(\.name))
-        if isMeant { try expectSilence(program, settings, stopped: stopped) }
+        var all = settings
+        all.nodes += settings.seedNodes
+        let stopped = try stoppedNodes(invocation.text("stopped") ?? "", among: all.nodes.map(\.name))
+        if isMeant { try expectSilence(program, all, stopped: stopped) }
         let report = try ClusterRescue.recover(settings, name: name, isMeant: isMeant)
         program.console.show(
             Table([.text("FIELD"), .text("VALUE")]).with([

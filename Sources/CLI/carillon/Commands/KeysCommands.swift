@@ -107,7 +107,7 @@ enum KeysCommands {
         var items: [JSONValue] = []
         for role in KeySettings.Role.allCases {
             let directory = settings.keys.directory(of: role)
-            guard access(directory, F_OK) == 0, let certificateRole = Certificate.Role(rawValue: role.rawValue) else {
+            guard KeyDirectory.exists(directory), let certificateRole = Certificate.Role(rawValue: role.rawValue) else {
                 continue
             }
             let snapshot = try AllowList([certificateRole: directory]).snapshot

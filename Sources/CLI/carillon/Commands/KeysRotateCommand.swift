@@ -89,6 +89,11 @@ enum KeysRotateCommand {
             let roles = found.map(\.rawValue).joined(separator: ", ")
             throw Fault(.badOptionValue, "\(name) has several roles; choose one of \(roles)", at: "--role")
         }
+        guard role != .node || settings.keys.sharedNodeKey.isEmpty else {
+            let text = "keys.shared_node_key is rotated by hand; see Docs/Security.md"
+            throw Fault(.certificateNotWritten, text, at: settings.keys.directory)
+        }
+        try CertificateFiles(settings, role, name).requireRotatable()
         return (role, CertificateFiles(settings, role, name))
     }
 

@@ -18,7 +18,7 @@ enum NodeCommand {
             configuration.
             """,
         options: [
-            .text("name", "NAME", "The [node.NAME] section to run. Optional if there is only one.")
+            .text("name", "NAME", "The node to run. Optional if there is only one [node.NAME] section.")
                 .variable("CARILLON_NAME"),
             .flag("check", "Check files, keys, ports and disk without starting the node."),
             .flag("restored", "Start after restoring all nodes from backups, without resending old events."),
@@ -55,6 +55,10 @@ enum NodeCommand {
     private static func name(_ invocation: Invocation, _ settings: Settings) throws(Fault) -> String {
         let names = settings.nodes.map(\.name)
         guard let name = invocation.text("name") else {
+            guard settings.thisNode == nil else {
+                throw Fault(
+                    .argumentMissing, "[this_node] needs a name; pass --name or set CARILLON_NAME", at: "--name")
+            }
             guard names.count == 1 else {
                 throw Fault(.argumentMissing, "choose a node: \(names.joined(separator: ", "))", at: "--name")
             }

@@ -47,6 +47,9 @@ struct NewCluster {
             # `carillon config check` validates this file.
             config_version = 1
 
+            [cluster]
+            voters = ["\(Self.node)"]   # list three once you have three nodes; further nodes need not vote
+
             [node.\(Self.node)]
             producers = "tcp://127.0.0.1:7701"   # ZeroMQ producers and the CLI
             http = "tcp://127.0.0.1:7781"        # HTTP API and console

@@ -147,12 +147,12 @@ extension Program {
         let candidates = (admins + producers).filter { name == nil || $0.1 == name } + readers(settings, name)
         for (role, name) in candidates {
             let path = settings.keys.secretFile(role, name)
-            if access(path, R_OK) == 0 { return try Certificate.read(path, secret: true) }
+            if access(KeyDirectory.locate(path), R_OK) == 0 { return try Certificate.read(path, secret: true) }
         }
         guard let (role, first) = candidates.first else {
             if let name, Certificate.isName(name) {
                 for role in [KeySettings.Role.admin, .producer]
-                where access(settings.keys.secretFile(role, name), F_OK) == 0 {
+                where access(KeyDirectory.locate(settings.keys.secretFile(role, name)), F_OK) == 0 {
                     let detail = "\(name) has a key, but no section [\(role.rawValue).\(name)]"
                     throw Fault(.danglingName, detail, at: settings.file)
                 }
@@ -171,7 +171,8 @@ extension Program {
     fileprivate func readers(_ settings: Settings, _ name: String?) -> [(KeySettings.Role, String)] {
         let list = try? AllowList([.reader: settings.keys.directory(of: .reader)])
         let names = name.map { [$0] } ?? list?.snapshot.byName.keys.sorted() ?? []
-        return names.filter { Certificate.isName($0) && access(settings.keys.secretFile(.reader, $0), R_OK) == 0 }
+        return names.filter { Certificate.isName($0) }
+            .filter { access(KeyDirectory.locate(settings.keys.secretFile(.reader, $0)), R_OK) == 0 }
             .map { (.reader, $0) }
     }
 }
@@ -179,6 +180,7 @@ extension Program {
 extension CertificateFiles {
     /// The files of an owner where the configuration says that they are.
     init(_ settings: Settings, _ role: KeySettings.Role, _ name: String) {
+        let name = role == .node ? settings.keys.nodeKeyName(name) : name
         self.init(directory: settings.keys.directory(of: role), name: name)
     }
 }

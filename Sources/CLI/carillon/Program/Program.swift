@@ -15,6 +15,11 @@ struct Program {
     let configPath: String
 
     init(environment: [String: String], invocation: Invocation?) {
+        var environment = environment
+        // The configuration needs the node's name for [this_node].
+        if let invocation, ["node", "cluster recover"].contains(invocation.command) {
+            environment["CARILLON_NAME"] = invocation.text("name")
+        }
         self.environment = environment
         configPath = invocation?.text("config") ?? "cluster.toml"
         let loss = Lock<Fault?>(nil)

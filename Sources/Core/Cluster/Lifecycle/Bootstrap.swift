@@ -50,7 +50,7 @@ final class Bootstrap {
     func start(charter: Charter?, stored: StoredLog, randomBytes: [UInt8], now: Moment) {
         if let charter {
             begin(charter, stored, now: now)
-        } else if settings.voters == [description.name], settings.seeds.isEmpty {
+        } else if settings.voters == [description.name], !settings.seeds.contains(where: \.isNamed) {
             charterCluster([Charter.Voter(id: me, name: description.name)], randomBytes, now: now)
         } else {
             seedBytes = randomBytes
@@ -68,7 +68,7 @@ final class Bootstrap {
             return
         }
         if settings.voters.count == 1 {
-            guard settings.seeds.allSatisfy({ newcomer(named: $0.name) != nil }) else { return }
+            guard settings.seeds.allSatisfy({ !$0.isNamed || newcomer(named: $0.name) != nil }) else { return }
         }
         let voters = settings.voters.compactMap { name in
             newcomer(named: name).map { Charter.Voter(id: $0, name: name) }

@@ -5,14 +5,18 @@ struct MeshGuard {
     private static let sendersMax = 4096
 
     private let allowList: AllowList?
+    private let sharedName: String?
     private var snapshot = AllowList.Snapshot()
     private var names: [String: String?] = [:]
     /// The key with which each node last authenticated here. A node uses the same key for listening.
     private var proven: [String: PublicKey] = [:]
     private var hasNewProof = false
 
-    /// With a nil list, every sender is accepted and has an empty name.
-    init(_ allowList: AllowList?) { self.allowList = allowList }
+    /// With a nil list, every sender is accepted and has an empty name. So has a sender with the shared key.
+    init(_ allowList: AllowList?, sharedName: String? = nil) {
+        self.allowList = allowList
+        self.sharedName = sharedName
+    }
 
     /// Takes a new snapshot of the allow-list; call it once per batch of messages. Returns whether the list has changed
     /// or a node has authenticated with a new key.
@@ -30,7 +34,8 @@ struct MeshGuard {
     mutating func name(of userID: String) -> String? {
         guard allowList != nil else { return "" }
         if let known = names[userID] { return known }
-        let name = snapshot.role(of: userID) == .node ? Certificate.name(ofUserID: userID) : nil
+        var name = snapshot.role(of: userID) == .node ? Certificate.name(ofUserID: userID) : nil
+        if name != nil, name == sharedName { name = "" }
         if let name { note(userID, of: name) }
         if names.count >= Self.sendersMax { names.removeAll(keepingCapacity: true) }
         names[userID] = .some(name)
@@ -46,7 +51,7 @@ struct MeshGuard {
 
     /// The public keys of the node `name`, the likeliest first: two while its key is changed.
     func keys(of name: String) -> [PublicKey] {
-        let keys = snapshot.certificates(of: name).filter { $0.role == .node }.map(\.publicKey)
+        let keys = snapshot.certificates(of: sharedName ?? name).filter { $0.role == .node }.map(\.publicKey)
         guard let last = proven[name], keys.contains(last) else { return keys }
         return [last] + keys.filter { $0 != last }
     }

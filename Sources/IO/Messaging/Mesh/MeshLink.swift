@@ -23,6 +23,8 @@ final class MeshLink {
     static let askMilliseconds: Int64 = 2000
     /// How long a look-up may take before the name server counts as unresponsive.
     static let silentMilliseconds: Int64 = 3000
+    /// Most earlier addresses that are kept when a peer whose name does not resolve connects from a new one.
+    private static let formerAddressesMax: Int = 4
     /// Most unexpected incoming messages that one call of `look` discards.
     static let dropsMax = 10_000
 
@@ -191,12 +193,18 @@ final class MeshLink {
         askedAt = now
     }
 
-    /// Takes the result of a look-up, which may be empty, and returns the next step.
-    func resolved(_ found: [TCPEndpoint], now: Int64) -> Step {
+    /// Takes the result of a look-up, which may be empty, and returns the next step. `source` is the address from
+    /// which the peer last connected; it is tried along with those from DNS.
+    func resolved(_ found: [TCPEndpoint], source: String? = nil, now: Int64) -> Step {
         isResolving = false
         askedAt = now
         hasNoAddress = found.isEmpty
-        guard !hasNoAddress else { return dialKnown() ?? .nothing }
+        var found = found
+        if let own = source.map({ TCPEndpoint(host: $0, port: endpoint.port) }), own.isNumeric {
+            if hasNoAddress, !addresses.contains(own) { found = [own] + addresses.prefix(Self.formerAddressesMax) }
+            if !hasNoAddress, !found.contains(own) { found.append(own) }
+        }
+        guard !found.isEmpty else { return dialKnown() ?? .nothing }
         let known = addresses
         addresses = found
         let fresh = found.filter { !known.contains($0) }

@@ -15,6 +15,7 @@ extension MeshPort {
         // The monitor reports a connection before its first message arrives.
         readMonitor(plane)
         inlet.connections.heard(message.connection, of: message.userID, as: [], on: message.descriptor)
+        noteSource(of: message)
         _ = inlet.connections.read(message.connection, bytes: message.wireBytes)
     }
 

@@ -35,11 +35,11 @@ extension MeshPort {
     }
 
     /// Redials a peer that has restarted: its host name may have a new address, and a connection to the old one looks
-    /// healthy for seconds. Does nothing for a peer with a numeric address.
-    public func dialAgain(_ peer: String, now: Int64) {
+    /// healthy for seconds. Does nothing for a peer with a numeric address, unless that is a load balancer's.
+    public func dialAgain(_ peer: String, isBalanced: Bool = false, now: Int64) {
         guard let entry = peers[peer] else { return }
         for plane in MeshPlane.allCases {
-            guard let link = entry[plane], !link.endpoint.isNumeric else { continue }
+            guard let link = entry[plane], isBalanced || !link.endpoint.isNumeric else { continue }
             carryOut(link.start(), peer, link, now)
         }
     }
@@ -95,6 +95,13 @@ extension MeshPort {
         entry[plane] = nil
     }
 
+    /// Remembers where a peer connects from, because DNS may still have its previous address. Behind NAT that address
+    /// can lead to another node, so it is used only if the peer has its own key, which the handshake checks.
+    func noteSource(of message: Multipart) {
+        guard let name = senders.name(of: message.userID), !name.isEmpty else { return }
+        sources[name] = PeerAddress(message.descriptor)?.host
+    }
+
     // MARK: Dialling
 
     private func carryOut(_ step: MeshLink.Step, _ name: String, _ link: MeshLink, _ now: Int64) {
@@ -128,7 +135,7 @@ extension MeshPort {
             for link in [entry.control, entry.data] {
                 guard let link, link.number == answer.number else { continue }
                 if addresses.isEmpty { self[link.plane].statistics.resolvesFailed += 1 }
-                carryOut(link.resolved(addresses, now: now), name, link, now)
+                carryOut(link.resolved(addresses, source: sources[name], now: now), name, link, now)
             }
         }
     }

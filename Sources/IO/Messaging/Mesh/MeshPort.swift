@@ -36,7 +36,7 @@ public final class MeshPort {
     public struct Message: Sendable {
         /// The message's bytes, in one piece.
         public let bytes: [UInt8]
-        /// Name in the certificate of the connection; empty without encryption.
+        /// Name in the certificate of the connection; empty without encryption or with the shared key.
         public let name: String
     }
 
@@ -91,6 +91,8 @@ public final class MeshPort {
     let resolver: NameResolver
     var peers: [String: Peer] = [:]
     var senders: MeshGuard
+    /// The address of each peer's latest incoming connection, by the name in its certificate.
+    var sources: [String: String] = [:]
     var linksMade: UInt64 = 0
     var resolving: [UInt64: String] = [:]
     /// Whether the resolver was ever asked. A cluster whose endpoints are addresses need not look for answers.
@@ -104,7 +106,7 @@ public final class MeshPort {
         self.context = context
         self.settings = settings
         resolver = NameResolver(settings.lookUp)
-        senders = MeshGuard(settings.security?.allowList)
+        senders = MeshGuard(settings.security?.allowList, sharedName: settings.security?.sharedName)
         _ = senders.refresh()
         control = try Inlet(.control, context: context, settings: settings)
         data = try Inlet(.data, context: context, settings: settings)

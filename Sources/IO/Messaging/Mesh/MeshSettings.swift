@@ -38,6 +38,8 @@ public struct MeshSettings: Sendable {
         public var certificate: Certificate
         /// The certificates of all nodes. An `Authenticator` must let them in under `domain`.
         public var allowList: AllowList
+        /// The name of the certificate that all nodes use; nil if each has its own.
+        public var sharedName: String?
 
         /// Creates the security settings.
         public init(certificate: Certificate, allowList: AllowList) {

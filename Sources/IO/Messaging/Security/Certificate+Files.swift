@@ -9,7 +9,8 @@ extension Certificate {
     public static func read(_ path: String, secret: Bool) throws(Fault) -> Certificate {
         let file = try CertificateFile.read(path)
         if secret, !file.isPrivate {
-            throw Fault(.secretPermissions, "mode \(String(file.mode & 0o777, radix: 8)) is too open", at: path)
+            let mode = String(file.mode & 0o777, radix: 8)
+            throw Fault(.secretPermissions, "mode \(mode) is too open", at: KeyDirectory.locate(path))
         }
         let certificate = try CertificateText.parse(file.bytes, stem: CertificateFile.stem(of: path), path: path)
         guard secret else { return certificate.publicPart }
@@ -34,7 +35,7 @@ extension Certificate {
         let secretPath = publicPath + "_secret"
         let files = CertificateFiles(directory: directory, name: name)
         let paths = [publicPath, secretPath, files.nextPublicPath, files.nextSecretPath, files.asidePath]
-        for path in paths where access(path, F_OK) == 0 {
+        for path in paths.map(KeyDirectory.locate) where access(path, F_OK) == 0 {
             throw Fault(.certificateExists, "", at: path)
         }
         try CertificateFile.write(CertificateText.write(self, secret: secret), path: secretPath, mode: 0o600)
@@ -72,12 +73,14 @@ enum CertificateFile {
     /// Whether the file is there and may be read. If reading it has failed nevertheless, the machine is to blame, for
     /// example for lack of descriptors.
     static func isReadable(_ path: String) -> Bool {
+        let path = KeyDirectory.locate(path)
         var status = stat()
         return stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
             && access(path, R_OK) == 0
     }
 
     static func read(_ path: String) throws(Fault) -> Content {
+        let path = KeyDirectory.locate(path)
         let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
         guard file >= 0 else { throw Fault(.certificateMissing, errorText(), at: path) }
         defer { close(file) }
@@ -97,7 +100,9 @@ enum CertificateFile {
             throw Fault(.certificateMalformed, "the file exceeds 16 KiB", at: path)
         }
         let isPrivate = SecretFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
-        return Content(bytes: Array(bytes[..<count]), mode: status.st_mode, isPrivate: isPrivate)
+        bytes.removeSubrange(count...)
+        if path.hasSuffix(KeyDirectory.privateKeyEnding) { bytes = try CertificateText.pair(of: bytes, path: path) }
+        return Content(bytes: bytes, mode: status.st_mode, isPrivate: isPrivate)
     }
 
     static func write(_ text: String, path: String, mode: UInt32) throws(Fault) {

@@ -27,7 +27,7 @@ enum CertificateDirectory {
         for name in try names(in: directory, of: role).sorted() where name.hasSuffix(".key") {
             var status = stat()
             let path = "\(directory)/\(name)"
-            guard stat(path, &status) == 0 else {
+            guard stat(KeyDirectory.locate(path), &status) == 0 else {
                 // A file that was just removed, or a link that leads nowhere, must not keep other keys in force.
                 guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }
                 throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: path)
@@ -42,25 +42,10 @@ enum CertificateDirectory {
     }
 
     private static func names(in directory: String, of role: Certificate.Role) throws(Fault) -> [String] {
-        if let names = try entries(of: directory) { return names }
+        if let names = try KeyDirectory.names(in: directory) { return names }
         // A cluster needs no readers, and their directory is made with the first of them.
         if role == .reader { return [] }
         if role != .node, KeyDirectory.isWithdrawn(missing: directory) { return [] }
         throw Fault(.allowListUnreadable, String(cString: strerror(ENOENT)), at: directory)
-    }
-
-    /// The names in `directory` without `.` and `..`; nil when it does not exist.
-    private static func entries(of directory: String) throws(Fault) -> [String]? {
-        guard let stream = opendir(directory) else {
-            if crl_errno() == ENOENT { return nil }
-            throw Fault(.allowListUnreadable, String(cString: strerror(crl_errno())), at: directory)
-        }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            let name = String(cString: crl_entry_name(entry))
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
     }
 }

@@ -1,6 +1,7 @@
 internal import CLinux
 internal import CZeroMQ  // its header brings rename
 public import Codes
+internal import Loops
 
 /// The certificate files of one name, and the steps that change its key without an outage. A second pair,
 /// `NAME.next.key` and `NAME.next.key_secret`, is added next to the first. Both are accepted until the second replaces
@@ -33,15 +34,25 @@ public struct CertificateFiles: Sendable {
     var asidePath: String { nextSecretPath + ".aside" }
 
     /// Whether the owner is known here at all.
-    public var exists: Bool { access(publicPath, F_OK) == 0 }
+    public var exists: Bool { has(publicPath) }
     /// Whether a change is under way.
-    public var isChanging: Bool { access(nextPublicPath, F_OK) == 0 || hasNextSecret }
-    var hasNextSecret: Bool { access(nextSecretPath, F_OK) == 0 }
+    public var isChanging: Bool { has(nextPublicPath) || hasNextSecret }
+    var hasNextSecret: Bool { has(nextSecretPath) }
+
+    private func has(_ path: String) -> Bool { access(KeyDirectory.locate(path), F_OK) == 0 }
+
+    /// Throws for flat and `.private_key` files, which are managed where they come from.
+    package func requireRotatable() throws(Fault) {
+        for path in [publicPath, secretPath, nextPublicPath, nextSecretPath] where KeyDirectory.locate(path) != path {
+            let text = "flat and .private_key files are rotated by hand; see Docs/Security.md"
+            throw Fault(.certificateNotWritten, text, at: KeyDirectory.locate(path))
+        }
+    }
 
     /// The public keys that are let in: one, or two while they are changed.
     public func publicKeys() throws(Fault) -> [PublicKey] {
         var keys = [try Certificate.read(publicPath, secret: false).publicKey]
-        if access(nextPublicPath, F_OK) == 0 {
+        if has(nextPublicPath) {
             keys.append(try Certificate.read(nextPublicPath, secret: false).publicKey)
         }
         return keys
@@ -92,7 +103,7 @@ public struct CertificateFiles: Sendable {
     /// that only another user may read, cannot be checked.
     func refuseWithdrawnSecret(at path: String? = nil) throws(Fault) {
         let path = path ?? nextSecretPath
-        guard exists, access(path, R_OK) == 0 else { return }
+        guard exists, access(KeyDirectory.locate(path), R_OK) == 0 else { return }
         let key = try Certificate.read(path, secret: false).publicKey
         guard try publicKeys().contains(key) else { throw Fault(.secretLeftOver, at: path) }
     }

@@ -1,3 +1,4 @@
+internal import CZeroMQ
 import Codes
 
 /// The text of certificate files: ZPL (ZeroMQ RFC 4) with the sections that czmq and pyzmq know.
@@ -43,6 +44,17 @@ enum CertificateText {
             throw Fault(.certificateMisplaced, text, at: path)
         }
         return Certificate(name: name, role: role, publicKey: publicKey, secret: secret)
+    }
+
+    /// The text of a secret certificate for the content of a `.private_key` file.
+    static func pair(of bytes: [UInt8], path: String) throws(Fault) -> [UInt8] {
+        let secret = String(trimmed(SavedText(bytes).plain[...]))
+        var derived = [CChar](repeating: 0, count: 41)
+        guard Z85.decode(secret) != nil, zmq_curve_public(&derived, secret) == 0 else {
+            throw Fault(.certificateMalformed, "expected 40 random letters and digits, or a Z85 key", at: path)
+        }
+        let key = String(decoding: derived.prefix(40).map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        return Array("curve\n    public-key = \"\(key)\"\n    secret-key = \"\(secret)\"\n".utf8)
     }
 
     /// `section/name` → value of every assignment; the first of two wins. Web pages drop the indentation.

@@ -2,6 +2,7 @@ internal import API
 internal import CLinux
 internal import COpenSSL
 public import Codes
+internal import Loops
 
 /// An HTTP bearer token, as made by `carillon keys new --http`. It is shown once, and only its hash is stored.
 public struct AccessToken: Sendable {
@@ -25,7 +26,8 @@ public struct AccessToken: Sendable {
         guard getrandom(&random, random.count, 0) == random.count else { throw Fault(.noRandomness) }
         let text = "crl_" + random.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         let file = TokenFile(hash: hash(text), expiresAtMilliseconds: expiresAtMilliseconds)
-        let (first, next) = ("\(directory)/\(name)\(ending)", "\(directory)/\(name)\(nextEnding)")
+        let first = KeyDirectory.locate("\(directory)/\(name)\(ending)")
+        let next = KeyDirectory.locate("\(directory)/\(name)\(nextEnding)")
         guard access(next, F_OK) != 0 else { throw Fault(.tokenExists, "", at: next) }
         let path = access(first, F_OK) == 0 ? next : first
         try SmallFile.write(file.text(of: name), to: path)

@@ -104,19 +104,15 @@ struct TokenDirectory {
     }
 
     static func list(_ directory: String, role: String) throws(Fault) -> [File] {
-        guard let stream = opendir(directory) else {
-            let reason = crl_errno()
-            if reason == ENOENT, KeyDirectory.isWithdrawn(missing: directory) { return [] }
-            throw Fault(.allowListUnreadable, String(cString: strerror(reason)), at: directory)
+        guard let names = try KeyDirectory.names(in: directory) else {
+            if KeyDirectory.isWithdrawn(missing: directory) { return [] }
+            throw Fault(.allowListUnreadable, String(cString: strerror(ENOENT)), at: directory)
         }
-        defer { closedir(stream) }
         var files: [File] = []
-        while let entry = readdir(stream) {
-            let file = String(cString: crl_entry_name(entry))
-            guard file.hasSuffix(AccessToken.ending) else { continue }
+        for file in names where file.hasSuffix(AccessToken.ending) {
             let ending = file.hasSuffix(AccessToken.nextEnding) ? AccessToken.nextEnding : AccessToken.ending
             var status = stat()
-            let path = "\(directory)/\(file)"
+            let path = KeyDirectory.locate("\(directory)/\(file)")
             guard stat(path, &status) == 0 else {
                 // A file that was just removed, or a link that leads nowhere, must not keep other tokens in force.
                 guard crl_errno() == EIO || crl_errno() == ENOMEM else { continue }

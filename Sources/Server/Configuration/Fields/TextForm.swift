@@ -13,13 +13,18 @@ struct TextForm: Sendable {
     }
 
     /// Names of nodes.
-    static let nodeName = TextForm(description: "node names") { isName($0) }
+    static let nodeName = TextForm(description: "node names") { isNodeName($0) }
+
+    /// A name, or nothing.
+    static let optionalName: TextForm = TextForm(description: name.description + ", or empty") {
+        $0.isEmpty || isName($0)
+    }
 
     /// Another node with its control endpoint.
-    static let seed = TextForm(description: "nodes as NAME=tcp://HOST:PORT") { text in
-        guard let sign = text.firstIndex(of: "=") else { return false }
+    static let seed = TextForm(description: "nodes as [NAME=]tcp://HOST:PORT") { text in
+        guard let sign = text.firstIndex(of: "=") else { return Endpoint(text)?.isWildcard == false }
         let address = Endpoint(String(text[text.index(after: sign)...]))
-        return isName(String(text[..<sign])) && address.map { !$0.isWildcard } ?? false
+        return isNodeName(String(text[..<sign])) && address.map { !$0.isWildcard } ?? false
     }
 
     /// The name of an app, or a star for all.
@@ -69,8 +74,11 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) && !(UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }
     }
 
-    static func isName(_ text: String) -> Bool {
-        guard let first = text.utf8.first, (1...32).contains(text.utf8.count) else { return false }
+    /// A node without a section of its own may have a name as long as a pod's.
+    static func isNodeName(_ text: String) -> Bool { isName(text, bytesMax: 63) }
+
+    static func isName(_ text: String, bytesMax: Int = 32) -> Bool {
+        guard let first = text.utf8.first, (1...bytesMax).contains(text.utf8.count) else { return false }
         let letters = UInt8(ascii: "a")...UInt8(ascii: "z")
         return letters.contains(first)
             && text.utf8.allSatisfy {

@@ -16,7 +16,9 @@ struct CrossChecks {
     }
 
     private func checkPresence(_ reader: inout SettingsReader) {
-        if settings.nodes.isEmpty { reader.report(.settingMissing, "there is no section [node.NAME]", at: "") }
+        if settings.nodes.isEmpty, settings.thisNode == nil {
+            reader.report(.settingMissing, "there is no section [node.NAME]", at: "")
+        }
         if settings.apps.isEmpty { reader.report(.settingMissing, "there is no section [app.NAME]", at: "") }
     }
 

@@ -27,22 +27,24 @@ struct NodeChecks {
         for (name, bound, advertised) in [
             ("control", node.control, node.advertisedControl), ("data", node.data, node.advertisedData),
         ] {
-            let key = "node.\(node.name).\(name)"
+            let key = "\(settings.section(of: node)).\(name)"
             if bound.isEmpty {
                 guard !settings.isClusterOfOne else { continue }
                 reader.report(
-                    .settingMissing, "key '\(name)' is missing in [node.\(node.name)]; a multi-node cluster needs it",
-                    at: reader.knows(key) ? key : "node.\(node.name)")
+                    .settingMissing,
+                    "key '\(name)' is missing in [\(settings.section(of: node))]; a multi-node cluster needs it",
+                    at: reader.knows(key) ? key : settings.section(of: node))
             } else if advertised == nil {
                 reader.report(
                     .settingMissing,
-                    "\(name): listens on every interface, so [node.\(node.name)] needs advertise_host", at: key)
+                    "\(name): listens on every interface, so [\(settings.section(of: node))] needs advertise_host",
+                    at: key)
             }
         }
         if let host = Endpoint("tcp://\(node.advertiseHost):1"), host.isWildcard {
             reader.report(
                 .badValue, "advertise_host: '\(node.advertiseHost)' is a wildcard, not a reachable host",
-                at: "node.\(node.name).advertise_host")
+                at: "\(settings.section(of: node)).advertise_host")
         }
     }
 
@@ -57,13 +59,13 @@ struct NodeChecks {
             reader.report(
                 .conflictingSettings,
                 "\(name): insecure = true gives admin rights to anyone who can reach \(bound); use certificates, "
-                    + "or set insecure_for_everyone = true in [cluster]", at: "node.\(node.name).\(name)")
+                    + "or set insecure_for_everyone = true in [cluster]", at: "\(settings.section(of: node)).\(name)")
         }
     }
 
     /// Requires TLS outside loopback by default, so that access tokens are not sent in the clear.
     private func checkHTTP(_ node: NodeSettings, _ reader: inout SettingsReader) {
-        let section = "node.\(node.name)"
+        let section = settings.section(of: node)
         let files = [
             ("http_certificate_file", node.httpCertificateFile), ("http_key_file", node.httpKeyFile),
         ]
@@ -87,7 +89,7 @@ struct NodeChecks {
             for earlier in sockets.prefix(index) where earlier.bound.port == socket.bound.port {
                 reader.report(
                     .conflictingSettings, "\(socket.key): port \(socket.bound.port) is also used by \(earlier.key)",
-                    at: "node.\(node.name).\(socket.key)")
+                    at: "\(settings.section(of: node)).\(socket.key)")
             }
         }
     }
@@ -116,21 +118,30 @@ struct NodeChecks {
         for socket in Self.sockets(of: node) {
             for other in others where other.place == socket.place {
                 reader.report(
-                    .conflictingSettings, "\(socket.key): [node.\(earlier.name)] binds the same endpoint",
-                    at: "node.\(node.name).\(socket.key)")
+                    .conflictingSettings, "\(socket.key): [\(settings.section(of: earlier))] binds the same endpoint",
+                    at: "\(settings.section(of: node)).\(socket.key)")
             }
         }
-        if node.dataDirectory == earlier.dataDirectory {
+        if node.dataDirectory == earlier.dataDirectory, Self.host(of: node) == Self.host(of: earlier) {
             reader.report(
-                .conflictingSettings, "data_dir: [node.\(earlier.name)] uses the same directory",
-                at: "node.\(node.name).data_dir")
+                .conflictingSettings, "data_dir: [\(settings.section(of: earlier))] uses the same directory",
+                at: "\(settings.section(of: node)).data_dir")
         }
+    }
+
+    /// The host at which peers reach a node; nil for loopback.
+    private static func host(of node: NodeSettings) -> String? {
+        node.advertisedControl.flatMap { $0.isLoopback ? nil : $0.host }
     }
 
     // MARK: All nodes
 
     private func checkVoters(_ reader: inout SettingsReader) {
-        let known = settings.nodes.map(\.name)
+        let known = settings.nodes.map(\.name) + settings.cluster.seedEndpoints.map(\.name)
+        if settings.cluster.voters.isEmpty, settings.thisNode != nil || !settings.cluster.unnamedSeeds.isEmpty {
+            let text = "voters: is required with [this_node] or an unnamed seed, so that all nodes form one cluster"
+            reader.report(.settingMissing, text, at: "cluster")
+        }
         let voters = settings.voters
         for (index, name) in voters.enumerated() {
             if !known.contains(name) {
@@ -152,7 +163,11 @@ struct NodeChecks {
     }
 
     private func checkSeeds(_ reader: inout SettingsReader) {
-        for seed in settings.cluster.seedEndpoints where settings.node(seed.name) != nil {
+        if let seed = settings.cluster.unnamedSeeds.first, settings.keys.sharedNodeKey.isEmpty {
+            reader.report(.badValue, "seeds: write NAME=\(seed), or set keys.shared_node_key", at: "cluster.seeds")
+        }
+        for seed in settings.cluster.seedEndpoints
+        where settings.node(seed.name) != nil && seed.name != settings.thisNode?.name {
             reader.report(
                 .conflictingSettings, "seeds: [node.\(seed.name)] is already in this file", at: "cluster.seeds")
         }

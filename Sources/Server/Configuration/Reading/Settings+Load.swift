@@ -80,7 +80,7 @@ extension Settings {
 
     private static func read(_ entries: [TomlEntry], _ file: String, _ reader: inout SettingsReader) -> Settings {
         func entry(_ name: String) -> TomlEntry? { entries.first { $0.key == name } }
-        reader.refuseUnknown(entries, in: "", known: ["config_version"] + SectionDescription.roots)
+        reader.refuseUnknown(entries, in: "", known: ["config_version", "this_node"] + SectionDescription.roots)
         var settings = Settings()
         settings.file = file
         settings.cluster = reader.read("cluster", entry("cluster"), base: settings.cluster)
@@ -88,6 +88,7 @@ extension Settings {
         settings.coordinator = reader.read("coordinator", entry("coordinator"), base: settings.coordinator)
         settings.keys = reader.read("keys", entry("keys"), base: settings.keys)
         settings.nodes = reader.readAll("node", entry("node"))
+        if let entry = entry("this_node") { readThisNode(entry, into: &settings, &reader) }
         settings.apps = reader.readAll("app", entry("app"))
         for index in settings.apps.indices { AppCredentials.read(&settings.apps[index], &reader) }
         settings.environments = readEnvironments(entry("environment"), &reader)
@@ -102,6 +103,16 @@ extension Settings {
         settings.simulator = reader.read("simulator", entry("simulator"), base: settings.simulator)
         settings.demo = reader.read("demo", entry("demo"), base: settings.demo)
         return settings
+    }
+
+    private static func readThisNode(_ entry: TomlEntry, into settings: inout Settings, _ reader: inout SettingsReader)
+    {
+        var node = reader.read("this_node", entry, base: NodeSettings())
+        if let name = reader.nodeName(), settings.node(name) == nil {
+            node.name = name
+            settings.nodes = (settings.nodes + [node]).sorted { $0.name < $1.name }
+        }
+        settings.thisNode = node
     }
 
     private static func readEnvironments(_ entry: TomlEntry?, _ reader: inout SettingsReader) -> EnvironmentTable {

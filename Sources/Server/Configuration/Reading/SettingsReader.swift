@@ -102,6 +102,16 @@ struct SettingsReader {
         return Secret(text, origin: "environment variable \(variable)")
     }
 
+    /// The name of the node that `[this_node]` configures; nil if the process has none, or an invalid one.
+    mutating func nodeName() -> String? {
+        variables["CARILLON_NAME"] = "this_node"
+        guard let name = environment["CARILLON_NAME"], !name.isEmpty else { return nil }
+        if TextForm.isNodeName(name) { return name }
+        let rule = "up to 63 characters (a-z, 0-9, -, _) and start with a letter"
+        report(.badValue, "the node name in --name or CARILLON_NAME must have \(rule)", at: "this_node")
+        return nil
+    }
+
     /// Whether the key's value was already reported as invalid.
     func hasRejected(_ key: String) -> Bool { rejected.contains(key) }
 

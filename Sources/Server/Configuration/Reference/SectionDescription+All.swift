@@ -9,7 +9,8 @@ extension SectionDescription {
             "node", NodeSettings.self,
             """
             One node, selected with `carillon node --name NAME`. All nodes can share one file. The name is used in \
-            logs and certificates; the node's identity is stored in its data directory.
+            logs and certificates; the node's identity is stored in its data directory. A node without a section \
+            takes these settings from [this_node], or from variables such as CARILLON_THIS_NODE_ZONE that override it.
             """, example: "n1", values: nodeExample(1)),
         .named(
             "app", AppSettings.self, "A bundle ID in one APNs environment, with its credentials.", example: "cricket",

@@ -26,7 +26,10 @@ public struct ClusterSettings: Sendable, Hashable {
     /// With every default.
     public init() {}
 
-    /// The seeds, parsed into name and control endpoint.
+    /// The seeds without a name, at which any node may respond.
+    public var unnamedSeeds: [Endpoint] { seeds.compactMap { Endpoint($0) } }
+
+    /// The named seeds, parsed into name and control endpoint.
     public var seedEndpoints: [(name: String, control: Endpoint)] {
         seeds.compactMap { text in
             guard let sign = text.firstIndex(of: "="), let control = Endpoint(String(text[text.index(after: sign)...]))
@@ -57,7 +60,10 @@ extension ClusterSettings: SettingsSection {
             """),
         .list(
             "seeds", \.seeds, of: .seed,
-            "Control endpoints of nodes outside this file through which to join the cluster.",
+            """
+            Control endpoints of nodes outside this file through which to join the cluster. With \
+            `keys.shared_node_key`, a seed without a name may be a load balancer in front of all nodes.
+            """,
             optional: true),
         .word(
             "mesh_protocol", \.meshProtocol,

@@ -14,9 +14,14 @@ public struct KeySettings: Sendable, Hashable {
 
     /// Directory of the certificates.
     public var directory = "data/keys"
+    /// The name of the key pair that all nodes use; empty if each has its own.
+    public var sharedNodeKey: String = ""
 
     /// With every default.
     public init() {}
+
+    /// The name of the key pair with which a node authenticates.
+    public func nodeKeyName(_ node: String) -> String { sharedNodeKey.isEmpty ? node : sharedNodeKey }
 
     /// The directory of a role's public certificates: `<directory>/<role>`.
     public func directory(of role: Role) -> String { "\(directory)/\(role.rawValue)" }
@@ -36,7 +41,13 @@ extension KeySettings: SettingsSection {
             Directory that `carillon keys new` writes to, with the subdirectories producer/, reader/, admin/ and \
             node/. Each public NAME.key grants access; only its owner needs NAME.key_secret. Changes apply without a \
             restart, and removing NAME.key revokes access. `carillon keys rotate` adds NAME.next.key during a \
-            rotation.
-            """)
+            rotation. A flat directory works too, with ROLE.FILE in place of ROLE/FILE.
+            """),
+        .text(
+            "shared_node_key", \.sharedNodeKey, .optionalName,
+            """
+            Name of one node key pair that all nodes use, so that adding a node needs no new key. Its holder can act \
+            as any node. Must match on all nodes. Empty gives each node the pair of its own name.
+            """),
     ]
 }

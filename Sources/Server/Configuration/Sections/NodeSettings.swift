@@ -28,6 +28,8 @@ public struct NodeSettings: Sendable, Hashable {
     public var weight = 100
     /// The node's secret certificate; empty: by convention in `[keys] directory`.
     public var secretKeyFile = ""
+    /// How long the node keeps serving after SIGTERM while it reports that it is not ready.
+    public var shutdownDelayMilliseconds: Int = 0
 
     /// With every default.
     public init() {}
@@ -90,7 +92,7 @@ extension NodeSettings: NamedSection {
             of each endpoint. Required if those listen on * or 0.0.0.0.
             """),
         .path(
-            "data_dir", \.dataDirectory, "Directory of the node's database. Each node needs its own.",
+            "data_dir", \.dataDirectory, "Directory of the node's database. Nodes on one host need different ones.",
             required: true),
         .text(
             "zone", \.zone, .any,
@@ -101,5 +103,11 @@ extension NodeSettings: NamedSection {
         .path(
             "secret_key_file", \.secretKeyFile,
             "The node's secret certificate. Empty uses node/NAME.key_secret in `keys.directory`.", optional: true),
+        .integer(
+            "shutdown_delay_ms", \.shutdownDelayMilliseconds, 0...300_000,
+            """
+            How long the node keeps serving after SIGTERM, with /ready failing and HTTP keep-alive off. Set it above \
+            the time that your load balancer needs to remove a node.
+            """),
     ]
 }

@@ -46,7 +46,7 @@ package enum NodeCheck {
                 attempt { () throws(Fault) in
                     let ignored: [Fault] = try ignoredFiles(role, directory)
                     notes.withLock { $0 += ignored }
-                    guard role != .reader, access(directory, F_OK) != 0 else { return }
+                    guard role != .reader, !KeyDirectory.exists(directory) else { return }
                     let detail = "no such directory, so no \(role.rawValue) can connect"
                     notes.withLock { $0.append(Fault(.certificateMissing, detail, at: directory)) }
                 }

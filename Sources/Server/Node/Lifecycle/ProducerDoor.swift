@@ -70,7 +70,7 @@ struct ProducerDoor {
                             connection, of: certificate.name, as: certificate.userID, now: Clock.bootMilliseconds())
                     }
                 })
-            security = MeshSettings.Security(certificate: certificate, allowList: nodes)
+            security = Self.meshSecurity(certificate, nodes, settings.keys, members)
         } else {
             security = nil
         }
@@ -85,6 +85,19 @@ struct ProducerDoor {
             context: context, endpoint: node.producers,
             security: .server(certificate: certificate, domain: Self.domain), options: options)
         port.whenRefused = audit.refused
+    }
+
+    private static func meshSecurity(
+        _ certificate: Certificate, _ nodes: AllowList, _ keys: KeySettings, _ members: Lock<ProducerBook>
+    ) -> MeshSettings.Security {
+        var security = MeshSettings.Security(certificate: certificate, allowList: nodes)
+        guard !keys.sharedNodeKey.isEmpty else { return security }
+        security.sharedName = keys.sharedNodeKey
+        // The connections of all peers count against this one name.
+        var limits = ProducerLimits.operators
+        (limits.connections, limits.connectionsPerMinute) = (2 * MeshPort.peersMax, 4 * MeshPort.peersMax)
+        members.withLock { [limits] in $0.use([keys.sharedNodeKey: DoorLimits(limits)]) }
+        return security
     }
 
     /// Opens both planes of the mesh; nil in a cluster of one.

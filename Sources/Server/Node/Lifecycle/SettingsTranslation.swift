@@ -78,6 +78,7 @@ extension NodeCoreSettings {
         }
         let others = settings.cluster.seedEndpoints.filter { $0.name != node.name }
         return nodes + others.map { Seed(name: $0.name, control: $0.control.description) }
+            + settings.cluster.unnamedSeeds.map { Seed(name: "", control: $0.description) }
     }
 }
 

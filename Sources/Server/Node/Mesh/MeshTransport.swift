@@ -5,6 +5,7 @@ internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Loops
+internal import Membership
 internal import Messaging
 internal import Telemetry
 internal import Wire
@@ -27,6 +28,7 @@ final class MeshTransport {
     private let core: NodeCore
     private let log: Logger
     private var isInsecure: Bool
+    private let hasSharedKey: Bool
     /// The minor version of the mesh protocol in which this node writes and reads.
     private var meshMinor: UInt8
     private var outbox = MeshOutbox()
@@ -43,6 +45,7 @@ final class MeshTransport {
         self.members = members
         self.core = core
         self.log = log
+        hasSharedKey = !settings.keys.sharedNodeKey.isEmpty
         (isInsecure, meshMinor) = (settings.cluster.insecure, settings.cluster.meshProtocol.minor)
     }
 
@@ -103,9 +106,9 @@ final class MeshTransport {
 
     // MARK: Checking the sender
 
-    /// Asks the core whether a connection's name fits its message. On an insecure mesh no certificate proves the name.
+    /// Asks the core whether a connection's name fits its message. Only a node's own key proves its name.
     private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
-        core.isSender(isInsecure ? nil : name, of: message, header)
+        core.isSender(isInsecure || name.isEmpty ? nil : name, of: message, header)
     }
 
     private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
@@ -148,6 +151,12 @@ final class MeshTransport {
             guard connect(member, now: now) else { return }
             (name, addressee) = (member.name, member)
             notePing(message, to: member.id)
+        case .seed("", let control):
+            connect(control, control: control, data: nil, now: now)
+            let frame = MeshFrame.encode(message, core.header(to: nil, minor: meshMinor))
+            guard mesh.sendControl(frame, to: control) == .sent else { return }
+            // The load balancer may have chosen this node, or one that has not joined. A new connection may do better.
+            return mesh.dialAgain(control, isBalanced: true, now: now.bootMilliseconds)
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
             (name, addressee) = (seed, nil)
@@ -243,8 +252,18 @@ final class MeshTransport {
             peers.remove(name)
             mesh.disconnect(name)
         }
+        if hasSharedKey { redialAbsent(mesh, now: now) }
         for name in peers.takeSilentTwins(now: now.bootMilliseconds) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
+    }
+
+    /// With a shared key, a stale DNS record can lead to another node without failing the handshake.
+    private func redialAbsent(_ mesh: MeshPort, now: Moment) {
+        for name in Set(peers.names + core.settings.seeds.map(\.name)) where mesh.isReachable(name, .control) {
+            let row = core.member(named: name).flatMap { core.member($0.id) }
+            if let row, row.state == .alive, core.linkTrouble(with: row.member.id) == nil { continue }
+            mesh.dialAgain(name, now: now.bootMilliseconds)
+        }
     }
 
     // MARK: Status
