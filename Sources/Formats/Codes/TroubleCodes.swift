@@ -140,6 +140,10 @@ extension Code {
     public static let voterAlone = trouble(
         115, "voter-alone", "The cluster has only one voter and loses its coordinator if that node fails.",
         "List three nodes in [cluster] voters.", isWarning: true)
+    /// Nodes without a zone are not counted.
+    public static let zoneShared: Code = trouble(
+        194, "zone-shared", "The voters or a shard's replicas lose their quorum if one zone fails.",
+        "Spread the nodes, and the voters among them, over at least three zones.", isWarning: true)
     /// A node may send only while it holds a lease.
     public static let leaseMissing = trouble(
         116, "lease-missing", "A node has no lease and cannot send to APNs.",
@@ -445,7 +449,7 @@ extension Code {
         clusterUnmade, clustersDiffer, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         appUnserved, appMissing, eventsWithheld,
-        shardsLost, copiesMissing, copiesFew,
+        shardsLost, copiesMissing, copiesFew, zoneShared,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
         tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent,
         channelsMissing, channelsReplaced, channelsUnmanaged,

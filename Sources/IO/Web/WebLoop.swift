@@ -13,6 +13,17 @@ actor WebLoop {
         case probes
     }
 
+    /// The steps of a graceful stop.
+    enum Stage: Sendable {
+        case serving
+        /// `/ready` fails and keep-alive is off.
+        case leaving
+        /// New connections are refused too.
+        case finishing
+    }
+
+    /// While finishing, a connection that was used this recently is expected to send another request.
+    private static let activeMilliseconds: Int64 = 250
     /// The interval between checks for time-outs and changed files.
     private static let lookMilliseconds: Int64 = 1000
     /// How long answers may still leave when the node stops, in milliseconds.
@@ -22,6 +33,9 @@ actor WebLoop {
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
     /// Closed when the loop is to end.
     nonisolated let answers: Mailbox<DoorAnswer>
+    nonisolated let stage: Lock<Stage> = Lock(.serving)
+    /// Signalled when the stage is `finishing` and no request is left.
+    nonisolated let finished: Wakeup = Wakeup()
     nonisolated let apiPort: UInt16?
     nonisolated let probePort: UInt16?
 
@@ -34,6 +48,7 @@ actor WebLoop {
     private let probeServer: HTTPServer?
     private var batch: [DoorAnswer] = []
     private var lookAt: Int64 = 0
+    private var stopCheckAt: Int64 = .max
     /// Turns in a row in which a server wanted to go on although no descriptor was ready.
     private var restlessTurns = 0
     /// Turns since a descriptor was last found to be free.
@@ -103,7 +118,8 @@ actor WebLoop {
         // libmicrohttpd 0.9.75 calls itself busy for as long as any TLS handshake is unfinished, which a stranger can
         // bring about at will. So after more turns than honest work takes, each waits a little.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
-        let sleep = isBusy ? pause : max(0, lookAt - Clock.bootMilliseconds())
+        let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, stopCheckAt)
+        let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
         poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.insert($0.tag) }
         api?.arrivals.beginTurn(now: Clock.bootMilliseconds())
         defer { api?.arrivals.endTurn(now: Clock.bootMilliseconds()) }
@@ -112,6 +128,8 @@ actor WebLoop {
         takeAnswers()
         let now = Clock.bootMilliseconds()
         if now >= lookAt { look(now: now) }
+        api?.releaseHeld(now: now)
+        followStage(now: now)
         var isBusyStill = false
         for (server, tag) in [(apiServer, Tag.api), (probeServer, Tag.probes)] {
             guard let server, isBusy || server.isDue || ready.contains(tag.rawValue) else { continue }
@@ -119,6 +137,17 @@ actor WebLoop {
         }
         thread.runJobs()
         return isBusyStill
+    }
+
+    private func followStage(now: Int64) {
+        let stage: Stage = stage.withLock { $0 }
+        guard stage != .serving else { return }
+        probes?.isStopping = true
+        apiServer?.keepsAlive = false
+        guard stage == .finishing else { return }
+        apiServer?.stopListening()
+        stopCheckAt = now + 20
+        if apiServer?.isInUse(after: now - Self.activeMilliseconds) != true { finished.signal() }
     }
 
     /// A listener whose client cannot be accepted stays ready, and would end every wait at once.

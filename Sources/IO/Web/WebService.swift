@@ -50,6 +50,19 @@ public final class WebService: Sendable {
     /// Begins to answer.
     public func start() { loop.start() }
 
+    /// Sends clients to other nodes: `/ready` fails and each response closes its connection. Requests are still served.
+    package func beginStop() {
+        loop.stage.withLock { $0 = .leaving }
+        loop.thread.wakeup.signal()
+    }
+
+    /// Refuses new connections, and waits for the requests on open ones.
+    package func finishRequests(withinMilliseconds milliseconds: Int64) {
+        loop.stage.withLock { $0 = .finishing }
+        loop.thread.wakeup.signal()
+        loop.finished.wait(milliseconds: milliseconds)
+    }
+
     /// Sends the pending answers and closes every connection.
     public func stop() {
         loop.answers.close()

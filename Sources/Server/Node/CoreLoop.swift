@@ -63,6 +63,7 @@ actor CoreLoop {
     let core: NodeCore
     /// Keeps the callers' sessions, checks their requests and routes them to the owner.
     var gateway: Gateway
+    var readiness: Readiness
 
     let poll: LoopPoll
     let producers: ProducerListener
@@ -96,6 +97,8 @@ actor CoreLoop {
             settings: settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules, apns: apns,
             log: log, readSettings: parts.readSettings)
         gateway = Gateway(reloader.gatewaySettings)
+        let hasProbes = settings.node(parts.nodeName)?.probes.isEmpty == false
+        readiness = Readiness(name: parts.nodeName, waits: hasProbes && !settings.isClusterOfOne)
         core.use(reloader.gatewaySettings.access, now: Moment.now())
         poll = LoopPoll(wakeup: parts.thread.wakeup, port: parts.port, mesh: parts.mesh)
         producers = ProducerListener(

@@ -28,6 +28,7 @@ extension CoreLoop {
         dispatcher.takeChannelAnswers { core.handle($0, now: now) }
         dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
+        for (request, peer) in readiness.check(core, now: now) { mesh.send(.forward(request), to: peer, now: now) }
         core.measureDemand(in: dispatcher.budget, now: now)
         core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
@@ -55,7 +56,10 @@ extension CoreLoop {
         guard let web else { return }
         web.takeMail {
             // While the node shuts down, stopped sending loops are not a liveness failure.
-            (isReady: gateway.isReady(core), isLive: gateway.stage != .serving || dispatcher.sendersAreLive(now: now))
+            (
+                isReady: readiness.hasCaughtUp && gateway.isReady(core),
+                isLive: gateway.stage != .serving || dispatcher.sendersAreLive(now: now)
+            )
         } status: {
             // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
             documents.document(.status, gateway, asker: 0, now: now) ?? []
@@ -76,6 +80,8 @@ extension CoreLoop {
                     case .replication(let replication):
                         core.handle(.replication(replication, header), now: now)
                     case .forward(let forward): gateway.take(forward, header, core, now: now)
+                    case .forwarded(let answer) where answer.request == Readiness.request:
+                        readiness.take(answer, from: header.sender, generation: core.generation)
                     case .forwarded(let answer): gateway.take(answer, header, core, now: now)
                     }
                 }

@@ -115,6 +115,7 @@ private let three = """
             environment["CARILLON_NODE_\(name)_CONTROL"] = "tcp://*:7711"
             environment["CARILLON_NODE_\(name)_DATA"] = "tcp://*:7721"
             environment["CARILLON_NODE_\(name)_ADVERTISE_HOST"] = name.lowercased()
+            environment["CARILLON_NODE_\(name)_DATA_DIR"] = "/data"
         }
         let settings = try load(three, environment).settings
         #expect(

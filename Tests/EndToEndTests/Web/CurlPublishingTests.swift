@@ -31,7 +31,7 @@ extension EndToEnd {
 
         private let channel = "/v1/apps/cricket/channels/match%2F7"
 
-        @Test(.timeLimit(.minutes(1))) func aNodeIsReadyWithoutItsPeers() throws {
+        @Test(.timeLimit(.minutes(2))) func aNodeIsReadyOnceItHasJoinedAndStaysReady() throws {
             var options = LocalCluster.Options(program: try Binary.path())
             options.nodes = 3
             let cluster = try LocalCluster(options)
@@ -48,7 +48,12 @@ extension EndToEnd {
             }
             let isLive = try eventually(pause: 100) { try passes("/live") }
             let isReady = try passes("/ready")
-            #expect(isLive && isReady)
+            #expect(isLive && !isReady)
+            for name in ["n2", "n3"] { try cluster.startNode(name) }
+            #expect(try eventually(pause: 100) { try passes("/ready") })
+            for name in ["n2", "n3"] { cluster.killNode(name) }
+            #expect(try eventually(pause: 100) { try !passes("/health") })
+            #expect(try passes("/ready"))
         }
 
         @Test(.timeLimit(.minutes(2))) func oneCurlBringsAGoalToThePhones() throws {

@@ -28,6 +28,13 @@ import Testing
         return link
     }
 
+    @Test func theAddressThatAPeerConnectsFromBeatsCachedDNS() {
+        let moved = TCPEndpoint(host: "127.0.0.9", port: 1)
+        for cached in [known, []] {
+            #expect(askingLink().resolved(cached, source: moved.host, now: 3000) == dial(moved))
+        }
+    }
+
     @Test func knownAddressesAreDialledWhenALookUpFails() {
         let link = askingLink()
         #expect(link.resolved([], now: 3000) == dial(known[0]))

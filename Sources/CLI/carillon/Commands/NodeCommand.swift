@@ -138,6 +138,8 @@ enum NodeCommand {
             guard signal == SIGUSR2 else {
                 // From here on a second request to stop ends the process at once. A reload must not do that.
                 signals.release(except: SIGHUP, SIGUSR2)
+                node.beginStop()
+                Waiting.pause(milliseconds: .init(settings.node(name)?.shutdownDelayMilliseconds ?? 0))
                 let hasEnded = node.stop(withinMilliseconds: 10_000, isFinal: signal == SIGUSR1)
                 if signal == SIGUSR1, !node.hasLeft { throw Fault(.notLeft, at: name) }
                 return hasEnded ? .success : .internalError

@@ -147,7 +147,7 @@ public final class HTTPExchange {
         phase = .answered
         connection?.wait(HTTPServer.transferMilliseconds)
         var fields = [("Content-Type", answer.contentType)] + answer.header.map { ($0.name, $0.value) }
-        if !isKnown { fields.append(("Connection", "close")) }
+        if !isKnown || !server.keepsAlive { fields.append(("Connection", "close")) }
         return answer.body.withUnsafeBytes { body in
             withFields(fields) { fields in
                 crl_http_answer(pointer, UInt32(answer.status), body.baseAddress, body.count, fields) != 0

@@ -75,6 +75,9 @@ public final class HTTPServer {
     /// When the certificate in use is valid, in milliseconds since 1970.
     private(set) var validity: ClosedRange<Int64>?
     private var isStopped = false
+    private var isListening: Bool = true
+    /// When false, each response closes its connection, so that clients move to another node.
+    var keepsAlive: Bool = true
     /// Server instances with an earlier certificate. They run until their last connection closes.
     private var former: [OpaquePointer] = []
     private var connections: [ObjectIdentifier: HTTPConnection] = [:]
@@ -144,7 +147,7 @@ public final class HTTPServer {
 
     /// Takes another certificate for the connections that come from now on.
     public func change(_ identity: Identity) throws(Fault) {
-        guard identity != self.identity else { return }
+        guard isListening, identity != self.identity else { return }
         if let refused, refused.identity == identity { throw refused.fault }
         let (offered, now) = (identity.readValidity(), Clock.wallMilliseconds())
         if let offered, let validity, offered.upperBound < now, validity.upperBound >= now {
@@ -196,7 +199,7 @@ public final class HTTPServer {
         for connection in connections.values {
             if let stream = connection.exchange?.stream, connection.hasHungUp { stream.end() }
         }
-        resumeAccepting()
+        if isListening { resumeAccepting() }
         former.removeAll { old in
             guard crl_http_connection_count(old) == 0 else { return false }
             poller.remove(crl_http_poll_descriptor(old))
@@ -216,6 +219,23 @@ public final class HTTPServer {
         // As when room is made, a stranger goes before a caller who is known.
         func rank(_ connection: HTTPConnection) -> (Int, Int64) { (connection.isKnown ? 1 : 0, connection.idleSince) }
         connections.values.filter { !$0.isCut }.min { rank($0) < rank($1) }?.cut()
+    }
+
+    /// Refuses new connections. Open ones are still served.
+    func stopListening() {
+        guard isListening else { return }
+        isListening = false
+        // Accept the clients that have already connected.
+        MHD_run(server)
+        let unused = MHD_quiesce_daemon(server)
+        if unused >= 0 { close(unused) }
+        shutdown(listener.descriptor, Int32(SHUT_RDWR))
+        isDue = true
+    }
+
+    /// Whether a request other than a stream is in progress, or a connection was used after this time since boot.
+    func isInUse(after time: Int64) -> Bool {
+        connections.values.contains { $0.exchange.map { $0.stream == nil } ?? ($0.idleSince > time) }
     }
 
     /// How many connections there are.

@@ -1,6 +1,7 @@
 internal import API
 internal import Codes
 internal import Loops
+internal import Wire
 
 /// An API request in progress, with its caller and the answers collected so far.
 final class APICall {
@@ -18,6 +19,9 @@ final class APICall {
     var left = 0
     /// The number of its first item.
     var first: Int64 = 0
+    /// Who has sent `items`, and when.
+    var caller: DoorCaller?
+    var askedAt: Int64 = 0
 
     /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
     static let patienceMilliseconds: Int64 = 20_000
@@ -28,6 +32,9 @@ final class APICall {
         self.bytes = bytes
         deadline = Clock.bootMilliseconds() + HTTPServer.transferMilliseconds + Self.patienceMilliseconds
     }
+
+    /// The item with this number; nil for a part of an upload.
+    func request(_ number: Int64) -> ProducerMessage? { upload == nil ? try? items[Int(number - first)].get() : nil }
 
     /// The combined answer. Items without an answer are reported as timed out.
     var answer: HTTPAnswer {

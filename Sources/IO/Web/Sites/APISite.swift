@@ -22,6 +22,8 @@ final class APISite: HTTPHandler {
 
     /// Most bytes of all bodies together.
     private static let bytesMax = 256 << 20
+    /// A caller with more requests in progress gets none held, which leaves it room for shards that are available.
+    private static let heldRequestsMax: Int = 128
     /// Most callers whose receipts are kept.
     private static let memoriesMax = 1000
     /// Most bytes that wait in one caller's streams of receipts, which share one feed. Thousands of receipts may
@@ -51,6 +53,7 @@ final class APISite: HTTPHandler {
     private var budget = WorkBudget()
     /// The exchanges that wait for the core, by the sequence numbers of their items.
     private var waiting: [Int64: HTTPExchange] = [:]
+    private(set) var held: HeldRequests = HeldRequests()
     private var lastNumber: Int64 = 0
     private var watchers: [String: [Watcher]] = [:]
     private var memories: [String: ReceiptMemory] = [:]
@@ -276,7 +279,7 @@ final class APISite: HTTPHandler {
     private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
         guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
-        work.items = items
+        (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
         work.first = lastNumber + 1
         lastNumber += Int64(items.count)
@@ -284,12 +287,13 @@ final class APISite: HTTPHandler {
         for item in items {
             switch item {
             case .success(let message):
-                requests.append(.message(message, caller))
+                let isQueued = mayHold(owner.name) && held.queue(message, now: work.askedAt)
+                if !isQueued { requests.append(.message(message, caller)) }
+                work.left += 1
                 work.answers.append(nil)
             case .failure(let refused): work.answers.append(refused.answer)
             }
         }
-        work.left = requests.count
         guard work.left > 0 else { return work.answer }
         guard node.asked.post(requests) else { return HTTPAnswer(refusing: .overloaded, retryMilliseconds: 1000) }
         for (index, answer) in work.answers.enumerated() where answer == nil {
@@ -346,7 +350,7 @@ final class APISite: HTTPHandler {
     // MARK: Answers
 
     /// A message for a caller has come from the core.
-    func take(_ message: GatewayMessage, for name: String) {
+    func take(_ message: GatewayMessage, for name: String, isFinal: Bool = false) {
         guard let number = message.sequence else {
             if case .receipt = message { keep(message, for: name) }
             return
@@ -359,6 +363,13 @@ final class APISite: HTTPHandler {
             if let answer = advanceUpload(exchange, work) { exchange.answer(answer) }
             return
         }
+        let arrivedAt: Int64? = !isFinal && mayHold(name) ? work.askedAt : nil
+        if let request = work.request(number),
+            held.hold(request, after: message, arrivedAt: arrivedAt, now: arrivals.turnBegan)
+        {
+            waiting[number] = exchange
+            return
+        }
         work.answers[Int(number - work.first)] = work.call.answer(message)
         if case .nack(let nack) = message {
             budget.charge(
@@ -366,6 +377,22 @@ final class APISite: HTTPHandler {
         }
         work.left -= 1
         if work.left == 0 { exchange.answer(work.answer) }
+    }
+
+    private func mayHold(_ name: String) -> Bool { accounts[name]?.connections ?? 0 <= Self.heldRequestsMax }
+
+    /// Resubmits or refuses held requests when that is due.
+    func releaseHeld(now: Int64) {
+        guard now >= held.nextDeadline ?? .max else { return }
+        func call(_ number: Int64?) -> APICall? { number.flatMap { waiting[$0]?.note as? APICall } }
+        let unanswered: [ProducerMessage] = waiting.keys.compactMap { call($0)?.request($0) }
+        var (due, refused) = held.release(unanswered: unanswered, now: now)
+        for number in due {
+            guard let request = call(number)?.request(number), let caller = call(number)?.caller else { continue }
+            if node.asked.post([.message(request, caller)]) { continue }
+            refused.append(Nack(.overloaded, sequence: number, retryMilliseconds: 1000))
+        }
+        for nack in refused { take(.nack(nack), for: call(nack.sequence)?.owner?.name ?? "", isFinal: true) }
     }
 
     // MARK: Receipts

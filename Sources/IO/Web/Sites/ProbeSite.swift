@@ -24,6 +24,9 @@ final class ProbeSite: HTTPHandler {
     private var statusNumber: Int64?
     private var status: (document: JSONValue, at: Int64)?
 
+    /// Makes `/ready` fail, although the core still serves.
+    var isStopping: Bool = false
+
     init(_ node: DoorNode) { self.node = node }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
@@ -69,8 +72,9 @@ final class ProbeSite: HTTPHandler {
     /// The core has answered.
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
-            let isWell = question.probe == .live ? isLive : isReady
-            let trouble = question.probe == .live ? "an APNs loop is stalled" : "the node is not accepting requests"
+            let isWell = question.probe == .live ? isLive : isReady && !isStopping
+            let trouble =
+                question.probe == .live ? "an APNs loop is stalled" : "the node is joining, stopping or excluded"
             question.exchange.answer(Probe.answer(isWell, isWell ? "yes" : trouble))
         }
     }

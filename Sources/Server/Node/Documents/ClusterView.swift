@@ -101,6 +101,11 @@ struct ClusterView {
         if core.voters.count == 1, facts.members.count > 2, core.coordinatorID == core.id {
             facts.loneVoter = core.knownName(of: core.voters[0])
         }
+        if core.coordinatorID == core.id, Set(copies.zones.values).count < copies.zones.count {
+            var spread = ZoneSpread(zones: copies.zones)
+            for shard in 0...Shard.registry { spread.add(replicas: core.entry(of: shard).replicas) }
+            facts.sharedZones = spread.warnings(voters: core.voters)
+        }
         facts.roundTripMax = core.settings.consensus.roundTripMax
         facts.isContradicted = core.isContradicted
         facts.witnesses = core.witnessesOfOldDirectory(now: now).map { core.knownName(of: $0) ?? "\($0)" }

@@ -110,6 +110,8 @@ struct NodeFacts {
     var unsettledVoters: [String] = []
     /// The only voter of a cluster of three or more nodes; nil otherwise. Only the coordinator sets this.
     var loneVoter: String?
+    /// The warnings of `ZoneSpread`. Only the coordinator sets this.
+    var sharedZones: [(String, String)] = []
     /// A clause that describes the data which this node has recently discarded; nil if there is none.
     var givenUp: String?
     /// Whether this node was started with `--restored`.

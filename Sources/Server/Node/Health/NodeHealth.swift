@@ -151,6 +151,7 @@ struct NodeHealth {
             facts.unsettledVoters.map { ($0, "voter \($0) is not ready to vote") }
         },
         Rule(.voterAlone) { facts in facts.loneVoter.map { [($0, "\($0) is the only voter")] } ?? [] },
+        Rule(.zoneShared) { facts in facts.sharedZones },
         Rule(.leaseMissing, if: { !$0.hasLease }) { "\($0) has no lease" },
         Rule(.shardsUnserved) { facts in
             guard facts.active < facts.owned else { return [] }

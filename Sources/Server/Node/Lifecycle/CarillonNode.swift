@@ -26,6 +26,8 @@ package final class CarillonNode: Sendable {
     private static let handOverMilliseconds: Int32 = 16_000
     /// The longest wait for a hand-over when the node leaves for good, in milliseconds.
     private static let leaveMilliseconds: Int32 = 55_000
+    /// The longest wait for HTTP requests in progress after the handoff, in milliseconds.
+    private static let requestsMilliseconds: Int64 = 3_000
     /// The longest time that a healthy thread takes to answer or to end, in milliseconds.
     static let answerMilliseconds: Int64 = 20_000
 
@@ -190,6 +192,9 @@ package final class CarillonNode: Sendable {
         return true
     }
 
+    /// Tells load balancers and HTTP clients to use other nodes. The node keeps serving until `stop`.
+    package func beginStop() { web?.beginStop() }
+
     /// Stops gracefully. The node hands over its shards while still serving, refuses new events, waits up to
     /// `milliseconds` for requests in flight, stores their outcomes and closes. Acknowledged events that were not sent
     /// are sent after the next start. With `isFinal` the node leaves for good, and first passes its copies to others.
@@ -203,7 +208,9 @@ package final class CarillonNode: Sendable {
     /// `patience`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
         log.notice(isFinal ? "node leaving the cluster" : "node stopping")
+        beginStop()
         var isWell = handOver(isFinal: isFinal, patience: patience)
+        if isWell { web?.finishRequests(withinMilliseconds: Self.requestsMilliseconds) }
         if isWell { isWell = tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)
         if isWell { isWell = endLoop(within: 5000, patience: patience) }

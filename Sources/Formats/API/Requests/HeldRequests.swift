@@ -1,0 +1,117 @@
+import Codes
+package import Wire
+
+/// Holds HTTP requests whose shard is between owners and resubmits them, so that callers need not retry a handoff.
+///
+/// Changes to one key keep their order: later ones queue behind a held one, and a held one that a later one has
+/// overtaken is refused. Times are in milliseconds since boot.
+package struct HeldRequests {
+    /// How long after its arrival a request may be resubmitted. The gateway refuses changes older than 2.5 s.
+    package static let holdMilliseconds: Int64 = 2000
+    private static let intervalMilliseconds: Int64 = 100
+
+    /// What a request changes.
+    private enum Subject: Hashable {
+        case key(Key)
+        case devices
+    }
+
+    private struct Entry {
+        let subjects: [Subject]
+        let refusal: Nack
+        let deadline: Int64
+    }
+
+    private var entries: [Int64: Entry] = [:]
+    /// The subjects of `entries`, each with the highest request number that may have changed it meanwhile.
+    private var applied: [Subject: Int64] = [:]
+    /// When `release` is to be called; nil while nothing is held.
+    package private(set) var nextDeadline: Int64?
+
+    /// Begins empty.
+    package init() {}
+
+    /// Holds a new request if an earlier change to its key is held, and returns whether it did.
+    package mutating func queue(_ request: ProducerMessage, now: Int64) -> Bool {
+        guard !entries.isEmpty, Self.subjects(of: request).contains(where: { applied[$0] != nil }) else { return false }
+        let refusal = Nack(.shardMoves, sequence: request.sequence, retryMilliseconds: Self.intervalMilliseconds)
+        add(request, refusal, arrivedAt: now, now: now)
+        return true
+    }
+
+    /// Takes every response, and returns whether its request is now held. It is not if `arrivedAt` is nil.
+    package mutating func hold(
+        _ request: ProducerMessage, after response: GatewayMessage, arrivedAt: Int64?, now: Int64
+    ) -> Bool {
+        guard case .nack(let nack) = response else {
+            noteApplied(request)
+            return false
+        }
+        if nack.known == .noAnswer { noteApplied(request) }
+        guard let arrivedAt, now < arrivedAt + Self.holdMilliseconds, Self.mayRepeat(request, after: nack) else {
+            return false
+        }
+        add(request, nack, arrivedAt: arrivedAt, now: now)
+        return true
+    }
+
+    /// Returns the numbers of the requests to resubmit, in order, and the refusals of those that wait no longer.
+    /// `unanswered` has all requests without a response, held or not.
+    package mutating func release(unanswered: [ProducerMessage], now: Int64) -> (due: [Int64], refused: [Nack]) {
+        var blocked: Set<Subject> = Set(unanswered.filter { entries[$0.sequence] == nil }.flatMap(Self.subjects))
+        var result: (due: [Int64], refused: [Nack]) = ([], [])
+        for (number, entry) in entries.sorted(by: { $0.key < $1.key }) {
+            if now >= entry.deadline || entry.subjects.contains(where: { applied[$0, default: 0] > number }) {
+                result.refused.append(entry.refusal)
+            } else if blocked.isDisjoint(with: entry.subjects) {
+                result.due.append(number)
+            } else {
+                blocked.formUnion(entry.subjects)
+                continue
+            }
+            entries[number] = nil
+        }
+        applied = Dictionary(entries.values.flatMap(\.subjects).map { ($0, 0) }) { first, _ in first }
+        nextDeadline = entries.isEmpty ? nil : now + Self.intervalMilliseconds
+        return result
+    }
+
+    private mutating func add(_ request: ProducerMessage, _ refusal: Nack, arrivedAt: Int64, now: Int64) {
+        let subjects: [Subject] = Self.subjects(of: request)
+        for subject in subjects where applied[subject] == nil { applied[subject] = 0 }
+        let deadline: Int64 = arrivedAt + Self.holdMilliseconds
+        entries[request.sequence] = Entry(subjects: subjects, refusal: refusal, deadline: deadline)
+        nextDeadline = nextDeadline ?? now + Self.intervalMilliseconds
+    }
+
+    private mutating func noteApplied(_ request: ProducerMessage) {
+        guard !entries.isEmpty else { return }
+        for subject in Self.subjects(of: request) {
+            applied[subject] = applied[subject].map { max($0, request.sequence) }
+        }
+    }
+
+    /// `no-answer` comes early if the shard moves with the request in flight. Its result is unknown, so only
+    /// idempotent requests are repeated; events are deduplicated by ID.
+    private static func mayRepeat(_ request: ProducerMessage, after nack: Nack) -> Bool {
+        let isMoving: Bool = nack.known == .shardMoves || nack.known == .noCoordinator || nack.known == .draining
+        switch request {
+        case .publish, .get, .status, .activity, .register: return isMoving || nack.known == .noAnswer
+        case .unregister, .forget, .devices: return isMoving
+        case .channel(let channel): return isMoving && [.create, .show, .list].contains(channel.action)
+        default: return false
+        }
+    }
+
+    private static func subjects(of request: ProducerMessage) -> [Subject] {
+        switch request {
+        case .publish(let event): return [.key(event.target.name)] + (event.activity.map { [.key($0.name)] } ?? [])
+        case .forget(let forget): return [.key(forget.target.name)]
+        case .register(let token), .unregister(let token): return [token.target.map { .key($0.name) } ?? .devices]
+        case .devices(let change) where !change.isReadOnly: return [change.target.map { .key($0.name) } ?? .devices]
+        case .channel(let change) where change.action == .create || change.action == .delete:
+            return Key(app: change.app, kind: .channel, name: change.channel).map { [.key($0)] } ?? []
+        default: return []
+        }
+    }
+}

@@ -1,0 +1,90 @@
+internal import Cluster
+internal import Codes
+internal import Coordination
+internal import CoreTypes
+internal import Delivery
+internal import LiveActivity
+internal import Replication
+internal import Wire
+
+/// Decides when a started node has joined and caught up, so that another node may stop. The decision is final: a later
+/// failure of peers must not take this node out of service too.
+///
+/// Only a shard's owner knows whether a replica is in sync, so the node reads that from the status of each live peer.
+struct Readiness {
+    /// The number of the status requests, which the gateway never assigns.
+    static let request: UInt64 = .max
+    private static let checkMilliseconds: Int64 = 250
+
+    private let name: String
+    private(set) var hasCaughtUp: Bool
+    private var checkAt: Int64 = .min
+    /// The shards that were not yet seen in their current epoch. It only shrinks, so a rebalance cannot keep it full.
+    private var pending: [UInt16] = Array(0...Shard.registry)
+    private var confirmedBy: Set<NodeID> = []
+
+    /// Without `waits`, the node counts as caught up from the start.
+    init(name: String, waits: Bool) {
+        self.name = name
+        hasCaughtUp = !waits
+    }
+
+    /// Checks the node's progress if that is due, and returns the status requests to send.
+    mutating func check(_ core: NodeCore, now: Moment) -> [(request: Forward, to: Member)] {
+        guard !hasCaughtUp, now.bootMilliseconds >= checkAt else { return [] }
+        checkAt = now.bootMilliseconds + Self.checkMilliseconds
+        guard core.hasLease(now: now), core.state.placement.version > 0 else { return [] }
+        let live: [Member] = core.members.filter { $0.state == .alive || $0.state == .suspect }.map(\.member)
+        let liveIDs: Set<NodeID> = Set(live.map(\.id))
+        pending.removeAll { !Self.awaits($0, core, live: liveIDs) }
+        // After the loss of its disk, the node's former identity holds its vote for a while.
+        guard pending.isEmpty, !core.voters.contains(where: { $0 != core.id && core.knownName(of: $0) == name }) else {
+            return []
+        }
+        let peers: [Member] = live.filter { $0.id != core.id && core.isPresent($0.id) && !confirmedBy.contains($0.id) }
+        hasCaughtUp = peers.isEmpty
+        return peers.map { peer in
+            let frames: [[UInt8]] = ProducerMessage.nodeStatus(DocumentQuery(sequence: 1, of: peer.name)).frames()
+            return (Forward(request: Self.request, hops: 0, user: [], session: 0, content: .frames(frames)), peer)
+        }
+    }
+
+    /// Takes a peer's response to a status request.
+    mutating func take(_ response: Forwarded, from peer: NodeID, generation: UInt64) {
+        guard !hasCaughtUp, case .success(.nodeStatus(_, let bytes)) = GatewayMessage.decode(response.frames),
+            let status = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 4 << 20)),
+            isConfirmed(by: status, generation: generation)
+        else { return }
+        confirmedBy.insert(peer)
+    }
+
+    /// Whether a peer's status has this run of the node as alive, in sync and, if it is to vote, voting.
+    func isConfirmed(by status: JSONValue, generation: UInt64) -> Bool {
+        let isAlive: Bool = (status["members"]?.array ?? []).contains { (member: JSONValue) in
+            guard member["name"]?.string == name, member["state"]?.string == "alive" else { return false }
+            return member["generation"]?.integer == Int64(clamping: generation)
+        }
+        let isBehind: Bool = (status["copies"]?["lacking"]?.array ?? []).contains { $0["node"]?.string == name }
+        let lacksVote: Bool = (status["cluster"]?["troubles"]?.array ?? []).contains { (trouble: JSONValue) in
+            trouble["code"]?.string == Code.votersMissing.id && trouble["about"]?.string == name
+        }
+        return isAlive && !isBehind && !lacksVote
+    }
+
+    private static func awaits(_ shard: UInt16, _ core: NodeCore, live: Set<NodeID>) -> Bool {
+        let entry: ShardEntry = core.entry(of: shard)
+        guard let owner = entry.owner else { return true }
+        // A shard without a quorum needs an operator, and must not keep the node from serving the others.
+        guard entry.replicas.count(where: live.contains) >= entry.copiesNeeded,
+            entry.formerNodes.count(where: live.contains) >= entry.formerReadsNeeded
+        else { return false }
+        switch core.role(of: shard) {
+        case .owner(let stage): return stage != .active
+        case .none: return false
+        case .learner where shard != Shard.registry: return false
+        case .replica, .learner:
+            return !live.contains(owner) || !core.isValid(shard)
+                || core.digest(of: shard)?.watermark.epoch != entry.epoch
+        }
+    }
+}
