@@ -237,6 +237,7 @@ extension Gateway {
             let nack = Nack(.draining, sequence: sequence, retryMilliseconds: 1000)
             return finish(pending(sequence, kind, call), .nack(nack))
         }
+        if channel.isAdoption { return adopt(channel, key, app, call, core, now: now) }
         let policy = channel.storage ?? .mostRecent
         let producer = ChannelProducer(name: call.user, channelsMax: limits(of: call.user).channels)
         direct(request, kind, call, core.routeCoordinator(), core, now: now) { origin in

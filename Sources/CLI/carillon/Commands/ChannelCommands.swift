@@ -18,12 +18,16 @@ enum ChannelCommands {
             app,
             .word(
                 "storage", ["none", "newest"],
-                "What APNs stores for offline devices: nothing, or the newest message for 8 hours. Cannot be changed."
-            ).fallback("newest"),
+                "What APNs stores for offline devices: nothing, or the newest message for 8 hours. Cannot be changed. "
+                    + "Defaults to newest, or to the policy of an adopted channel."),
+            .text("id", "ID", "Adopt the APNs channel with this base64 ID instead of creating one. Admins only."),
         ] + Program.askingOptions,
         examples: [
             CommandExample(
-                "carillon channel create match/7 --app cricket", "Creates a channel that stores its newest message.")
+                "carillon channel create match/7 --app cricket", "Creates a channel that stores its newest message."),
+            CommandExample(
+                "carillon channel create match/7 --app cricket --id dHN0LXNyY2gtY2hubA==",
+                "Adopts a channel that another system created."),
         ])
     static let list = Command(
         "channel list", "List the channels of an app.", options: [app] + Program.askingOptions,
@@ -57,7 +61,14 @@ enum ChannelCommands {
 
     static func create(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let storage = invocation.text("storage").flatMap(StoragePolicy.init(word:))
-        print(try request(.create, storage: storage, program, invocation), program)
+        let id = invocation.text("id")
+        guard id != "" else { throw Fault(.badOptionValue, "the channel ID is empty", at: "--id") }
+        let channels = try request(.create, storage: storage, id: id ?? "", program, invocation)
+        print(channels, program)
+        if let id, channels.first?.channelID != id {
+            let detail = "the channel was replaced, or a node older than 0.3 ignored the ID; use `channel restore`"
+            throw Fault(.channelFailed, detail, at: "--id")
+        }
         return .success
     }
 
@@ -100,11 +111,12 @@ enum ChannelCommands {
     }
 
     private static func request(
-        _ action: ChannelRequest.Action, storage: StoragePolicy?, _ program: Program, _ invocation: Invocation
+        _ action: ChannelRequest.Action, storage: StoragePolicy?, id: String = "", _ program: Program,
+        _ invocation: Invocation
     ) throws(Fault) -> [ChannelDescription] {
         let request = ChannelRequest(
             sequence: 0, action: action, app: invocation.text("app") ?? "", channel: invocation.argument("NAME") ?? "",
-            storage: storage)
+            channelID: id, storage: storage)
         return try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }.channels
     }
 

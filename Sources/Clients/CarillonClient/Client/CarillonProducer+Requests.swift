@@ -81,6 +81,13 @@ extension CarillonProducer {
         return channels
     }
 
+    /// Gives a name to a channel that exists at APNs, without creating another. Needs an admin key; safe to repeat.
+    @discardableResult
+    public func adoptChannel(_ name: String, id: String, app: String) async throws(Refusal) -> ChannelsAnswer {
+        guard !id.isEmpty else { throw Refusal(Fault(.badField, "must not be empty", at: "channel_id")) }
+        return try await channel(ChannelRequest(action: .create, app: app, channel: name, channelID: id))
+    }
+
     /// All channels of an app, in the order of their names' bytes.
     public func channels(app: String) async throws(Refusal) -> [ChannelDescription] {
         var all: [ChannelDescription] = []

@@ -28,7 +28,9 @@ extension ChannelCatalogue {
         }
         guard line.underWay.isEmpty else {
             // Start no more creates or deletes while an operation that must run alone is waiting.
-            if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, doubted == nil {
+            if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, line.adoptions.isEmpty,
+                doubted == nil
+            {
                 startNext(app, now)
             }
             return
@@ -40,6 +42,10 @@ extension ChannelCatalogue {
         if let wish = line.restorations.first {
             lines[app]?.restorations.removeFirst()
             return ask(.restoring(wish), .read(channelID: wish.channelID), app)
+        }
+        if let request = line.adoptions.first {
+            lines[app]?.adoptions.removeFirst()
+            return ask(.adopting(request), .read(channelID: request.channelID), app)
         }
         if let doubted, let id = entries[doubted]?.channelID {
             return ask(.looking(doubted), .read(channelID: id), app)
@@ -106,6 +112,7 @@ extension ChannelCatalogue {
         case .looking(let key): looked(key, Self.forStoredID(answer), now: now)
         case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(answer), now)
         case .restoring(let wish): restored(wish, answer, now)
+        case .adopting(let request): adopted(request, app: app, answer)
         case .listing(let key):
             if let entry = entries[key] { listed(key, entry, answer, now) }
         case .reading(let key, let candidate):

@@ -44,7 +44,7 @@ extension ChannelCatalogue {
         let app: UInt16?
         var needsID = false
         switch input {
-        case .create(_, _, let key, _, _), .restore(_, _, let key, _):
+        case .create(_, _, let key, _, _), .restore(_, _, let key, _), .adopt(_, _, let key, _, _):
             app = entries[key.base]?.app
             needsID = true
         case .show(_, let key): app = entries[key.base]?.app

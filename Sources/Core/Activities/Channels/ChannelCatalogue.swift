@@ -41,6 +41,7 @@ package final class ChannelCatalogue {
         /// Checks whether the former channels of a name exist.
         case searching(Key, candidates: [[UInt8]])
         case restoring(Restoration)
+        case adopting(AdoptionRequest)
     }
 
     /// The operations of one app.
@@ -57,6 +58,7 @@ package final class ChannelCatalogue {
         /// Names that had other channels, and when to look for these.
         var searches: [Key: Search] = [:]
         var restorations: [Restoration] = []
+        var adoptions: [AdoptionRequest] = []
         var comparers: [UInt64] = []
         var discards: [Discard] = []
         /// The last comparison, kept for callers that read it page by page.
@@ -189,6 +191,8 @@ package final class ChannelCatalogue {
             waiting += lines[app]?.discards.map(\.origin) ?? []
             waiting += lines[app]?.restorations.map(\.origin) ?? []
             if case .restoring(let wish)? = lines[app]?.step { waiting.append(wish.origin) }
+            waiting += lines[app]?.adoptions.map(\.origin) ?? []
+            if case .adopting(let request)? = lines[app]?.step { waiting.append(request.origin) }
         }
         for origin in waiting { refuse(origin, .channelFailed, "the coordinator is changing", retry: true) }
         entries = [:]
@@ -213,6 +217,8 @@ package final class ChannelCatalogue {
                 return refuse(origin, .badField, "not a channel name")
             }
             create(origin: origin, app: app, key: key.base, policy: policy, producer)
+        case .adopt(let origin, let app, let key, let channelID, let policy):
+            adopt(AdoptionRequest(origin: origin, key: key.base, channelID: channelID, policy: policy), app: app)
         case .delete(let origin, _, let key): delete(origin: origin, key: key.base)
         case .list(let origin, let app, let after, let limit):
             describe(names[app]?.keys(after: after, limit: limit) ?? [], to: origin)

@@ -6,6 +6,8 @@ package enum ChannelInput: Sendable {
     /// Creates a channel for this name; `key` is of kind channel.
     case create(
         origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, by: ChannelProducer = ChannelProducer())
+    /// Gives a new name to a channel that exists at APNs. A `policy` must match the channel's.
+    case adopt(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8], policy: StoragePolicy?)
     /// Deletes the channel of this name.
     case delete(origin: UInt64, app: UInt16, key: Key)
     /// The first `limit` channels of an app whose names come after `after`, in the order of their bytes.
@@ -53,7 +55,8 @@ extension ChannelInput {
     package var origin: UInt64? {
         switch self {
         case .create(let origin, _, _, _, _), .delete(let origin, _, _), .list(let origin, _, _, _),
-            .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _):
+            .show(let origin, _), .compare(let origin, _, _), .discard(let origin, _, _), .restore(let origin, _, _, _),
+            .adopt(let origin, _, _, _, _):
             origin
         case .answered, .lost, .over, .wanted, .unwanted: nil
         }

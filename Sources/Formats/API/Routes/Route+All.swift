@@ -83,7 +83,10 @@ extension Route {
             ]),
         Route(
             .put, channel, "Create a channel, or get the existing one", .command("channel", ["action": "create"]),
-            query: [.word("storage", ["none", "newest"], "What APNs keeps for devices that are offline.")]),
+            query: [
+                .word("storage", ["none", "newest"], "What APNs keeps for devices that are offline."),
+                .text("channel_id", 256, "Admins only: the ID of an existing APNs channel to adopt, URL-encoded."),
+            ]),
         Route(.get, channel, "Show a channel", .command("channel", ["action": "show"])),
         Route(.delete, channel, "Delete a channel", .command("channel", ["action": "delete"])),
         Route(.get, channel + "/state", "Get the latest state of a channel", .command("get"), query: [instance]),

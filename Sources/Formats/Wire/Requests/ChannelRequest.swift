@@ -39,7 +39,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     public var app: String
     /// The channel's name; empty for `list`, `reconcile` and `discard`.
     public var channel: String
-    /// For `discard` and `restore`: Apple's ID, base64.
+    /// For `discard` and `restore`: Apple's ID, base64. For `create`: an existing channel to adopt, as an admin.
     public var channelID: String
     /// For `create`; nil: the app's default.
     public var storage: StoragePolicy?
@@ -47,6 +47,9 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     public var after: String
     /// For `list` and `reconcile`: at most so many, 1…500; nil: 500.
     public var limit: Int?
+
+    /// Whether it adopts an existing APNs channel instead of creating one.
+    package var isAdoption: Bool { action == .create && !channelID.isEmpty }
 
     /// Makes the message; `CarillonProducer` sets the number itself.
     public init(
@@ -71,6 +74,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         channelID =
             action == .discard || action == .restore
             ? try header.requireText("channel_id", limit: ProducerProtocol.channelIDBytesMax) : ""
+        if action == .create { channelID = try header.text("channel_id", limit: ProducerProtocol.channelIDBytesMax) }
         // APNs only accepts base64 IDs, so retrying with any other ID would be futile.
         guard Base64.isValid(Array(channelID.utf8)) else {
             throw header.fault("channel_id", "must be base64 with padding")

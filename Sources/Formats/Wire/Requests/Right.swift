@@ -20,7 +20,7 @@ extension ProducerMessage {
         case .nodeStatus: .look
         case .recover, .remove, .reload: .administer
         case .channel(let request):
-            [.reconcile, .discard, .restore].contains(request.action) ? .administer : .publish
+            [.reconcile, .discard, .restore].contains(request.action) || request.isAdoption ? .administer : .publish
         case .publish, .get, .status, .register, .unregister, .activity, .forget, .devices: .publish
         }
     }

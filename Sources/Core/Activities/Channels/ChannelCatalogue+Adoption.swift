@@ -1,0 +1,78 @@
+import Codes
+import LiveActivity
+import Wire
+
+/// Gives a new name to a channel that already exists at APNs. The channel is read there, and none is created.
+extension ChannelCatalogue {
+    struct AdoptionRequest: Hashable {
+        var origin: UInt64
+        var key: Key
+        var channelID: [UInt8]
+        /// The storage policy that the caller expects; nil accepts either.
+        var policy: StoragePolicy?
+    }
+
+    func adopt(_ request: AdoptionRequest, app: UInt16) {
+        guard !answersWithoutAPNs(request, app: app) else { return }
+        guard (lines[app]?.adoptions.count ?? 0) < settings.channelsPerAppMax else {
+            return refuse(request.origin, .overloaded, "too many channels are being adopted", retry: true)
+        }
+        lines[app, default: Line()].adoptions.append(request)
+    }
+
+    /// Handles what APNs said about the channel.
+    func adopted(_ request: AdoptionRequest, app: UInt16, _ answer: ChannelAnswer) {
+        // Another request may have taken the name or the ID meanwhile.
+        guard !answersWithoutAPNs(request, app: app) else { return }
+        switch answer {
+        case .policy(let policy):
+            guard accepts(request, policy) else { return }
+            forget(request.key)
+            reviewScope(app: app)
+            var entry = ChannelEntry(app: app, policy: policy, state: .live)
+            entry.channelID = request.channelID
+            restore(request.key, entry)
+            lines[app]?.comparison = nil
+            effects.append(.write(request.key, entry.row))
+            effects.append(.changed(request.key))
+            effects.append(.answer(origin: request.origin, .channel(entry.summary(of: request.key), isNew: true)))
+        case .missing:
+            refuseID(request, "APNs has no such channel; check the ID and the app's bundle_id and environment")
+        case .refused(let reason) where Self.blamesID(reason): refuseID(request, reason)
+        case .refused(let reason): refuse(request.origin, .channelFailed, reason)
+        default: refuse(request.origin, .channelFailed, reason(answer), retry: true)
+        }
+    }
+
+    /// Responds to a repeated or conflicting request. Returns false if the name and the ID are both free.
+    private func answersWithoutAPNs(_ request: AdoptionRequest, app: UInt16) -> Bool {
+        let (origin, key, id) = (request.origin, request.key, request.channelID)
+        if let entry = entries[key], entry.state != .failed {
+            if !entry.takesEvents {
+                refuse(origin, .channelFailed, "\(key.name) is being created or deleted", retry: true)
+            } else if entry.channelID != id, formers[key]?.contains(id) != true {
+                refuseID(request, "\(key.name) already has another channel ID; use `channel restore` to change it")
+            } else if accepts(request, entry.policy) {
+                create(origin: origin, app: app, key: key, policy: entry.policy, ChannelProducer())
+            }
+        } else if let owner = unloaded[id] {
+            refuse(origin, asChannelOfUnloaded: owner)
+        } else if let owner = entries.first(where: { $0.value.channelID == id })?.key ?? formerOwner(of: id) {
+            refuseID(request, "the channel belongs to \(owner.name)")
+        } else {
+            return false
+        }
+        return true
+    }
+
+    private func accepts(_ request: AdoptionRequest, _ policy: StoragePolicy) -> Bool {
+        if request.policy ?? policy == policy { return true }
+        let detail = "the channel's storage policy is \(policy.word) and cannot be changed; omit `storage`"
+        refuse(request.origin, .badField, detail, at: "storage")
+        return false
+    }
+
+    private func refuseID(_ request: AdoptionRequest, _ detail: String) {
+        refuse(request.origin, .badField, detail, at: "channel_id")
+    }
+}

@@ -1,0 +1,24 @@
+import Activities
+import Cluster
+import Codes
+import Delivery
+import Wire
+
+extension Gateway {
+    /// Routes a `create` that names an existing APNs channel to the coordinator.
+    mutating func adopt(
+        _ channel: ChannelRequest, _ key: Key, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment
+    ) {
+        let way = core.routeCoordinator()
+        // An older coordinator would ignore the ID and create a second channel.
+        if case .node = way, !core.isClusterUpgraded {
+            let detail = "Adopting a channel needs every node to be upgraded; finish the rolling upgrade"
+            let nack = Nack(.overloaded, sequence: channel.sequence, detail: detail)
+            return finish(pending(channel.sequence, .channel(channel), call), .nack(nack))
+        }
+        let id = Array(channel.channelID.utf8)
+        direct(.channel(channel), .channel(channel), call, way, core, now: now) { origin in
+            .channel(.adopt(origin: origin, app: app, key: key, channelID: id, policy: channel.storage))
+        }
+    }
+}
