@@ -27,7 +27,7 @@ clean_up() {
     local group
     if [ -n "${child:-}" ]; then kill -KILL "$child" 2>/dev/null || true; fi
     for group in "${groups[@]}"; do await find "$group" -depth -type d -delete; done
-    rm -rf "$work/lib" "$work/etcd" "$work/images"
+    rm -rf "${work:?}"/{lib,etcd,images}
 }
 
 enter_namespaces() { # ARGUMENT...: the new cgroups are children of the caller's, so its limits still apply
