@@ -80,8 +80,8 @@ final class MeshTransport {
                 peers.heard(header, from: core.knownName(of: header.sender))
                 let (leaps, unheard) = (core.counters.leaps, core.counters.unheard)
                 core.handle(.control(control, header), now: now)
-                if core.counters.leaps != leaps { noteLeap(message.name, now: now) }
-                if core.counters.unheard != unheard { noteUnheard(message.name, now: now) }
+                if core.counters.leaps != leaps { noteLeap(name(of: header, message), now: now) }
+                if core.counters.unheard != unheard { noteUnheard(name(of: header, message), now: now) }
                 if case .membership(.ack(let sequence, _)) = control {
                     pingTimes.answered(sequence, by: header.sender, now: Clock.monotonicNanoseconds() / 1000)
                 }
@@ -109,6 +109,11 @@ final class MeshTransport {
     /// Asks the core whether a connection's name fits its message. Only a node's own key proves its name.
     private func isSender(_ name: String, _ header: MeshHeader, _ message: ControlMessage?) -> Bool {
         core.isSender(isInsecure || name.isEmpty ? nil : name, of: message, header)
+    }
+
+    /// What the log calls a sender. A shared key has no node's name.
+    private func name(of header: MeshHeader, _ message: MeshPort.Message) -> String {
+        message.name.isEmpty ? core.knownName(of: header.sender) ?? "\(header.sender)" : message.name
     }
 
     private func noteImpostor(_ name: String, _ header: MeshHeader, now: Moment) {
