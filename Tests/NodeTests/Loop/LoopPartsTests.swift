@@ -32,7 +32,7 @@ import Wire
         let store = try Store.open(directory: world.directory + "/n1")
         let commits = Mailbox<Commit>(capacity: 8)
         store.start { commits.post(.transaction(upTo: $0, failure: $1)) }
-        let link = StoreLink(store: store, commits: commits, log: world.logger)
+        let link = StoreLink(store: store, commits: commits, log: world.logger, settings: StorageSettings())
         var results: [String] = []
         func take() {
             link.takeCommits { input in
