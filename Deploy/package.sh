@@ -1,0 +1,90 @@
+#!/usr/bin/env bash
+# Builds the Debian package and the Helm chart archive into .build/packages, with their checksums.
+#
+#     Deploy/package.sh [deb | chart]
+#
+# The .deb is for this machine's distribution and architecture. CARILLON_BINARY names a release build to package;
+# otherwise one is made. DEBFULLNAME and DEBEMAIL set the maintainer.
+source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
+
+if [[ $# -gt 1 || ! ${1:-deb} =~ ^(deb|chart)$ ]]; then
+    echo "usage: Deploy/package.sh [deb | chart]" >&2
+    exit 64
+fi
+umask 022
+output=.build/packages
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tree="$work/debian/carillon"
+mkdir -p "$output"
+SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+export SOURCE_DATE_EPOCH
+
+install_files() {
+    local share="$tree/usr/share"
+    install -D "$carillon" "$tree/usr/bin/carillon"
+    strip "$tree/usr/bin/carillon"
+    install -D -m 644 -t "$tree/usr/lib/systemd/system" Deploy/debian/carillon.service
+    install -D -m 600 Deploy/debian/default "$tree/etc/default/carillon"
+    mkdir -p "$share"/{bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d,doc/carillon}
+    "$carillon" completion bash >"$share/bash-completion/completions/carillon"
+    "$carillon" completion zsh >"$share/zsh/vendor-completions/_carillon"
+    "$carillon" completion fish >"$share/fish/vendor_completions.d/carillon.fish"
+    cp -r --parents --no-preserve=mode README.md CHANGELOG.md cluster.toml Docs Deploy/monitoring "$share/doc/carillon"
+    install -m 644 LICENSE "$share/doc/carillon/copyright"
+    install -D -t "$tree/DEBIAN" Deploy/debian/{postinst,prerm,postrm}
+    echo /etc/default/carillon >"$tree/DEBIAN/conffiles"
+    (cd "$tree" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+}
+
+write_control() {
+    local version libraries
+    version=$("$carillon" --version | awk '{ print $2 }')
+    touch "$work/debian/control" # dpkg-shlibdeps requires one
+    libraries=$(cd "$work" && dpkg-shlibdeps -O "$tree/usr/bin/carillon")
+    cat >"$tree/DEBIAN/control" <<EOF
+Package: carillon
+Version: $version
+Architecture: $(dpkg --print-architecture)
+Maintainer: ${DEBFULLNAME:-Carillon maintainers}${DEBEMAIL:+ <$DEBEMAIL>}
+Installed-Size: $(du -sk --apparent-size "$tree/usr" | cut -f 1)
+Depends: ${libraries#shlibs:Depends=}, ca-certificates, passwd
+Recommends: curl
+Section: net
+Priority: optional
+Description: server that delivers iOS Live Activity updates
+ Carillon validates and replicates updates from your backend, and sends the
+ latest state to Apple's push service (APNs). This package contains the
+ server, its command line and an APNs simulator.
+EOF
+}
+
+if [ "${1:-deb}" = deb ]; then
+    stage "Debian package"
+    need_packages dpkg-dev binutils
+    carillon=${CARILLON_BINARY:-}
+    if [ -z "$carillon" ]; then
+        need_swift
+        need_packages "${build_packages[@]}"
+        build_release
+    fi
+    if [[ $(readelf --dynamic "$carillon") == *libswiftCore* ]]; then
+        echo "$carillon needs the Swift toolchain at run time. Package the binary that Deploy/build.sh builds." >&2
+        exit 65
+    fi
+    install_files
+    write_control
+    rm -f "$output"/carillon_*.deb
+    dpkg-deb --root-owner-group -Zxz --build "$tree" "$output"
+fi
+
+if [ "${1:-chart}" = chart ]; then
+    stage "Helm chart"
+    need_helm
+    rm -f "$output"/carillon-*.tgz
+    helm package Deploy/helm/carillon --destination "$output"
+fi
+
+stage "done"
+(cd "$output" && sha256sum carillon* >SHA256SUMS)
+stat --format '%n: %s bytes' "$output"/carillon*
