@@ -5,7 +5,8 @@
 #
 # No registry is asked: base images are made here. `Deploy/containers.sh` puts the program that Deploy/test.sh has
 # built, or CARILLON_BINARY, into the build stage; `Deploy/containers.sh --compile` compiles it in the container.
-# `--monitoring` also starts Prometheus and checks what it sees. Other arguments go to `carillon demo`.
+# `--monitoring` also starts Prometheus and checks what it sees. `--image-only` stops after printing the size of the
+# image. Other arguments go to `carillon demo`.
 #
 # Everything runs in a network namespace without a way out, and podman's state lies in a mount namespace, so that
 # nothing of the machine changes and nothing of an earlier run is seen. Ends with 77, and says why, where that cannot
@@ -13,10 +14,12 @@
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 compiles=0
+image_only=0
 profiles=()
 while true; do
     case ${1:-} in
     --compile) compiles=1 ;;
+    --image-only) image_only=1 ;;
     --monitoring) profiles=(--profile monitoring) ;;
     *) break ;;
     esac
@@ -188,9 +191,7 @@ EOF
 
 build_image() { # NAME DOCKERFILE CONTEXT
     podman_here build --quiet --format docker --isolation chroot --network host --pull-never \
-        --build-arg DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim "${build_volumes[@]}" \
-        --build-arg SWIFT_IMAGE=docker.io/library/swift:6.3.1-bookworm \
-        --tag "$1" --file "$2" "$3" >/dev/null
+        "${build_volumes[@]}" --tag "$1" --file "$2" "$3" >/dev/null
 }
 
 stage "base images: built locally, without a registry"
@@ -211,6 +212,10 @@ if [ ${#profiles[@]} -gt 0 ]; then prometheus_image; fi
 stage "image from Deploy/Dockerfile ($([ "$compiles" -eq 1 ] && echo compiled inside || echo prebuilt binary))"
 build_image localhost/carillon:latest Deploy/Dockerfile .
 podman_here images --filter dangling=false --format '{{.Repository}}:{{.Tag}} {{.Size}}'
+if [ "$image_only" -eq 1 ]; then
+    echo "compressed with gzip: $(podman_here save --quiet localhost/carillon:latest | gzip | wc -c) bytes"
+    exit
+fi
 
 # MARK: What is known of nodes
 

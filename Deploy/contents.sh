@@ -6,6 +6,7 @@
 set -eu
 version=$1
 swift=$2
+release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 
 package() { # ID NAME VERSION LICENSE SUPPLIER [PURL]
     printf '\nPackageName: %s\nSPDXID: SPDXRef-%s\nPackageVersion: %s\nPackageSupplier: %s\n' "$2" "$1" "$3" "$5"
@@ -30,6 +31,6 @@ dpkg-query -W -f '${Package} ${Version} ${Architecture}\n' | while read -r name 
     # A plus and a colon mean something in a package URL.
     purl=$(printf '%s@%s' "$name" "$number" | sed 's/+/%2B/g; s/:/%3A/g; s/~/%7E/g')
     package "$id" "$name" "$number" NOASSERTION 'Organization: Debian' \
-        "pkg:deb/debian/$purl?arch=$architecture&distro=bookworm"
+        "pkg:deb/debian/$purl?arch=$architecture&distro=$release"
     echo "Relationship: SPDXRef-carillon DEPENDS_ON SPDXRef-$id"
 done
