@@ -55,6 +55,7 @@ else
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
     start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$pure"
     start_tests releases python3 Tests/Compatibility/test_releases.py
+    start_tests proxies python3 Tests/Network/test_proxies.py
     start_tests pure nice "${bundle[@]}" --filter "$pure"
 fi
 status=0

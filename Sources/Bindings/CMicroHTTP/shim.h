@@ -76,6 +76,24 @@ static inline int crl_http_field_count(struct MHD_Connection *connection, const 
     return fields.count;
 }
 
+struct crl_http_visitor {
+    const char *name;
+    void *context;
+    void (*visit)(void *context, const char *value);
+};
+static enum MHD_Result crl_http_visit(void *cls, enum MHD_ValueKind kind, const char *name, const char *value) {
+    struct crl_http_visitor *visitor = (struct crl_http_visitor *)cls;
+    (void)kind;
+    if (strcasecmp(name, visitor->name) == 0) visitor->visit(visitor->context, value);
+    return MHD_YES;
+}
+// Calls `visit` for each header line of this name, in order.
+static inline void crl_http_each_field(struct MHD_Connection *connection, const char *name, void *context,
+                                       void (*visit)(void *context, const char *value)) {
+    struct crl_http_visitor visitor = {name, context, visit};
+    MHD_get_connection_values(connection, MHD_HEADER_KIND, crl_http_visit, &visitor);
+}
+
 static void crl_http_notify(void *cls, struct MHD_Connection *connection, void **remembered,
                             enum MHD_ConnectionNotificationCode code) {
     struct crl_http_callbacks *callbacks = (struct crl_http_callbacks *)cls;

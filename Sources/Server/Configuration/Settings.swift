@@ -29,6 +29,8 @@ public struct Settings: Sendable, Hashable {
     public var readers: [ReaderSettings] = []
     /// `[delivery]`.
     public var delivery = DeliverySettings()
+    /// `[network]`.
+    package var network: NetworkSettings = NetworkSettings()
     /// `[budget.…]`.
     public var budgets = Budgets()
     /// `[limits]`.

@@ -63,6 +63,9 @@ struct NewCluster {
             key_id = "\(keyID)"
             key_file = "\(keyFile)"
 
+            [network]
+            proxy_from_environment = true   # reach APNs through HTTPS_PROXY, if it is set
+
             [budget.app]
             priority_10_per_hour = 60   # per activity; further plain updates go at priority 5
 

@@ -94,8 +94,7 @@ final class ManagementSession {
             if now.bootMilliseconds - phaseSince <= settings.connectTimeoutMilliseconds {
                 carryOn(now)
             } else {
-                opening?.timeOut(now)
-                lose(Fault(.apnsUnreachable, "the connection attempt timed out", at: endpoint.authority), now)
+                lose(opening?.timeOut(now) ?? endpoint.connectTimeout, now)
             }
         case .open:
             watch(now)
@@ -190,6 +189,7 @@ final class ManagementSession {
         opening = Opening(tag: number, endpoint: endpoint, memory: memory, poller: poller) {
             address throws(Fault) in
             var options = ClientOptions()
+            options.tunnel = endpoint.tunnel
             options.maxSegmentBytes = Opening.segmentBytes
             return try ClientConnection(
                 context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)

@@ -79,7 +79,7 @@ final class Opening {
             case .drop(let address): drop(address, now)
             }
         }
-        return race?.isLost == true ? trouble : nil
+        return race?.isLost == true ? endpoint.attributed(trouble) : nil
     }
 
     private func open(_ address: SocketAddress, _ now: Moment) {
@@ -153,10 +153,16 @@ final class Opening {
         return Winner(address: winner.address, connection: winner.connection, events: events, spared: spared)
     }
 
-    /// Ends the opening after its time-out, and marks the addresses being tried as failed.
-    func timeOut(_ now: Moment) {
+    /// Ends the opening after its time-out, and marks the addresses being tried as failed. Returns what timed out.
+    func timeOut(_ now: Moment) -> Fault {
+        defer { end() }
         for runner in runners { memory.note(endpoint) { $0.failed(runner.address, now: now) } }
-        end()
+        if runners.contains(where: \.connection.awaitsTunnel) {
+            let detail: String = "CONNECT \(endpoint.authority): the proxy did not respond in time"
+            return endpoint.attributed(Fault(.proxyRefused, detail))
+        }
+        let isHeard: Bool = runners.contains(where: \.connection.isHeard)
+        return isHeard ? endpoint.connectTimeout : endpoint.attributed(endpoint.connectTimeout)
     }
 
     /// Gives up what is under way.

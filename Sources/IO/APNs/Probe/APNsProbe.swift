@@ -23,7 +23,7 @@ public struct APNsProbe {
         warnings = notes.withLock { $0 }
     }
 
-    /// Looks up the addresses of a host.
+    /// Looks up the addresses of a host, or of its proxy.
     public func resolve(_ endpoint: APNsEndpoint) throws(Fault) -> [SocketAddress] {
         // The system resolver has no timeout, so it runs on a thread that can be left behind.
         let result = Lock<Result<[SocketAddress], Fault>>(
@@ -37,7 +37,7 @@ public struct APNsProbe {
         }
         guard isAsked else { throw Fault(.resolveFailed, "cannot start the resolver thread", at: endpoint.host) }
         _ = done.wait(milliseconds: timeoutMilliseconds)
-        return try result.withLock { $0 }.get()
+        return try result.withLock { $0 }.mapError(endpoint.attributed).get()
     }
 
     /// Opens an HTTP/2 connection to the first address that completes the TLS handshake.
@@ -46,6 +46,7 @@ public struct APNsProbe {
         let opening = Opening(tag: 0, endpoint: endpoint, memory: AddressMemory(), poller: poller) {
             [context] address throws(Fault) in
             var options = ClientOptions()
+            options.tunnel = endpoint.tunnel
             options.maxSegmentBytes = Opening.segmentBytes
             return try ClientConnection(
                 context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)
@@ -64,6 +65,7 @@ public struct APNsProbe {
                     winner, poller: poller, app: context.app, token: token, timeoutMilliseconds: timeoutMilliseconds)
             }
         }
+        if endpoint.proxy != nil { throw opening.timeOut(.now()) }
         throw Fault(.connectFailed, "no TLS connection within \(timeoutMilliseconds) ms", at: endpoint.authority)
     }
 }

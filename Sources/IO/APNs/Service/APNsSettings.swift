@@ -43,6 +43,8 @@ public struct APNsEndpoint: Sendable, Hashable {
     public var host: String
     /// TCP port. Apple also takes pushes on 2197, for firewalls that block 443.
     public var port: UInt16
+    /// Nil to connect directly.
+    package var proxy: APNsProxy?
 
     /// Makes an endpoint.
     public init(host: String, port: UInt16) {

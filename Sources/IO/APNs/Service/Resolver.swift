@@ -34,11 +34,12 @@ final class Resolver: Sendable {
         }
     }
 
-    /// Asks for the addresses of `endpoint`. Returns false after `stop`, or if no lookup can be started and no earlier
-    /// addresses are known.
-    func resolve(_ endpoint: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
+    /// Asks for the addresses of `target`, or of its proxy. Returns false after `stop`, or if no lookup can be started
+    /// and no earlier addresses are known.
+    func resolve(_ target: APNsEndpoint, _ answer: @escaping Answer) -> Bool {
         guard !isStopped.withLock({ $0 }) else { return false }
-        if pool.submit(endpoint, answer) { return true }
+        let endpoint: APNsEndpoint = target.firstHop
+        if pool.submit(endpoint, { answer($0.mapError(target.attributed)) }) { return true }
         let fault = Fault(.resolveFailed, "cannot start a DNS lookup", at: endpoint.host)
         guard case .success(let addresses) = known.record(.failure(fault), for: endpoint) else { return false }
         answer(.success(addresses))

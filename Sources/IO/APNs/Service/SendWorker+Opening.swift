@@ -18,6 +18,7 @@ extension SendWorker {
         let opening = Opening(tag: tag, endpoint: endpoint, memory: resolver.memory, poller: poller) {
             address throws(Fault) in
             var options = ClientOptions()
+            options.tunnel = endpoint.tunnel
             options.maxOpenStreams = context.app.streamsPerConnection
             options.maxResponseBytes = 64 << 10
             options.maxSegmentBytes = isStuck ? Opening.leastSegmentBytes : Opening.segmentBytes
@@ -85,10 +86,7 @@ extension SendWorker {
         }
         openings[tag] = nil
         if reason == .connectTimeout {
-            say(
-                Fault(.apnsUnreachable, "the connection attempt timed out", at: origins[id.route].endpoint.authority),
-                origins[id.route])
-            pending.opening.timeOut(now)
+            say(pending.opening.timeOut(now), origins[id.route])
         } else {
             pending.opening.end()
         }

@@ -55,6 +55,8 @@ public final class ClientConnection {
     public var wantsWrite: Bool { !isOver && (channel.isBlocked || hasMoreInput) }
     /// Somebody answered at the address: TCP is connected, or was.
     public var isHeard: Bool { channel.isHeard }
+    /// The proxy has accepted the connection, but has not responded to CONNECT yet.
+    package var awaitsTunnel: Bool { channel.phase == .tunneling }
     /// TLS and ALPN are done and `closed` was not reported.
     public var isEstablished: Bool { !isPreparing && !isOver }
     /// `closed` was reported.
@@ -79,7 +81,7 @@ public final class ClientConnection {
         self.context = context
         channel = try TLSChannel(
             context.context, descriptor: socket, place: "\(serverName) at \(address)", serverName: serverName,
-            phase: .connecting)
+            phase: .connecting, tunnel: options.tunnel)
         self.options = options
         let limit = max(1, min(options.maxOpenStreams, 100_000))
         peerMaxConcurrentStreams = min(options.initialStreams, limit)

@@ -17,6 +17,8 @@ public struct ClientOptions: Sendable, Hashable {
     public var maxSegmentBytes: Int?
     /// No stream gets a higher identifier; then the connection must be replaced (RFC 9113 5.1.1).
     public var maxStreamID: Int32 = .max
+    /// Set if the address is that of an HTTP proxy.
+    package var tunnel: ProxyTunnel?
 
     /// The defaults above.
     public init() {}

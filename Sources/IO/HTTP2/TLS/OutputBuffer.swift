@@ -17,6 +17,13 @@ struct OutputBuffer {
     var count: Int { end - start }
     var room: Int { Self.capacity - end }
 
+    /// Adds bytes that bypass TLS.
+    mutating func append(_ plain: [UInt8]) {
+        precondition(plain.count <= room)
+        (bytes + end).copyMemory(from: plain, byteCount: plain.count)
+        end += plain.count
+    }
+
     mutating func consume(_ count: Int) {
         start += count
         if start == end {

@@ -7,7 +7,7 @@ internal import Codes
 /// Threads: one loop thread. The descriptor stays open until deinit, so that an owner can still take it out of its
 /// poller.
 final class TLSChannel {
-    enum Phase { case connecting, handshaking, open, closed }
+    enum Phase { case connecting, tunneling, handshaking, open, closed }
 
     let descriptor: Int32
     let place: String
@@ -25,6 +25,8 @@ final class TLSChannel {
     private let ssl: OpaquePointer
     private let output: UnsafeMutablePointer<OutputBuffer>
     private let staging: UnsafeMutablePointer<UInt8>
+    /// The CONNECT exchange that precedes the handshake.
+    private var tunnel: ProxyTunnel?
     private var stagedCount = 0
     private var encrypted: UInt64 = 0
     static let recordSize = 16_384
@@ -32,11 +34,12 @@ final class TLSChannel {
     /// Takes over `descriptor`. `serverName` is given by clients; the certificate must be for it.
     init(
         _ context: OpaquePointer, descriptor: Int32, place: String, serverName: String?, phase: Phase,
-        acceptsMissingALPN: Bool = false
+        acceptsMissingALPN: Bool = false, tunnel: ProxyTunnel? = nil
     ) throws(Fault) {
         self.descriptor = descriptor
         self.acceptsMissingALPN = acceptsMissingALPN
         self.place = place
+        self.tunnel = tunnel
         self.phase = phase
         isHeard = phase != .connecting
         isBlocked = phase == .connecting
@@ -83,6 +86,11 @@ final class TLSChannel {
         case .closed: return false
         case .connecting:
             try finishConnect()
+            if let tunnel { output.pointee.append(tunnel.request) }
+            phase = .tunneling
+            fallthrough
+        case .tunneling:
+            guard try openTunnel() else { return false }
             phase = .handshaking
             return try shakeHands()
         case .handshaking:
@@ -96,6 +104,18 @@ final class TLSChannel {
         getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length)
         if code != 0 { throw Fault(.connectFailed, systemError(code), at: place) }
         isHeard = true
+    }
+
+    /// Returns true once the proxy has opened the tunnel, or if there is no proxy.
+    private func openTunnel() throws(Fault) -> Bool {
+        while var pending = tunnel {
+            do throws(Fault) { try send() } catch { throw pending.failure("closed the connection") }
+            let count: Int = recv(descriptor, staging, Self.recordSize, 0)
+            if count < 0, crl_errno() == EAGAIN { return false }
+            guard count > 0 else { throw pending.failure("closed the connection") }
+            tunnel = try pending.receive(UnsafeBufferPointer(start: staging, count: count)) ? nil : pending
+        }
+        return true
     }
 
     private func shakeHands() throws(Fault) -> Bool {

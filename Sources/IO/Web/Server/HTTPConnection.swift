@@ -10,6 +10,8 @@ final class HTTPConnection {
     weak var exchange: HTTPExchange?
     /// Whether the latest authentication on this connection succeeded.
     var isKnown = false
+    /// Whether the peer is a trusted reverse proxy.
+    var isFromProxy: Bool = false
     /// When it came, or was answered last, in milliseconds since boot.
     var idleSince = Clock.bootMilliseconds()
     /// The connection has been shut down and will close soon.

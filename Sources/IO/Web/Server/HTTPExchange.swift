@@ -39,6 +39,8 @@ public final class HTTPExchange {
     /// The refusal to send once the body has been read and discarded.
     private var refusal: HTTPAnswer?
     private var unwantedBytes = 0
+    /// The client, if the request came through a trusted proxy.
+    private var forwardedClient: String?
     private(set) var stream: HTTPStream?
 
     init(_ server: HTTPServer, _ pointer: OpaquePointer, _ connection: HTTPConnection?, target: String) {
@@ -49,7 +51,7 @@ public final class HTTPExchange {
     }
 
     /// The client's address, without a port.
-    public var address: String { connection?.address ?? "" }
+    public var address: String { forwardedClient ?? connection?.address ?? "" }
 
     /// The body length that the header announces.
     public private(set) var bodyLength = BodyLength.untold
@@ -108,7 +110,7 @@ public final class HTTPExchange {
             return true
         }
         bodyLength = length
-        switch server.handler.begin(self) {
+        switch admit() {
         case .refuse(let answer): refusal = answer
         case .read(let bytesMax):
             self.bytesMax = bytesMax
@@ -121,6 +123,14 @@ public final class HTTPExchange {
             return send(refusal)
         }
         return true
+    }
+
+    private func admit() -> HTTPOpening {
+        if connection?.isFromProxy == true, let counted = server.forwarded?.begin(pointer, peer: address) {
+            forwardedClient = counted.client
+            if let refusal = counted.refusal { return .refuse(refusal) }
+        }
+        return server.handler.begin(self)
     }
 
     private func refuseLength() {
@@ -161,6 +171,7 @@ public final class HTTPExchange {
         connection?.idleSince = Clock.bootMilliseconds()
         connection?.wait(HTTPServer.headerMilliseconds)
         stream?.isOver = true
+        if let forwardedClient { server.forwarded?.end(forwardedClient) }
         server.handler.end(self)
     }
 

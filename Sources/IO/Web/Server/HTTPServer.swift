@@ -35,6 +35,8 @@ public final class HTTPServer {
         public var connectionsPerAddress = 250
         /// Memory of each connection, in bytes: its header has to fit in.
         public var connectionBytes = 32_768
+        /// Reverse proxies, for which `connectionsPerAddress` applies to each of their clients.
+        package var proxies: (any ProxyTrust)?
 
         /// Creates the default limits.
         public init() {}
@@ -63,6 +65,7 @@ public final class HTTPServer {
     private static let leavingMax = 64
 
     let handler: any HTTPHandler
+    var forwarded: ForwardedClients?
     private let listener: Listener
     private let limits: Limits
     private let poller: Poller
@@ -96,6 +99,7 @@ public final class HTTPServer {
         self.handler = handler
         self.listener = listener
         self.limits = limits
+        forwarded = limits.proxies.map { ForwardedClients($0, limit: limits.connectionsPerAddress) }
         self.identity = identity
         validity = identity?.readValidity()
         self.poller = poller
@@ -268,6 +272,7 @@ public final class HTTPServer {
         deafLooks = 0
         let made = HTTPConnection(crl_http_descriptor(connection))
         if made.beginsLikeZeroMQ { whenRefused(Fault(.notHTTP, at: listener.address.description), made.address) }
+        made.isFromProxy = limits.proxies?.trusts(made.address) ?? false
         makeRoom(for: made)
         connections[ObjectIdentifier(made)] = made
         return made
@@ -277,8 +282,9 @@ public final class HTTPServer {
     /// lock everybody out.
     private func makeRoom(for new: HTTPConnection) {
         let others = connections.values.filter { !$0.isCut }
-        guard others.count >= min(limits.connections, limits.connectionsPerAddress) else { return }
-        let room = ConnectionRoom(connectionsMax: limits.connections, perAddressMax: limits.connectionsPerAddress)
+        let perAddress: Int = new.isFromProxy ? .max : limits.connectionsPerAddress
+        guard others.count >= min(limits.connections, perAddress) else { return }
+        let room = ConnectionRoom(connectionsMax: limits.connections, perAddressMax: perAddress)
         let guests = others.map { other in
             ConnectionRoom.Guest(
                 address: other.address, idleSince: other.idleSince, isKnown: other.isKnown,

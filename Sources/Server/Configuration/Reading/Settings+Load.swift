@@ -96,6 +96,8 @@ extension Settings {
         settings.admins = reader.readAll("admin", entry("admin"))
         settings.readers = reader.readAll("reader", entry("reader"))
         settings.delivery = reader.read("delivery", entry("delivery"), base: settings.delivery)
+        settings.network = reader.read("network", entry("network"), base: settings.network)
+        ProxySelection.read(into: &settings, &reader)
         settings.budgets = readBudgets(entry("budget"), &reader)
         settings.limits = reader.read("limits", entry("limits"), base: settings.limits)
         LegacySettings.readStorage(entry("storage"), into: &settings, &reader)

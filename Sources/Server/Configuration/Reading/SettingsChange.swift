@@ -61,6 +61,8 @@ public struct SettingsChange: Sendable, Hashable {
                 "budget.\(name)", old.budgets[keyPath: path], new.budgets[keyPath: path],
                 fields: BudgetSettings.channelFields)
         }
+        keys += differences("network", old.network, new.network)
+        if old.network.proxy != new.network.proxy, !keys.contains("network.proxy") { keys.append("network.proxy") }
         keys += differences("limits", old.limits, new.limits)
         keys += differences("storage", old.storage, new.storage)
         keys += differences("log", old.log, new.log)

@@ -112,6 +112,11 @@ struct SettingsReader {
         return nil
     }
 
+    /// The first of these environment variables that is set and not empty.
+    func firstVariable(of names: [String]) -> (name: String, value: String)? {
+        names.map { (name: $0, value: environment[$0] ?? "") }.first { !$0.value.isEmpty }
+    }
+
     /// Whether the key's value was already reported as invalid.
     func hasRejected(_ key: String) -> Bool { rejected.contains(key) }
 

@@ -45,6 +45,7 @@ extension SectionDescription {
             "Rights of the reader with certificate or token NAME. A reader without a section sees no payloads.",
             example: "wall", values: [:]),
         .plain("delivery", DeliverySettings(), "Connections to APNs, timeouts and pacing."),
+        .plain("network", NetworkSettings(), "Proxies toward APNs and in front of the HTTP API."),
         .plain("budget.app", Budgets().app, "Rate limit for all pushes of one app."),
         .plain(
             "budget.channel_stored", Budgets().channelStored,

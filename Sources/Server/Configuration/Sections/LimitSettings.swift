@@ -89,6 +89,6 @@ extension LimitSettings: SettingsSection {
             "Maximum connections to the HTTP API. Further connections are closed."),
         .integer(
             "http_connections_per_address", \.httpConnectionsPerAddress, 1...100_000,
-            "Maximum HTTP connections from one IP address. Raise it behind a proxy."),
+            "Maximum HTTP connections from one IP address. Behind a proxy, set network.trusted_proxies."),
     ]
 }

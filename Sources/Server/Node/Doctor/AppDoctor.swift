@@ -15,6 +15,7 @@ package struct AppDoctor {
     private let target: APNsApp
     private let diagnoser: ResponseDiagnoser
     private let timeoutMilliseconds: Int64
+    private let ignoredProxyHint: String?
     private var results: [Diagnosis] = []
 
     /// Runs the checks, blocking for at most `timeoutMilliseconds` at each step.
@@ -24,7 +25,7 @@ package struct AppDoctor {
     ) -> [Diagnosis] {
         var doctor = AppDoctor(
             app: app, target: APNsApp(app, settings), diagnoser: ResponseDiagnoser(app: app),
-            timeoutMilliseconds: timeoutMilliseconds)
+            timeoutMilliseconds: timeoutMilliseconds, ignoredProxyHint: settings.network.ignoredProxyHint)
         if !checksBroadcast { doctor.results.append(Diagnosis(.broadcast, .skipped, "Excluded by --skip")) }
         if let probe = doctor.loadKey() {
             doctor.checkSending(probe, update: update)
@@ -81,17 +82,20 @@ package struct AppDoctor {
 
     private mutating func connect(_ probe: APNsProbe, to endpoint: APNsEndpoint) -> (ProbeConnection, [SocketAddress])?
     {
-        let place = "\(endpoint.host):\(endpoint.port)"
+        let place = "\(endpoint.host):\(endpoint.port)" + (endpoint.proxy.map { " through the proxy \($0)" } ?? "")
+        let resolved: String = endpoint.proxy.map { "The proxy \($0)" } ?? endpoint.host
+        var check: Diagnosis.Check = .dns
         do throws(Fault) {
             let addresses = try probe.resolve(endpoint)
             let shown = addresses.prefix(2).map(\.description).joined(separator: ", ")
             let more = addresses.count > 2 ? " and \(addresses.count - 2) more" : ""
-            results.append(Diagnosis(.dns, .ok, "\(endpoint.host) resolves to \(shown)\(more)"))
+            results.append(Diagnosis(.dns, .ok, "\(resolved) resolves to \(shown)\(more)"))
+            check = .tls
             let connection = try probe.connect(endpoint, addresses: addresses)
             results.append(Diagnosis(.tls, .ok, "\(place): \(connection.tlsVersion), HTTP/2, trusted certificate"))
             return (connection, addresses)
         } catch {
-            fail(error.code == .resolveFailed ? .dns : .tls, Fault(error.code, error.detail, at: place))
+            fail(check, Fault(error.code, error.detail, at: place))
             return nil
         }
     }
@@ -103,6 +107,9 @@ package struct AppDoctor {
         if app.environment == .simulator, needSimulator.contains(fault.code) { remedy = Self.startSimulator }
         if fault.code == .connectionLost || fault.code == .apnsGoAway {
             remedy = "Try again. If it repeats, check any firewall or proxy on the route, and Apple's system status."
+        }
+        if let ignoredProxyHint, fault.code == .resolveFailed || fault.code == .connectFailed {
+            remedy = "\(remedy ?? fault.code.action) \(ignoredProxyHint)"
         }
         results.append(Diagnosis(check, .failed, fault, remedy: remedy))
     }

@@ -52,6 +52,10 @@ extension NodeHealth {
         case .serverCertificateExpired: return "TLS verification failed (\(details)); check the node's clock"
         case .tlsFailed, .noHTTP2, .clientCertificateRefused:
             return "the TLS handshake failed (\(details)); check the endpoint and any TLS proxy"
+        case .proxyUnreachable: return "the proxy is unreachable (\(details)); check network.proxy or HTTPS_PROXY"
+        case .proxyAuthentication:
+            return "proxy authentication failed (\(details)); check CARILLON_NETWORK_PROXY_CREDENTIALS"
+        case .proxyRefused: return "the proxy opened no tunnel (\(details)); check its access rules and its log"
         case .connectFailed, .apnsUnreachable:
             return "the host is unreachable (\(details)); check firewalls and routes"
         default: return "the connection closed during setup (\(details)); check the endpoint and any proxy"

@@ -82,6 +82,7 @@ package final class CarillonNode: Sendable {
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
+        log.noteProxy(settings)
         let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)

@@ -212,10 +212,10 @@ extension APNsApp {
         self.init(
             bundleID: app.bundleID, environment: APNsEnvironment(app.environment), keyFile: app.keyFile,
             keyID: app.keyID, teamID: app.teamID,
-            send: APNsEndpoint(host: place.sendHost, port: UInt16(clamping: place.sendPort)),
+            send: APNsEndpoint(host: place.sendHost, port: place.sendPort, settings.network),
             broadcast: place.broadcastHost.isEmpty
-                ? nil : APNsEndpoint(host: place.broadcastHost, port: UInt16(clamping: place.sendPort)),
-            manage: APNsEndpoint(host: place.manageHost, port: UInt16(clamping: place.managePort)),
+                ? nil : APNsEndpoint(host: place.broadcastHost, port: place.sendPort, settings.network),
+            manage: APNsEndpoint(host: place.manageHost, port: place.managePort, settings.network),
             caFile: place.caFile.isEmpty ? nil : place.caFile,
             serverName: place.serverName.isEmpty ? nil : place.serverName,
             connections: settings.delivery.connections * settings.delivery.loops,

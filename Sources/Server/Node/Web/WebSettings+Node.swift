@@ -19,8 +19,11 @@ extension WebSettings {
         }
         limits.connections = settings.limits.httpConnections
         limits.connectionsPerAddress = settings.limits.httpConnectionsPerAddress
+        limits.proxies = TrustedProxies(settings.network)
     }
 }
+
+extension TrustedProxies: ProxyTrust {}
 
 extension WebSettings.Place {
     /// Parses an endpoint; nil if it is empty or invalid. Port `*` means any free port. Configuration files may not use

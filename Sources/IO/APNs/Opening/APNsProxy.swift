@@ -1,0 +1,45 @@
+package import Codes
+internal import HTTP2
+
+/// The HTTP CONNECT proxy through which an endpoint is reached.
+package struct APNsProxy: Sendable, Hashable, CustomStringConvertible {
+    fileprivate let host: String
+    fileprivate let port: UInt16
+    fileprivate let credentials: Secret?
+
+    /// `credentials` is `USER:PASSWORD`.
+    package init(host: String, port: UInt16, credentials: Secret?) {
+        self.host = host
+        self.port = port
+        self.credentials = credentials
+    }
+
+    /// `HOST:PORT`.
+    package var description: String { joined(host, port) }
+}
+
+extension APNsEndpoint {
+    /// The host that this machine resolves and connects to.
+    var firstHop: APNsEndpoint { proxy.map { APNsEndpoint(host: $0.host, port: $0.port) } ?? self }
+
+    var tunnel: ProxyTunnel? { proxy.map { ProxyTunnel(target: joined(host, port), credentials: $0.credentials) } }
+
+    var connectTimeout: Fault { Fault(.apnsUnreachable, "the connection attempt timed out", at: authority) }
+
+    /// Names the proxy in a failure that concerns it rather than APNs.
+    func attributed(_ fault: Fault) -> Fault {
+        guard let proxy else { return fault }
+        let place: String = "proxy \(proxy)"
+        switch fault.code {
+        case .resolveFailed: return Fault(.proxyUnreachable, "cannot resolve the proxy: \(fault.detail)", at: place)
+        case .connectFailed, .apnsUnreachable:
+            return Fault(.proxyUnreachable, "cannot connect to the proxy: \(fault.detail)", at: place)
+        case .proxyAuthentication, .proxyRefused: return Fault(fault.code, fault.detail, at: place)
+        default: return fault
+        }
+    }
+}
+
+private func joined(_ host: String, _ port: UInt16) -> String {
+    host.contains(":") && !host.hasPrefix("[") ? "[\(host)]:\(port)" : "\(host):\(port)"
+}

@@ -1,0 +1,54 @@
+internal import API
+internal import CMicroHTTP
+internal import Codes
+internal import Wire
+
+/// Decides which peers are reverse proxies, and for which client they speak.
+package protocol ProxyTrust: Sendable {
+    /// Whether `peer` is the address of a trusted proxy.
+    func trusts(_ peer: String) -> Bool
+    /// The client in a trusted proxy's `X-Forwarded-For`; nil if it names none.
+    func client(forwardedFor header: String) -> String?
+}
+
+/// Applies the per-address limit to clients behind trusted proxies. They share the proxy's connections, so each
+/// request in progress counts as one connection.
+struct ForwardedClients {
+    private let trust: any ProxyTrust
+    private let limit: Int
+    private var inProgress: [String: Int] = [:]
+
+    init(_ trust: any ProxyTrust, limit: Int) {
+        self.trust = trust
+        self.limit = limit
+    }
+
+    /// Counts the current request of a proxy's connection. Call `end` for it, even if it is refused.
+    mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPAnswer?) {
+        let client: String = trust.client(forwardedFor: forwardedFor(connection)) ?? peer
+        inProgress[client, default: 0] += 1
+        guard inProgress[client, default: 0] > limit else { return (client, nil) }
+        let detail: String =
+            "\(client) has reached `limits.http_connections_per_address` = \(limit) requests in progress"
+        return (
+            client, HTTPAnswer(refusing: Nack(.producerLimit, sequence: 0, detail: detail, retryMilliseconds: 1000))
+        )
+    }
+
+    mutating func end(_ client: String) {
+        inProgress[client] = inProgress[client].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+}
+
+/// Joins all `X-Forwarded-For` lines, because some proxies add a line instead of extending the client's.
+private func forwardedFor(_ connection: OpaquePointer) -> String {
+    var header: String = ""
+    withUnsafeMutablePointer(to: &header) { pointer in
+        crl_http_each_field(connection, "x-forwarded-for", pointer) { context, value in
+            guard let joined = context?.assumingMemoryBound(to: String.self), let value else { return }
+            if !joined.pointee.isEmpty { joined.pointee += "," }
+            joined.pointee += String(cString: value)
+        }
+    }
+    return header
+}

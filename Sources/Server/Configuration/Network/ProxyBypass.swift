@@ -1,0 +1,21 @@
+/// The hosts that are reached without the proxy, in the syntax of `NO_PROXY`. No name is resolved to decide.
+struct ProxyBypass: Sendable, Hashable {
+    static let loopback: [String] = ["localhost", "127.0.0.0/8", "::1"]
+
+    private let entries: [String]
+
+    init(_ entries: [String]) { self.entries = entries.map { $0.lowercased() } }
+
+    func contains(host: String, port: Int) -> Bool {
+        let name: Substring = HostAndPort(host.lowercased()[...])?.host ?? ""
+        return entries.contains { entry in
+            guard let pattern = HostAndPort(entry[...]), pattern.port.map({ Int($0) == port }) ?? true else {
+                return false
+            }
+            if pattern.host == "*" { return true }
+            if let address = IPAddress(name) { return IPRange(pattern.host)?.contains(address) == true }
+            let domain: [Substring] = pattern.host.trimmingPrefix("*").split(separator: ".")
+            return !domain.isEmpty && name.split(separator: ".").suffix(domain.count).elementsEqual(domain)
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package import Codes
+
+/// An outbound proxy, written as `[http://][USER:PASSWORD@]HOST[:PORT]`.
+package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {
+    /// A name, or an address without brackets.
+    package let host: String
+    /// 80 if the URL has none.
+    package let port: UInt16
+    /// `USER:PASSWORD`, percent-decoded.
+    package internal(set) var credentials: Secret?
+
+    /// Errors quote nothing of `text`, because any part of a malformed URL may be the password.
+    init(_ text: String) throws(Fault) {
+        var rest: Substring = text.drop(while: \.isWhitespace)
+        while let last = rest.last, last == "/" || last.isWhitespace { rest = rest.dropLast() }
+        if rest.lowercased().hasPrefix("http://") {
+            rest = rest.dropFirst(7)
+        } else if rest.contains("://") {
+            throw Fault(.badValue, "the URL must start with http://; SOCKS and TLS to the proxy are not supported")
+        }
+        if let sign = rest.lastIndex(of: "@") {
+            let login: Substring = rest[..<sign]
+            credentials = Secret(Self.decoded(login) + (login.contains(":") ? "" : ":"), origin: "the proxy URL")
+            rest = rest[sign...].dropFirst()
+        }
+        guard let parts = HostAndPort(rest), IPAddress(parts.host) != nil || Self.isName(parts.host) else {
+            throw Fault(.badValue, "expected a URL like http://proxy.example.com:3128")
+        }
+        (host, port) = (String(parts.host), parts.port ?? 80)
+    }
+
+    /// The URL without credentials.
+    package var description: String { host.contains(":") ? "http://[\(host)]:\(port)" : "http://\(host):\(port)" }
+
+    private static func isName(_ host: Substring) -> Bool {
+        !host.isEmpty && host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_".contains($0)) }
+    }
+
+    /// A percent sign without two hex digits stays as it is.
+    private static func decoded(_ text: Substring) -> String {
+        var bytes: [UInt8] = []
+        var rest: Substring = text
+        while let character = rest.popFirst() {
+            if character == "%", rest.prefix(2).count(where: \.isHexDigit) == 2,
+                let byte = UInt8(rest.prefix(2), radix: 16)
+            {
+                bytes.append(byte)
+                rest = rest.dropFirst(2)
+            } else {
+                bytes += character.utf8
+            }
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}
