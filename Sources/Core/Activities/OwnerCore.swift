@@ -31,6 +31,7 @@ package final class OwnerCore {
     let handoff: ShardHandoff
     let reports: ReportHandler
     let loader: ShardLoader
+    let transfers: Transfers = Transfers()
     let inspector: KeyInspector
     private lazy var eraser: UserEraser = UserEraser(
         shards: shards, registry: registry, tokens: tokens, signOuts: registrar.signOuts, starts: starts,
@@ -123,7 +124,10 @@ package final class OwnerCore {
         case .showActivity(let origin, let key): inspector.showActivity(origin, key)
         case .forget(let origin, let key): retention.forget(origin, key.base)
         case .channelChanged(let key, let entry): setChannel(key.base, entry)
-        case .committed(let shard, let batch): buffer.committed(shard, upTo: batch)
+        case .transfer(let request): transfers.serve(request, in: self)
+        case .committed(let shard, let batch):
+            buffer.committed(shard, upTo: batch)
+            transfers.respond(in: self)
         case .storeFailed(let batch): buffer.storeFailed(batch)
         case .storeRecovered: buffer.storeRecovered()
         case .report(let batch):
@@ -154,6 +158,7 @@ package final class OwnerCore {
         registry.endTurn()
         tokens.freeSome()
         buffer.closeBatch()
+        transfers.endTurn(in: self)
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
@@ -205,6 +210,7 @@ package final class OwnerCore {
         case .register(let input), .unregister(let input, _): (input.origin, shards.shard(of: input.key), nil)
         case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
         case .registerAll(let origin, let key, _): (origin, shards.shard(of: key), nil)
+        case .transfer(let input): (input.origin, input.shard, nil)
         case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
             (origin, shards.shard(of: key), nil)

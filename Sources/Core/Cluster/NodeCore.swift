@@ -152,6 +152,11 @@ package final class NodeCore {
         run?.router.routeLook(key, now: now) ?? RequestRouter.beforeJoining
     }
 
+    /// Where to send a request about a shard.
+    package func route(shard: UInt16, now: Moment) -> Routing {
+        run?.router.routeRequest(shard: shard, now: now) ?? RequestRouter.beforeJoining
+    }
+
     /// Where to send a request about the tokens of devices: to the registry's owner.
     package func routeRegistry(now: Moment) -> Routing {
         run?.router.routeRegistry(now: now) ?? RequestRouter.beforeJoining

@@ -351,7 +351,7 @@ extension ProducerMessage {
         case .register(let registration), .unregister(let registration):
             registration.target?.name.appBytes ?? Array(registration.app.utf8)[...]
         case .channel(let channel): Array(channel.app.utf8)[...]
-        case .devices(let request): Array(request.app.utf8)[...]
+        case .devices(let request): request.transfer == nil ? Array(request.app.utf8)[...] : nil
         case .publish(let publish): publish.target.name.appBytes
         case .recover, .remove, .reload, .hello, .batch, .ping, .bye, .nodeStatus: nil
         }

@@ -32,6 +32,10 @@ extension Code {
     public static let inputTooLarge = Code(
         "CRL-U111", "input-too-large", "The input exceeds this command's size limit.",
         "Use a smaller file.")
+    /// An export is truncated, or is no export.
+    public static let exportInvalid = Code(
+        "CRL-U118", "export-invalid", "The input is not a complete export.",
+        "Use a complete file from `carillon export`. Docs/Protocol/Export.md describes the format.", exit: .data)
     /// An output cannot be written.
     public static let outputUnwritable = Code(
         "CRL-U112", "output-unwritable", "The output cannot be written.",
@@ -56,7 +60,7 @@ extension Code {
     /// Area U: what the command line may say.
     static let usageCodes: [Code] = [
         noSuchCommand, noSuchOption, optionValueMissing, badOptionValue, argumentMissing, tooManyArguments,
-        incompleteCommand, inputUnreadable, inputTooLarge, outputUnwritable, outputExists, unknownCode,
+        incompleteCommand, inputUnreadable, inputTooLarge, outputUnwritable, outputExists, exportInvalid, unknownCode,
         internalTrouble, promiseBroken,
     ]
 }

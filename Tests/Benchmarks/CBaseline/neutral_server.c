@@ -45,7 +45,7 @@ static struct {
     connection *c;  // NULL when the connection has ended
     int32_t stream;
     int64_t due;
-    int creates_channel;
+    int creates_channel, reads_channel;
     uint64_t note;
 } delayed[DELAYED_MAX];
 static size_t first, last;
@@ -92,6 +92,23 @@ static void answer_with_channel(nghttp2_session *session, int32_t stream) {
     nghttp2_submit_response(session, stream, fields, 2, NULL);
 }
 
+static ssize_t read_policy(
+    nghttp2_session *session, int32_t stream, uint8_t *buffer, size_t length, uint32_t *flags,
+    nghttp2_data_source *source, void *data) {
+    (void)session, (void)stream, (void)source, (void)data;
+    static const char body[] = "{\"message-storage-policy\":1,\"push-type\":\"LiveActivity\"}";
+    if (length < sizeof body - 1) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
+    memcpy(buffer, body, sizeof body - 1);
+    *flags |= NGHTTP2_DATA_FLAG_EOF;
+    return sizeof body - 1;
+}
+
+static void answer_with_policy(nghttp2_session *session, int32_t stream) {
+    nghttp2_nv status = {(uint8_t *)":status", (uint8_t *)"200", 7, 3, NGHTTP2_NV_FLAG_NONE};
+    nghttp2_data_provider body = {.read_callback = read_policy};
+    nghttp2_submit_response(session, stream, &status, 1, &body);
+}
+
 static int on_header(
     nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name, size_t name_length,
     const uint8_t *value, size_t length, uint8_t flags, void *data) {
@@ -121,12 +138,17 @@ static void observe(nghttp2_session *session, size_t place) {
     request *r = nghttp2_session_get_stream_user_data(session, delayed[place].stream);
     r->body[r->length] = 0;
     delayed[place].creates_channel = r->length > 0 && strncmp(r->path, "/1/apps/", 8) == 0;
+    delayed[place].reads_channel = r->length == 0 && strstr(r->path, "/channels") != NULL;
     delayed[place].note = observer.received(r->path, r->body, now_ns);
     free(r);
 }
 
 static void answer_delayed(nghttp2_session *session, size_t place) {
-    (delayed[place].creates_channel ? answer_with_channel : answer)(session, delayed[place].stream);
+    if (delayed[place].reads_channel) {
+        answer_with_policy(session, delayed[place].stream);
+    } else {
+        (delayed[place].creates_channel ? answer_with_channel : answer)(session, delayed[place].stream);
+    }
     if (observer.answered) observer.answered(delayed[place].note, now_ns);
 }
 

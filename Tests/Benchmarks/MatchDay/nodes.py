@@ -104,10 +104,10 @@ class Nodes:
     def log(self, name: str) -> str:
         return (self.directory / f"{name}.log").read_text()
 
-    def run(self, command: str) -> str:
+    def run(self, command: str, prefix: tuple[str, ...] = ()) -> str:
         result = subprocess.run(
-            [self.binary, *command.split()], cwd=self.directory, env=self._variables, capture_output=True, text=True,
-            check=False,
+            [*prefix, self.binary, *command.split()], cwd=self.directory, env=self._variables, capture_output=True,
+            text=True, check=False,
         )
         if result.returncode:
             raise RuntimeError(f"carillon {command}: status {result.returncode}\n{result.stdout}{result.stderr}")

@@ -35,6 +35,8 @@ enum CommandTable {
         (DeviceCommands.remove, DeviceCommands.remove),
         (UserEraseCommand.command, UserEraseCommand.run),
         (DeviceCommands.topic, DeviceCommands.topic),
+        (ExportCommand.command, ExportCommand.run),
+        (ImportCommand.command, ImportCommand.run),
         (LintCommand.command, LintCommand.run),
         (SchemaCommand.command, SchemaCommand.run),
         (StatusCommand.command, StatusCommand.run),

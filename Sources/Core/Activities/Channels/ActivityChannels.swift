@@ -51,6 +51,13 @@ final class ActivityChannels {
 
     private var now: Moment { context.now }
 
+    /// The links of all shards, in no order.
+    var rows: [(shard: UInt16, key: Key, row: ActivityChannelRow)] {
+        bindings.values.map { ($0.shard, $0.key, $0.row) }
+    }
+
+    func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
+
     /// Asks for the channel of the request's instance if need be. Returns whether it is worth waiting for.
     func awaitsChannel(for request: StartRequest) -> Bool {
         guard let binding = binding(of: request.name) ?? bind(request.plan), !binding.isRefused,

@@ -266,6 +266,10 @@ final class DeviceRegistry {
         let token = DeviceToken(
             destination: new.destination, attributesType: new.attributesType,
             registeredAtMilliseconds: now.wallMilliseconds, registrant: StartTime.number(of: producer))
+        add(token, to: name, producer: producer)
+    }
+
+    func add(_ token: DeviceToken, to name: DeviceName, producer: [UInt8]) {
         let row = DeviceRows.tokenRow(token, of: name, app: app(of: name))
         table.add(token: row, app: name.app, producer: producer)
         store(row)

@@ -7,7 +7,7 @@ struct KnownChannels {
     var watch = ChannelWatch()
     /// How many there are, by the name of their app.
     private(set) var countsByApp: [String: Int] = [:]
-    private var entries: [Key: ChannelEntry] = [:]
+    private(set) var entries: [Key: ChannelEntry] = [:]
     /// How many keys send their events to each APNs channel.
     private var users: [Destination: Int] = [:]
 

@@ -26,6 +26,8 @@ package enum OwnerInput: Sendable {
     indirect case unregisterDevice(DeviceTokenInput)
     /// Updates, removes or lists devices. For the owner of the registry.
     indirect case devices(DeviceInput)
+    /// Exports or imports records.
+    indirect case transfer(TransferInput)
     /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
     case deviceTokenRefused(Destination, TokenFault?)
     /// APNs accepted another node's push for a device token. For the owner of the registry.

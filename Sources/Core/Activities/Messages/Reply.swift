@@ -21,6 +21,8 @@ package enum Reply: Hashable, Sendable {
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.
     indirect case devices(DeviceAnswer)
+    /// A page of an export, or the result of a batch of an import.
+    indirect case transfer(TransferAnswer)
     /// An activity's tokens and starts.
     indirect case activity(ActivityAnswer)
     /// The channel exists; `isNew` is false when it did before.

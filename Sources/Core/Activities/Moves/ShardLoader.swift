@@ -268,6 +268,12 @@ final class ShardLoader {
         return isNewer != isStolen
     }
 
+    /// Treats a key whose records were just imported as a restart would.
+    func resume(imported name: Name) {
+        var summary = RecoverySummary()
+        resume(name, Adoption(shard: name.shard, epoch: shards[name.shard].epoch, rows: []), [:], &summary)
+    }
+
     /// Decides what a loaded name's followers lack. The usual rules do the rest.
     private func resume(
         _ name: Name, _ adoption: Adoption, _ unrung: [Destination: UnrungRow], _ summary: inout RecoverySummary

@@ -18,7 +18,7 @@ final class PushToStart {
     let channels: ActivityChannels
     let loader: StartLoader
     private let selector: StartSelector
-    private let overdue: OverdueStarts
+    let overdue: OverdueStarts
     let reports: AppReports
     private let context: OwnerContext
     private let buffer: WriteBuffer

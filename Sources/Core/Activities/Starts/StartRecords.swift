@@ -56,13 +56,15 @@ final class StartRecords {
 
     /// Records a device's status as of now. `known` is its place, if it has one. Returns its place.
     @discardableResult
-    func put(_ status: StartLedger.Status, of device: DeviceName, at known: Int?, in plan: StartPlan) -> Int {
+    func put(
+        _ status: StartLedger.Status, of device: DeviceName, at known: Int?, in plan: StartPlan, since: Int64? = nil
+    ) -> Int {
         if let known {
             set(status, at: known, in: plan)
             return known
         }
         var status = status
-        status.since = context.now.wallMilliseconds
+        status.since = since ?? context.now.wallMilliseconds
         let place = plan.ledger.count
         device.withParts { plan.ledger.append(user: $0, device: $1, status) }
         let isLarge = place >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)

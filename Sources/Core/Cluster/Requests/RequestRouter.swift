@@ -77,9 +77,11 @@ final class RequestRouter {
     }
 
     /// Where to send a request about the tokens of devices: to the registry's owner.
-    func routeRegistry(now: Moment) -> Routing {
+    func routeRegistry(now: Moment) -> Routing { routeRequest(shard: Shard.registry, now: now) }
+
+    func routeRequest(shard: UInt16, now: Moment) -> Routing {
         guard !removal.isRemoved else { return Self.afterRemoval }
-        return route(shard: Shard.registry, now: now)
+        return route(shard: shard, now: now)
     }
 
     func route(shard: UInt16, now: Moment) -> Routing {

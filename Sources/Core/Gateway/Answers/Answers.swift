@@ -37,6 +37,12 @@ extension GatewayMessage {
                     sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed))
         case .activity(let activity): self = .activity(ActivityReport(activity, sequence: sequence))
         case .channel, .channelDeleted, .channels, .compared: self = Self.channels(reply, to: request)
+        case .transfer(let answer):
+            if case .transfer(let call) = request.kind {
+                self = call.response(to: answer, sequence: sequence)
+            } else {
+                self = Self.gone(sequence)
+            }
         case .devices(let answer):
             if case .devices(let call) = request.kind {
                 self = call.response(to: answer)

@@ -26,6 +26,7 @@ final class DeviceCall {
         var query = DeviceQuery(app: app)
         let operation: DeviceInput.Operation
         switch request.action {
+        case .transfer: preconditionFailure("TransferCall handles exports and imports")
         case .tokens(let target, let lines):
             return .registerAll(
                 origin: origin, key: target.name, tokens(in: lines, like: tokenless(origin, target, name)))

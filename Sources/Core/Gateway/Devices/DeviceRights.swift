@@ -15,6 +15,7 @@ struct DeviceRights {
     func refusal(of request: DeviceRequest) -> Fault? {
         let user = Array(request.user.utf8)
         switch request.action {
+        case .transfer: return Fault(.notAllowed, "export and import need an admin")
         case .update: return users.isEmpty ? refusal(user: []) : nil
         case .topic(let topic): return refusal(topic: Array(topic.utf8), field: "topic")
         case .list(let topic, _, _) where !topic.isEmpty:

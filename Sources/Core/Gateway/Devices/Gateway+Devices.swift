@@ -7,6 +7,7 @@ import Wire
 /// Routes requests about devices, topics and batches of update tokens. A batch is forwarded as one request.
 extension Gateway {
     mutating func carry(devices request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore, now: Moment) {
+        if let transfer = request.transfer { return carry(transfer, in: request, call, core, now: now) }
         var request = request
         if case .session(let serial) = call.caller { request.isFromAdmin = sessions[serial]?.role == .admin }
         let rights = settings.access.deviceRights(
@@ -24,6 +25,7 @@ extension Gateway {
 
     /// Why a session may not make this request; nil if it may.
     func refusal(ofDevices request: DeviceRequest, _ session: Session) -> Nack? {
+        if request.transfer != nil { return refusal(ofTransferBy: session.user, sequence: request.sequence) }
         guard let app = appIndex(Array(request.app.utf8)[...]) else {
             return Nack(unknownApp: request.app, sequence: request.sequence)
         }

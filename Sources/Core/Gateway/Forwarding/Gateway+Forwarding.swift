@@ -76,7 +76,9 @@ extension Gateway {
         case .forget(let name): core.shard(of: name.target.name)
         case .register(let registration), .unregister(let registration):
             registration.target.map { core.shard(of: $0.name) } ?? Shard.registry
-        case .devices(let request): request.target.map { core.shard(of: $0.name) } ?? Shard.registry
+        case .devices(let request):
+            request.transfer?.shard(by: core.shard) ?? request.target.flatMap { core.shard(of: $0.name) }
+                ?? Shard.registry
         case .nodeStatus(let query): query.name.map { core.shard(of: $0) } ?? nil
         case .publish, .channel, .recover, .remove, .reload, .hello, .batch, .ping, .bye: nil
         }
@@ -223,6 +225,7 @@ extension Gateway {
         case .recover, .remove: return settings.access.isAdmin(forwarded: user)
         case .forget(let forget): return mayUse(forget.target, user)
         case .devices(let request):
+            if request.transfer != nil { return refusal(ofTransferBy: user, sequence: request.sequence) == nil }
             if let target = request.target { return mayUse(target, user) }
             let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)
             return rights.refusal(of: request) == nil

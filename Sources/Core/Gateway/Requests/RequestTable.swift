@@ -62,12 +62,14 @@ struct PendingRequest {
         case reload
         case document
         case devices(DeviceCall)
+        case transfer(TransferCall)
 
         /// Whether it changes nothing.
         var isQuestion: Bool {
             switch self {
             case .get, .status, .activity, .document: true
             case .devices(let call): call.isReadOnly
+            case .transfer(let call): call.isReadOnly
             case .channel(let request): request.action == .list || request.action == .show
             case .publish, .register, .forget, .recovery, .reload: false
             }
@@ -76,7 +78,7 @@ struct PendingRequest {
         /// Whether its answer waits until the shard's changes are on enough disks, which may never happen.
         var waitsForCopies: Bool {
             switch self {
-            case .publish, .get, .status, .register, .activity, .forget, .devices: true
+            case .publish, .get, .status, .register, .activity, .forget, .devices, .transfer: true
             case .channel, .recovery, .reload, .document: false
             }
         }

@@ -14,6 +14,7 @@ extension PayloadRules {
                 .bodyTooLarge, .error, at: min(most, bytes.count), "",
                 "the payload is \(report.sizeWithStamp) bytes including its timestamp; the limit is \(most)")
         }
+        report.uncheckedLayout = layout
         if report.isAcceptable { report.layout = layout }
     }
 

@@ -5,6 +5,8 @@ public struct DeviceRequest: Hashable, Sendable {
         case update(JSONLines)
         /// Registers an update token for each line.
         case tokens(Target, JSONLines)
+        /// Concerns all apps, whatever `app` says.
+        case transfer(TransferRequest)
         case remove(ends: Bool)
         case erase
         case list(topic: String, cursor: UInt64, limit: Int)
@@ -32,13 +34,17 @@ public struct DeviceRequest: Hashable, Sendable {
     /// The activity whose owner responds; nil if the owner of the device registry does.
     package var target: Target? {
         switch action {
+        case .transfer: nil
         case .tokens(let target, _), .removeUpdateTokens(let target, _): target
         case .update, .remove, .erase, .list, .topic, .removeDeviceTokens: nil
         }
     }
 
+    package var transfer: TransferRequest? { if case .transfer(let transfer) = action { transfer } else { nil } }
+
     package var lines: JSONLines? {
         switch action {
+        case .transfer(let transfer): transfer.lines
         case .update(let lines), .tokens(_, let lines): lines
         case .remove, .erase, .list, .topic, .removeUpdateTokens, .removeDeviceTokens: nil
         }
@@ -46,6 +52,7 @@ public struct DeviceRequest: Hashable, Sendable {
 
     package var isReadOnly: Bool {
         switch action {
+        case .transfer: lines == nil
         case .list, .topic: true
         case .update, .tokens, .remove, .erase, .removeUpdateTokens, .removeDeviceTokens: false
         }
@@ -54,7 +61,7 @@ public struct DeviceRequest: Hashable, Sendable {
 
 extension DeviceRequest {
     private enum Word: String, CaseIterable {
-        case update, tokens, remove, erase, list, topic
+        case update, tokens, remove, erase, list, topic, transfer
     }
 
     init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
@@ -63,6 +70,7 @@ extension DeviceRequest {
         (user, device) = (try header.subject("user"), try header.subject("device"))
         isFromAdmin = try header.flag("from_admin")
         switch try header.requireWord("action", Word.self) {
+        case .transfer: action = .transfer(try TransferRequest(&header, frames, sequence: sequence))
         case .update: action = .update(try JSONLines(frames: frames[2...], sequence: sequence))
         case .tokens:
             action = .tokens(try Self.activity(&header), try JSONLines(frames: frames[2...], sequence: sequence))
@@ -126,6 +134,7 @@ extension DeviceRequest {
             header.text("topic", topic)
             header.text("cursor", cursor == 0 ? "" : String(cursor))
             header.integer("limit", Int64(limit))
+        case .transfer(let transfer): transfer.write(&header)
         case .topic(let topic): header.string("topic", topic)
         case .removeUpdateTokens(_, let reason): header.text("reason", reason?.rawValue ?? "")
         case .removeDeviceTokens(let kind, let type):
@@ -138,6 +147,7 @@ extension DeviceRequest {
 
     private var word: Word? {
         switch action {
+        case .transfer: .transfer
         case .update: .update
         case .tokens: .tokens
         case .remove: .remove

@@ -21,6 +21,7 @@ extension ProducerMessage {
         case .recover, .remove, .reload: .administer
         case .channel(let request):
             [.reconcile, .discard, .restore].contains(request.action) || request.isAdoption ? .administer : .publish
+        case .devices(let request) where request.transfer != nil: .administer
         case .publish, .get, .status, .register, .unregister, .activity, .forget, .devices: .publish
         }
     }

@@ -52,6 +52,7 @@ extension Target {
 extension DeviceRequest {
     fileprivate var command: String {
         switch action {
+        case .transfer: isReadOnly ? "export" : "import"
         case .update: "device add"
         case .tokens: "register"
         case .remove: "device remove"

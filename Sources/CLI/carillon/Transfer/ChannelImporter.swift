@@ -1,0 +1,69 @@
+internal import CarillonClient
+internal import Codes
+internal import Wire
+
+/// Adopts the APNs channels of an export under their names. It never creates one.
+struct ChannelImporter: Sendable {
+    /// Refusals that concern one line. Any other stops the import.
+    private static let lineCodes: [Code] = [.badField, .malformed, .unknownApp, .producerLimit]
+
+    let client: CarillonProducer
+    let isDryRun: Bool
+
+    func add(_ lines: JSONLines) async throws(Refusal) -> ImportResult {
+        let tasks: [Task<Result<Bool, Refusal>, Never>] = (0..<lines.count).map { index in
+            Task { await outcome(of: lines[index] ?? []) }
+        }
+        var result = ImportResult()
+        for (index, task) in tasks.enumerated() {
+            switch await task.value {
+            case .success(let isNew):
+                result.lines.accepted += 1
+                result.lines.created += isNew ? 1 : 0
+            case .failure(let refusal):
+                guard Self.lineCodes.contains(refusal.fault.code) else { throw refusal }
+                result.lines.refuse(line: index + 1, refusal.fault)
+            }
+        }
+        return result
+    }
+
+    private func outcome(of line: [UInt8]) async -> Result<Bool, Refusal> {
+        let record: TransferRecord
+        do { record = try TransferRecord(line) } catch { return .failure(Refusal(error.fault)) }
+        guard case .channel(let channel) = record else { return .failure(Refusal(Fault(.badField, "not a channel"))) }
+        do { return .success(try await add(channel)) } catch { return .failure(error) }
+    }
+
+    /// Each ID is made the name's channel in turn, which keeps the earlier ones subscribed.
+    private func add(_ channel: TransferRecord.Channel) async throws(Refusal) -> Bool {
+        var ids: [String] = (channel.formerIDs + [channel.channelID]).map { String(decoding: $0, as: UTF8.self) }
+        var request = ChannelRequest(action: .show, app: channel.key.app, channel: channel.key.name)
+        let current: String? = try await currentID(request)
+        if let current {
+            guard let done = ids.lastIndex(of: current) else {
+                let advice = "to serve both, run `carillon channel restore` with --id \(ids[ids.count - 1])"
+                throw Refusal(Fault(.badField, "the channel \(request.channel) has the ID \(current) here; \(advice)"))
+            }
+            ids.removeFirst(done + 1)
+        }
+        request.action = current == nil ? .create : .restore
+        for id in ids where !isDryRun {
+            request.channelID = id
+            do { _ = try await client.channel(request) } catch {
+                // A former channel may have been deleted since the export.
+                guard id != ids.last, error.fault.code == .badField else { throw error }
+                continue
+            }
+            request.action = .restore
+        }
+        return !ids.isEmpty
+    }
+
+    private func currentID(_ request: ChannelRequest) async throws(Refusal) -> String? {
+        do { return try await client.channel(request).channels.map(\.channelID).first { !$0.isEmpty } } catch {
+            guard error.fault.code == .unknownChannel else { throw error }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,71 @@
+internal import CLinux
+internal import CarillonClient
+internal import Codes
+internal import LiveActivity
+internal import Terminal
+internal import Wire
+
+/// `carillon import`.
+enum ImportCommand {
+    private static let modes: [CommandOption] = [
+        .flag("dry-run", "Check every line and count what would be imported, without changing anything."),
+        .flag(
+            "resume",
+            "Send unsent events and keep audiences open. Only if the old cluster has sent nothing since the export."),
+    ]
+
+    static let command: Command = Command(
+        "import", "Restore an export into a running cluster.",
+        details: """
+            Adds what the cluster lacks and keeps what it has, so it is safe to repeat. Nothing is sent to phones, \
+            except events that are scheduled for later. Valid lines are kept; if any line is refused, the command \
+            names it and exits with status 65. Needs an admin of all apps.
+            """,
+        arguments: [CommandArgument("FILE", "The file to import; - is standard input.", path: true)],
+        options: modes + ExportCommand.askingOptions,
+        examples: [
+            CommandExample("carillon import backup.ndjson --dry-run", "Checks a backup."),
+            CommandExample("carillon import backup.ndjson", "Restores it."),
+        ])
+
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
+        let total: Int? = try countRecords(in: path)
+        let result: BulkResult = try program.ask(invocation) { client throws(Refusal) in
+            var reader: ExportReader = try locally { () throws(Fault) in try open(path) }
+            var options = ImportOptions()
+            (options.isDryRun, options.resumes) = (invocation.flag("dry-run"), invocation.flag("resume"))
+            options.exportedAt = reader.header.exportedAt
+            return try await Importer(client, options, console, total: total).addAll(from: &reader)
+        }
+        show(result, isDryRun: invocation.flag("dry-run"), console)
+        return result.refused == 0 ? .success : .data
+    }
+
+    private static func open(_ path: String) throws(Fault) -> ExportReader {
+        let file = try ChunkReader(path)
+        return try ExportReader(RecordReader { () throws(Fault) in try file.next() })
+    }
+
+    /// Reads a regular file ahead, so that a truncated one changes nothing. Nil for a stream.
+    private static func countRecords(in path: String) throws(Fault) -> Int? {
+        var status = stat()
+        guard path != "-", stat(path, &status) != 0 || status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
+            return nil
+        }
+        var reader: ExportReader = try open(path)
+        while try reader.next() != nil {}
+        return reader.count
+    }
+
+    private static func show(_ result: BulkResult, isDryRun: Bool, _ console: Console) {
+        let skipped: Int = result.accepted - result.created
+        let cells: [Table.Cell] = [result.created, skipped, result.refused].map { Table.Cell("\($0)") }
+        let json: JSONValue = [
+            "dry_run": .bool(isDryRun), "imported": .count(result.created), "skipped": .count(skipped),
+            "refused": .count(result.refused), "errors": result.json["errors"] ?? [],
+        ]
+        console.show(Table([.number("IMPORTED"), .number("SKIPPED"), .number("REFUSED")]).with([cells]), json: json)
+        if isDryRun { console.say("Dry run: nothing was changed.") }
+    }
+}

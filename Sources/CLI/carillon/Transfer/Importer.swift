@@ -1,0 +1,109 @@
+internal import CarillonClient
+internal import Codes
+internal import Loops
+internal import Terminal
+internal import Wire
+
+/// Sends export records to a cluster batch by batch, and names each refused line on standard error.
+final class Importer {
+    /// One batch holds records of one group, so that the groups are stored in the order of the file.
+    private enum Group {
+        case channels, keys, devices
+    }
+
+    /// Each channel is looked up at APNs, so several are in flight.
+    private static let channelsAtOnce: Int = 32
+
+    private(set) var result: BulkResult = BulkResult()
+    private let client: CarillonProducer
+    private var options: ImportOptions
+    private let progress: TransferProgress
+    private var group: Group = .channels
+    private var lines: JSONLines = JSONLines()
+    private var numbers: [Int] = []
+    /// The audiences to open at the end; nil if there are none.
+    private var audiences: Spool?
+    /// Whether a refused line may have been a start record.
+    private var mayLackStarts: Bool = false
+
+    init(_ client: CarillonProducer, _ options: ImportOptions, _ console: Console, total: Int? = nil) {
+        (self.client, self.options) = (client, options)
+        progress = TransferProgress(options.isDryRun ? "Checked" : "Imported", console, total: total)
+    }
+
+    func addAll(from reader: inout ExportReader) async throws(Refusal) -> BulkResult {
+        defer { progress.clear() }
+        do throws(Refusal) {
+            while let (line, number) = try locally({ () throws(Fault) in try reader.next() }) {
+                try await add(line, number: number)
+            }
+            try await finish()
+            return result
+        } catch {
+            if result.accepted > 0, !options.isDryRun {
+                progress.say("Stopped after \(result.accepted) records. Import the whole file again before publishing.")
+            }
+            throw error
+        }
+    }
+
+    /// Takes any line but the header and the trailer.
+    func add(_ line: [UInt8], number: Int) async throws(Refusal) {
+        let kind: TransferRecord.Kind? = try? TransferRecord.Kind(of: line)
+        let next: Group = kind == .channel ? .channels : kind == .device ? .devices : .keys
+        if next != group || lines.isFull || group == .channels && lines.count == Self.channelsAtOnce {
+            try await flush()
+        }
+        group = next
+        lines.append(line)
+        numbers.append(number)
+        guard kind == .audience, !options.isDryRun, !options.opensAudiences,
+            case .audience(let audience)? = try? TransferRecord(line),
+            options.keepsAlive(audience.event, now: Clock.wallMilliseconds())
+        else { return }
+        audiences = audiences ?? Spool()
+        try locally { () throws(Fault) in try audiences?.append(line + [0x0A]) }
+    }
+
+    /// Sends the last batch, and opens the audiences that are still to start devices.
+    func finish() async throws(Refusal) {
+        try await flush()
+        guard let audiences else { return }
+        guard !mayLackStarts else {
+            return progress.say(
+                "Audiences stay closed and scheduled starts unsent until the refused lines are imported.")
+        }
+        options.opensAudiences = true
+        var reader = RecordReader { () throws(Fault) in try audiences.next() }
+        while let (line, number) = try locally({ () throws(Fault) in try reader.next() }) {
+            try await add(line, number: number)
+        }
+        try await flush()
+    }
+
+    private func flush() async throws(Refusal) {
+        while !numbers.isEmpty {
+            let batch: ImportResult =
+                group == .channels
+                ? try await ChannelImporter(client: client, isDryRun: options.isDryRun).add(lines)
+                : try await client.restore(lines, options)
+            try record(batch.lines)
+            var rest = JSONLines()
+            for line in batch.remaining { rest.append(lines[line - 1] ?? []) }
+            (lines, numbers) = (rest, batch.remaining.map { numbers[$0 - 1] })
+        }
+    }
+
+    private func record(_ batch: BulkResult) throws(Refusal) {
+        guard !options.opensAudiences else {
+            if let error = batch.errors.first { throw Refusal(error.fault) }
+            return
+        }
+        result.add(batch, numbers: numbers)
+        if group == .keys, batch.refused > 0 { mayLackStarts = true }
+        for error in batch.errors where numbers.indices.contains(error.line - 1) {
+            progress.say("line \(numbers[error.line - 1]): \(error.fault.detail)")
+        }
+        progress.show(result.accepted + result.refused)
+    }
+}

@@ -1,0 +1,73 @@
+import Activities
+import Cluster
+import Codes
+import Delivery
+import Wire
+
+/// Translates one request of an export or import into an input for the core, and the core's reply into its response.
+final class TransferCall {
+    private let request: TransferRequest
+    /// The lines that the core was not given.
+    private var withheld: ImportResult = ImportResult()
+
+    init(_ request: TransferRequest) { self.request = request }
+
+    var isReadOnly: Bool { request.lines == nil }
+
+    /// Parses the lines. Call it once, on the owner.
+    func operation(isLocal: (Key?) -> Bool) -> TransferInput.Operation {
+        switch request {
+        case .export(let cursor): return .export(cursor)
+        case .restore(let lines, let options):
+            var records: [(line: Int, record: TransferRecord)] = []
+            for line in 1...lines.count {
+                do throws(WireFault) {
+                    let record = try TransferRecord(lines[line - 1] ?? [])
+                    if isLocal(record.key) { records.append((line, record)) } else { withheld.remaining.append(line) }
+                } catch {
+                    withheld.lines.refuse(line: line, error.fault)
+                }
+            }
+            return .restore(records, options)
+        }
+    }
+
+    func response(to answer: TransferAnswer, sequence: Int64) -> GatewayMessage {
+        switch answer {
+        case .page(let page): return .devices(sequence: sequence, document: page.document)
+        case .restored(var result):
+            result.remaining += withheld.remaining
+            for error in withheld.lines.errors { result.lines.refuse(line: error.line, error.fault) }
+            return result.response(sequence: sequence)
+        }
+    }
+}
+
+extension Gateway {
+    mutating func carry(
+        _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
+    ) {
+        let (state, shard) = (TransferCall(transfer), transfer.shard(by: core.shard))
+        guard core.owner.isClusterUpgraded else {
+            let detail = "Export and import need every node to be upgraded; finish the rolling upgrade"
+            let nack = Nack(.overloaded, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
+            return finish(pending(request.sequence, .transfer(state), call), .nack(nack))
+        }
+        direct(.devices(request), .transfer(state), call, core.route(shard: shard, now: now), core, now: now) {
+            origin in
+            let operation = state.operation { key in
+                let other: UInt16 = key.flatMap(core.shard) ?? Shard.registry
+                return other == shard || core.route(shard: other, now: now) == .here
+            }
+            return .request(.transfer(TransferInput(origin: origin, shard: shard, operation)))
+        }
+    }
+
+    /// An export has the data of all apps, so an admin whose `apps` leave one out may not transfer.
+    func refusal(ofTransferBy user: String, sequence: Int64) -> Nack? {
+        settings.apps.first { !settings.access.allows(user: user, role: .admin, app: $0, name: []) }.map { app in
+            let detail = "Export and import need an admin of all apps: add \(app) to `apps` in [admin.\(user)]"
+            return Nack(.notAllowed, sequence: sequence, detail: detail, field: "app")
+        }
+    }
+}

@@ -1,0 +1,100 @@
+/// Where an export continues. It travels with the requests, so nodes keep nothing between pages.
+package struct ExportCursor: Hashable, Sendable {
+    package enum Phase: UInt8, Sendable {
+        case channels, shards, devices, finished
+    }
+
+    /// The place within the channel catalog, a shard or the device registry.
+    package struct Position: Hashable, Sendable {
+        /// Items that sort before this one are done.
+        package var item: [UInt8] = []
+        /// The ownership epoch in which the numbers below hold.
+        package var epoch: UInt64 = 0
+        /// The instance that the item had when it was begun.
+        package var instance: UInt32 = 0
+        package var section: UInt64 = 0
+        /// The section's size when it was begun, and how many of those entries are done.
+        package var size: UInt32 = 0
+        package var done: UInt32 = 0
+
+        package init() {}
+    }
+
+    static let textBytesMax: Int = 2_048
+
+    package private(set) var phase: Phase = .channels
+    /// The shard whose owner serves the next page.
+    package private(set) var shard: UInt16 = Shard.registry
+    package var position: Position = Position()
+    /// One bit for each shard.
+    private var finished: [UInt8] = [UInt8](repeating: 0, count: Int(Shard.count) / 8)
+
+    package init() {}
+
+    /// Moves on from a finished part. It prefers shards for which `isLocal` holds, which saves requests.
+    package mutating func advance(isLocal: (UInt16) -> Bool) {
+        position = Position()
+        guard phase == .channels || phase == .shards else { return phase = .finished }
+        if phase == .shards { finished[Int(shard / 8)] |= 1 << (shard % 8) }
+        func isLeft(_ shard: UInt16) -> Bool { finished[Int(shard / 8)] >> (shard % 8) & 1 == 0 }
+        let later: Range<UInt16> = (phase == .shards ? shard : 0)..<Shard.count
+        let next: UInt16? = later.first { isLeft($0) && isLocal($0) } ?? (0..<Shard.count).first(where: isLeft)
+        (phase, shard) = (next == nil ? .devices : .shards, next ?? Shard.registry)
+    }
+
+    var text: String {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    }
+
+    init?(text: String) {
+        let digits: [UInt8] = Array(text.utf8)
+        let bytes: [UInt8] = stride(from: 0, to: digits.count - 1, by: 2).compactMap {
+            UInt8(String(decoding: digits[$0...$0 + 1], as: UTF8.self), radix: 16)
+        }
+        guard 2 * bytes.count == digits.count, Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(1)
+        coder.choice(&phase)
+        coder.field(&shard)
+        coder.require(phase == .shards ? shard < Shard.count : shard == Shard.registry)
+        coder.bytes(&finished, limit: Int(Shard.count) / 8)
+        coder.require(finished.count == Int(Shard.count) / 8)
+        coder.bytes(&position.item, limit: Key.bytesMax)
+        coder.field(&position.epoch)
+        coder.field(&position.instance)
+        coder.field(&position.section)
+        coder.field(&position.size)
+        coder.field(&position.done)
+    }
+}
+
+/// The response to an export request: the next cursor on the first line, and then the records.
+package struct ExportPage: Hashable, Sendable {
+    package var next: ExportCursor
+    package private(set) var lines: [UInt8] = []
+    package private(set) var count: Int = 0
+
+    package init(next: ExportCursor) { self.next = next }
+
+    package init?(document: [UInt8]) {
+        guard let end = document.firstIndex(of: 0x0A),
+            let next = ExportCursor(text: String(decoding: document[..<end], as: UTF8.self))
+        else { return nil }
+        (self.next, lines) = (next, Array(document[(end + 1)...]))
+        count = lines.count { $0 == 0x0A }
+    }
+
+    package var document: [UInt8] { Array(next.text.utf8) + [0x0A] + lines }
+
+    /// Bounds the work of a core turn, and leaves room for the longest line in a response.
+    package var isFull: Bool { count >= 2_000 || lines.count >= ProducerProtocol.documentBytesMax / 2 }
+
+    package mutating func append(_ record: TransferRecord) {
+        lines += record.line
+        lines.append(0x0A)
+        count += 1
+    }
+}

@@ -1,0 +1,72 @@
+package import Codes
+
+/// Reads the JSON objects of a stream one at a time, each with its line number.
+package struct RecordReader {
+    private let read: () throws(Fault) -> [UInt8]
+    private var splitter: RecordSplitter = RecordSplitter()
+    private var chunk: ArraySlice<UInt8> = []
+    private var isLastChunk: Bool = false
+    private var batch: RecordSplitter.Batch = RecordSplitter.Batch()
+    private var index: Int = 0
+
+    /// `read` returns the next piece, which is empty at the end.
+    package init(_ read: @escaping () throws(Fault) -> [UInt8]) { self.read = read }
+
+    package mutating func next() throws(Fault) -> (line: [UInt8], number: Int)? {
+        while index == batch.numbers.count {
+            if let full = splitter.next(from: &chunk, isLast: isLastChunk) {
+                (batch, index) = (full, 0)
+            } else {
+                guard !isLastChunk else { return nil }
+                chunk = try read()[...]
+                isLastChunk = chunk.isEmpty
+            }
+        }
+        defer { index += 1 }
+        return (batch.lines[index] ?? [], batch.numbers[index])
+    }
+}
+
+/// Reads the records between an export's header and trailer, and checks that none is missing.
+package struct ExportReader {
+    package let header: TransferRecord.Header
+    package private(set) var count: Int = 0
+    private var records: RecordReader
+    private var lastNumber: Int
+
+    package init(_ source: RecordReader) throws(Fault) {
+        records = source
+        guard let (line, number) = try records.next() else { throw Fault(.exportInvalid, "the input is empty") }
+        guard (try? TransferRecord.Kind(of: line)) == .header, case .header(let header) = try Self.parse(line, number)
+        else {
+            let advice: String = "for a JSON list of devices, use `carillon device add --file`"
+            throw Fault(.exportInvalid, "line \(number) is not the header of an export; \(advice)")
+        }
+        (self.header, lastNumber) = (header, number)
+    }
+
+    /// Nil after a valid trailer.
+    package mutating func next() throws(Fault) -> (line: [UInt8], number: Int)? {
+        guard let (line, number) = try records.next() else { throw Self.truncation(at: lastNumber) }
+        lastNumber = number
+        guard (try? TransferRecord.Kind(of: line)) == .trailer else {
+            count += 1
+            return (line, number)
+        }
+        guard line.last == UInt8(ascii: "}") else { throw Self.truncation(at: number) }
+        if case .trailer(let trailer) = try Self.parse(line, number), trailer.records != count {
+            let detail = "the trailer on line \(number) counts \(trailer.records) records, but there are \(count)"
+            throw Fault(.exportInvalid, detail + "; if you have edited the file, correct `records`")
+        }
+        guard let extra = try records.next() else { return nil }
+        throw Fault(.exportInvalid, "line \(extra.number) follows the trailer; import one export at a time")
+    }
+
+    private static func truncation(at number: Int) -> Fault {
+        Fault(.exportInvalid, "the export is truncated: it ends on line \(number) without a trailer")
+    }
+
+    private static func parse(_ line: [UInt8], _ number: Int) throws(Fault) -> TransferRecord {
+        do { return try TransferRecord(line) } catch { throw Fault(.exportInvalid, "line \(number): \(error.detail)") }
+    }
+}

@@ -1,0 +1,210 @@
+import Codes
+import LiveActivity
+
+/// A JSON object whose one list of fields serves for both reading and writing.
+protocol LineCoded {
+    init()
+    mutating func code(_ coder: inout LineCoder)
+}
+
+/// Reads or writes the fields of an export record. Empty and false values are left out. A reader keeps its first error.
+struct LineCoder {
+    static let blankKey: Key = Key(app: "app", kind: .activity, name: "name")!
+    /// Up to the year 9999.
+    static let times: ClosedRange<Int64> = 0...253_402_300_799_999
+    private static let entriesMax: Int = 10_000
+
+    private let isReading: Bool
+    private var line: [UInt8] = []
+    /// The fields that have not been read yet, the first one last.
+    private var unread: [HeaderMember] = []
+    private var fault: WireFault?
+    private var writer: HeaderWriter?
+
+    init(reading line: [UInt8]) throws(WireFault) {
+        guard line.count <= JSONLines.lineBytesMax else {
+            throw WireFault(.malformed, "The line exceeds the fixed limit of \(JSONLines.lineBytesMax) bytes")
+        }
+        guard let members = try? HeaderScanner.members(ofHeader: line) else {
+            let found = JSONScanner.validate(line.span, limits: JSONLimits(bytesMax: line.count))
+            let advice: String = SavedText(line).lookalike().map { "; it " + $0.advice } ?? ""
+            throw WireFault(.malformed, found.map { "Invalid JSON: \($0.words)\(advice)" } ?? "Expected a JSON object")
+        }
+        self.init(line, members)
+    }
+
+    private init(_ line: [UInt8], _ members: [HeaderMember]) {
+        (isReading, self.line, unread) = (true, line, members.reversed())
+    }
+
+    private init() { (isReading, writer) = (false, HeaderWriter(capacity: 400)) }
+
+    static func write(_ fields: some LineCoded, as kind: TransferRecord.Kind? = nil) -> [UInt8] {
+        var (coder, fields) = (LineCoder(), fields)
+        if let kind { coder.writer?.string("type", kind.rawValue) }
+        fields.code(&coder)
+        coder.writer?.finish()
+        return coder.writer?.bytes ?? []
+    }
+
+    /// Unknown fields are refused, so that neither a typo nor a newer release's data is dropped silently.
+    mutating func read<Fields: LineCoded>() throws(WireFault) -> Fields {
+        var fields = Fields()
+        fields.code(&self)
+        if let fault { throw fault }
+        guard let extra = unread.last(where: { $0.kind != .null }) else { return fields }
+        let name = String(decoding: line[extra.name].prefix(20), as: UTF8.self)
+        throw WireFault(.badField, "Unknown field '\(name)'; correct it or upgrade Carillon", field: name)
+    }
+
+    mutating func require(_ holds: @autoclosure () -> Bool, _ name: StaticString, _ rule: @autoclosure () -> String) {
+        if isReading, fault == nil, !holds() { fault = WireFault(.badField, "`\(name)` \(rule())", field: "\(name)") }
+    }
+
+    // MARK: Values
+
+    /// The field is required unless `sizes` allows an empty text.
+    mutating func text(_ name: StaticString, _ value: inout [UInt8], _ sizes: ClosedRange<Int> = 0...128) {
+        if let member = take(name, isRequired: sizes.lowerBound > 0) { value = string(member, name, sizes) }
+        if !value.isEmpty { writer?.string(name, value) }
+    }
+
+    mutating func text(_ name: StaticString, _ value: inout String, _ sizes: ClosedRange<Int> = 0...128) {
+        if let member = take(name, isRequired: sizes.lowerBound > 0) {
+            value = String(decoding: string(member, name, sizes), as: UTF8.self)
+        }
+        writer?.text(name, value)
+    }
+
+    mutating func integer<Number: FixedWidthInteger>(
+        _ name: StaticString, _ value: inout Number, _ range: ClosedRange<Number>
+    ) {
+        if let member = take(name, isRequired: true) { value = number(member, name, range) }
+        writer?.integer(name, Int64(clamping: value))
+    }
+
+    mutating func optional(_ name: StaticString, _ value: inout Int64?, _ range: ClosedRange<Int64>) {
+        if let member = take(name) { value = number(member, name, range) }
+        writer?.integer(name, value)
+    }
+
+    mutating func time(_ name: StaticString, _ value: inout Int64) { integer(name, &value, Self.times) }
+
+    mutating func flag(_ name: StaticString, _ value: inout Bool) {
+        writer?.flag(name, value)
+        guard let member = take(name) else { return }
+        value = line[member.value].elementsEqual("true".utf8)
+        let isValid: Bool = value || line[member.value].elementsEqual("false".utf8)
+        require(isValid, name, "must be true or false")
+    }
+
+    mutating func token(_ digits: inout [UInt8]) {
+        text("token", &digits, 2...ProducerProtocol.tokenDigitsMax)
+        guard isReading else { return }
+        // Without branches, because the digits are random.
+        var invalid: UInt8 = UInt8(digits.count & 1)
+        for byte in digits {
+            let isNoDigit: UInt8 = byte &- 0x30 > 9 ? 1 : 0
+            let isNoLetter: UInt8 = (byte | 0x20) &- 0x61 > 5 ? 1 : 0
+            invalid |= isNoDigit & isNoLetter
+        }
+        require(invalid == 0, "token", "must have an even number of hexadecimal digits")
+        digits = digits.map { $0 | 0x20 }
+    }
+
+    mutating func storage(_ name: StaticString, _ value: inout StoragePolicy) {
+        var word: String = value.word
+        text(name, &word)
+        require(StoragePolicy(word: word) != nil, name, "must be none or newest")
+        value = StoragePolicy(word: word) ?? value
+    }
+
+    /// The fields `app`, and `activity` or `channel`. With a nil `kind`, either is allowed.
+    mutating func key(_ key: inout Key, _ kind: Key.Kind?) {
+        let kind: Key.Kind = kind ?? (position(of: "channel") == nil ? key.kind : .channel)
+        let field: StaticString = kind == .channel ? "channel" : "activity"
+        var (app, name) = (key.app, key.name)
+        text("app", &app, 1...Key.appBytesMax)
+        text(field, &name, 1...Key.nameBytesMax)
+        guard isReading else { return }
+        let read: Key? = Key(app: app, kind: kind, name: name)
+        require(read != nil, field, "or `app` is not a valid name")
+        key = read ?? key
+    }
+
+    // MARK: Arrays and objects
+
+    mutating func texts(_ name: StaticString, _ values: inout [[UInt8]], _ sizes: ClosedRange<Int>) {
+        for element in elements(name, atMost: Self.entriesMax) { values.append(string(element, name, sizes)) }
+        writer?.strings(name, values.map { String(decoding: $0, as: UTF8.self) })
+    }
+
+    mutating func object(_ name: StaticString, _ value: inout some LineCoded) {
+        if let member = take(name, isRequired: true) { value = nested(member, name) }
+        writer?.json(name, String(decoding: Self.write(value), as: UTF8.self))
+    }
+
+    mutating func optional<Fields: LineCoded>(_ name: StaticString, _ value: inout Fields?) {
+        if let member = take(name) { value = nested(member, name) as Fields }
+        if !isReading, var present = value { object(name, &present) }
+    }
+
+    mutating func objects(_ name: StaticString, _ values: inout [some LineCoded], atMost count: Int = entriesMax) {
+        for element in elements(name, atMost: count) { values.append(nested(element, name)) }
+        guard !isReading, !values.isEmpty else { return }
+        let parts: [String] = values.map { String(decoding: Self.write($0), as: UTF8.self) }
+        writer?.json(name, "[" + parts.joined(separator: ",") + "]")
+    }
+
+    // MARK: Reading
+
+    private func position(of name: StaticString) -> Int? {
+        let line: [UInt8] = line
+        return unread.lastIndex {
+            $0.kind != .null && JSONText.equals(line.span, $0.name, escaped: $0.nameEscaped, name)
+        }
+    }
+
+    private mutating func take(_ name: StaticString, isRequired: Bool = false) -> HeaderMember? {
+        if let index = position(of: name) { return unread.remove(at: index) }
+        require(!isRequired, name, "is required")
+        return nil
+    }
+
+    private mutating func string(_ member: HeaderMember, _ name: StaticString, _ sizes: ClosedRange<Int>) -> [UInt8] {
+        let line: [UInt8] = line
+        let value = member.kind == .escapedString ? JSONText.bytes(line.span, member.value) : Array(line[member.value])
+        require(member.kind.isString, name, "needs a string, not \(member.kind.words)")
+        require(
+            sizes.contains(value.count), name,
+            "needs \(sizes.lowerBound) to \(sizes.upperBound) bytes, not \(value.count)")
+        return value
+    }
+
+    private mutating func number<Number: FixedWidthInteger>(
+        _ member: HeaderMember, _ name: StaticString, _ range: ClosedRange<Number>
+    ) -> Number {
+        if let value = Number(String(decoding: line[member.value], as: UTF8.self)), range.contains(value) {
+            return value
+        }
+        require(false, name, "must be an integer from \(range.lowerBound) to \(range.upperBound)")
+        return range.lowerBound
+    }
+
+    private mutating func elements(_ name: StaticString, atMost count: Int) -> [HeaderMember] {
+        guard let member = take(name) else { return [] }
+        let parts: [HeaderMember] = member.kind == .array ? HeaderScanner.parts(of: member.value, in: line) : []
+        require(member.kind == .array && parts.count <= count, name, "must be an array of at most \(count) entries")
+        return fault == nil ? parts : []
+    }
+
+    private mutating func nested<Fields: LineCoded>(_ member: HeaderMember, _ name: StaticString) -> Fields {
+        require(member.kind == .object, name, "needs an object, not \(member.kind.words)")
+        guard fault == nil else { return Fields() }
+        var inner = LineCoder(line, HeaderScanner.parts(of: member.value, in: line))
+        do { return try inner.read() } catch {
+            fault = WireFault(error.code, "In `\(name)`: \(error.detail)", field: error.field)
+            return Fields()
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package import LiveActivity
+
+/// The records of states and starts.
+extension TransferRecord {
+    private static let versions: ClosedRange<UInt64> = 1...1 << 53
+
+    /// The events that a channel or activity keeps.
+    package struct State: LineCoded, Hashable, Sendable {
+        package var key: Key = LineCoder.blankKey
+        package var newest: Event = Event()
+        /// The current state while `newest` is scheduled, or an earlier event that is still being sent.
+        package var previous: Event?
+        /// Oldest first. It need not list the two events above.
+        package var recent: [RecentEvent] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, nil)
+            coder.object("newest", &newest)
+            coder.optional("previous", &previous)
+            coder.objects("recent", &recent, atMost: 16)
+        }
+    }
+
+    package struct Event: LineCoded, Hashable, Sendable {
+        package var id: [UInt8] = []
+        package var instance: UInt32 = 1
+        package var version: UInt64 = 1
+        /// `aps.timestamp`, in seconds.
+        package var timestamp: Int64 = 0
+        package var revision: Int64?
+        package var acceptedAt: Int64 = 0
+        package var notBefore: Int64?
+        package var expiresAt: Int64?
+        package var producer: [UInt8] = []
+        package var priority: UInt8 = 10
+        package var important: Bool = false
+        package var keepsAlert: Bool = false
+        package var isUnstored: Bool = false
+        /// As in receipts. `accepted` marks an event that was acknowledged and is still to be sent.
+        package var outcome: String = "accepted"
+        package var reason: String = ""
+        /// Whether sending had begun, so that the alert must not be repeated.
+        package var mayBeSent: Bool = false
+        /// These three belong to a start. `user` and `device` are set if it is for a single recipient.
+        package var user: [UInt8] = []
+        package var device: [UInt8] = []
+        package var fallback: Bool = false
+        package var payload: [UInt8] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("id", &id, 1...EventID.bytesMax)
+            coder.require(EventID(bytes: id) != nil, "id", "is not a valid event ID")
+            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.integer("version", &version, versions)
+            coder.integer("timestamp", &timestamp, 0...LineCoder.times.upperBound / 1000)
+            coder.optional("revision", &revision, Int64.min...Int64.max)
+            coder.time("accepted_at_ms", &acceptedAt)
+            coder.optional("not_before_ms", &notBefore, Int64.min...Int64.max)
+            coder.optional("expires_at_ms", &expiresAt, Int64.min...Int64.max)
+            coder.text("producer", &producer, 0...255)
+            coder.integer("priority", &priority, 1...10)
+            coder.flag("important", &important)
+            coder.flag("keeps_alert", &keepsAlert)
+            coder.flag("unstored", &isUnstored)
+            coder.text("outcome", &outcome, 1...32)
+            coder.text("reason", &reason)
+            coder.flag("maybe_sent", &mayBeSent)
+            coder.text("user", &user)
+            coder.text("device", &device)
+            coder.flag("fallback", &fallback)
+            coder.text("payload", &payload, 1...ProducerProtocol.payloadBytesMax)
+        }
+    }
+
+    /// What is kept of an earlier event in order to recognize a repeat.
+    package struct RecentEvent: LineCoded, Hashable, Sendable {
+        /// `EventID.mark`.
+        package var idHash: UInt64 = 0
+        package var payloadHash: UInt16 = 0
+        package var instance: UInt32 = 1
+        package var version: UInt64 = 1
+        package var outcome: String = "unknown"
+        package var reason: String = ""
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            var digits: String = String(idHash, radix: 16)
+            coder.text("id_hash", &digits, 1...16)
+            let parsed: UInt64? = UInt64(digits, radix: 16)
+            coder.require(parsed != nil, "id_hash", "must be hexadecimal")
+            idHash = parsed ?? 0
+            coder.integer("payload_hash", &payloadHash, 0...UInt16.max)
+            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.integer("version", &version, versions)
+            coder.text("outcome", &outcome, 1...32)
+            coder.text("reason", &reason)
+        }
+    }
+
+    /// A published start and who it is for.
+    package struct Audience: LineCoded, Hashable, Sendable {
+        package var key: Key = LineCoder.blankKey
+        package var topics: [[UInt8]] = []
+        /// May be left empty if the event names its single recipient.
+        package var recipients: [Recipient] = []
+        package var alerts: [Alert] = []
+        package var channelStorage: StoragePolicy = .mostRecent
+        package var event: Event = Event()
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, .activity)
+            coder.texts("topics", &topics, 1...DeviceRequest.topicBytesMax)
+            coder.objects("recipients", &recipients)
+            coder.objects("alerts", &alerts)
+            coder.storage("channel_storage", &channelStorage)
+            coder.object("event", &event)
+        }
+    }
+
+    package struct Recipient: LineCoded, Hashable, Sendable {
+        package var user: [UInt8] = []
+        package var device: [UInt8] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("user", &user)
+            coder.text("device", &device)
+        }
+    }
+
+    /// A start's alert in one language.
+    package struct Alert: LineCoded, Hashable, Sendable {
+        package var language: [UInt8] = []
+        package var json: [UInt8] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("language", &language)
+            coder.text("alert", &json, 1...ProducerProtocol.payloadBytesMax)
+            let alert: [UInt8] = json
+            coder.require(JSONScanner.validate(alert.span) == nil, "alert", "must contain JSON")
+        }
+    }
+
+    /// The start of one instance on one device.
+    package struct Start: LineCoded, Hashable, Sendable {
+        /// The names of the bits of `marks`, lowest first.
+        private static let markNames: [StaticString] = [
+            "sent", "accepted", "token_reported", "on_channel", "had_fallback", "by_topic",
+        ]
+
+        package var key: Key = LineCoder.blankKey
+        package var instance: UInt32 = 1
+        package var user: [UInt8] = []
+        package var device: [UInt8] = []
+        /// As in `activity show`.
+        package var state: String = "unknown"
+        package var reason: String = ""
+        package var since: Int64 = 0
+        package var marks: UInt8 = 0
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, .activity)
+            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.text("user", &user)
+            coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
+            coder.text("state", &state, 1...32)
+            coder.text("reason", &reason)
+            coder.time("since_ms", &since)
+            for (bit, name) in Self.markNames.enumerated() {
+                var isSet: Bool = marks >> bit & 1 == 1
+                coder.flag(name, &isSet)
+                if isSet { marks |= 1 << bit }
+            }
+        }
+    }
+}

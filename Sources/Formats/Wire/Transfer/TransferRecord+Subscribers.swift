@@ -1,0 +1,120 @@
+import Codes
+package import LiveActivity
+
+/// The records of channels, tokens and devices. An optional field is one property and one line in `code`.
+extension TransferRecord {
+    package struct Channel: LineCoded, Hashable, Sendable {
+        package var key: Key = LineCoder.blankKey
+        package var channelID: [UInt8] = []
+        package var storage: StoragePolicy = .mostRecent
+        /// Earlier APNs channels of the name that still get its events.
+        package var formerIDs: [[UInt8]] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, .channel)
+            coder.text("channel_id", &channelID, 1...ProducerProtocol.channelIDBytesMax)
+            coder.storage("storage", &storage)
+            coder.texts("former_ids", &formerIDs, 1...ProducerProtocol.channelIDBytesMax)
+            coder.require((formerIDs + [channelID]).allSatisfy { Base64.isValid($0) }, "channel_id", "must be base64")
+        }
+    }
+
+    /// Links an instance of an activity to the channel that was created for it.
+    package struct ActivityChannel: LineCoded, Hashable, Sendable {
+        package var key: Key = LineCoder.blankKey
+        /// 0 if the activity is forgotten, and the channel only awaits its deletion.
+        package var instance: UInt32 = 1
+        package var channel: String = ""
+        package var createdAt: Int64 = 0
+        package var deleteAt: Int64?
+        /// Whether the channel has not been sent the current state.
+        package var isBehind: Bool = false
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, .activity)
+            coder.integer("instance", &instance, 0...UInt32.max)
+            coder.text("channel", &channel, 1...Key.nameBytesMax)
+            coder.time("created_at_ms", &createdAt)
+            coder.optional("delete_at_ms", &deleteAt, 0...Int64.max)
+            coder.flag("behind", &isBehind)
+        }
+    }
+
+    /// An update token.
+    package struct Token: LineCoded, Hashable, Sendable {
+        package var key: Key = LineCoder.blankKey
+        package var instance: UInt32 = 1
+        package var digits: [UInt8] = []
+        package var user: [UInt8] = []
+        package var device: [UInt8] = []
+        package var registeredAt: Int64 = 0
+        /// Why APNs refuses the token; empty if it does not.
+        package var quarantine: String = ""
+        /// Whether the token has not been sent the current state.
+        package var isBehind: Bool = false
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.key(&key, .activity)
+            coder.integer("instance", &instance, 1...UInt32.max)
+            coder.token(&digits)
+            coder.text("user", &user)
+            coder.text("device", &device)
+            coder.time("registered_at_ms", &registeredAt)
+            coder.text("quarantine", &quarantine)
+            coder.flag("behind", &isBehind)
+        }
+    }
+
+    package struct Device: LineCoded, Hashable, Sendable {
+        package var app: String = ""
+        package var user: [UInt8] = []
+        package var device: [UInt8] = []
+        package var osVersion: [UInt8] = []
+        package var language: [UInt8] = []
+        package var topics: [[UInt8]] = []
+        /// Nil if the device has only tokens.
+        package var updatedAt: Int64?
+        package var tokens: [DeviceToken] = []
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("app", &app, 1...Key.appBytesMax)
+            coder.text("user", &user)
+            coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
+            coder.text("os_version", &osVersion)
+            coder.text("language", &language)
+            coder.texts("topics", &topics, 1...DeviceRequest.topicBytesMax)
+            coder.optional("updated_at_ms", &updatedAt, LineCoder.times)
+            coder.objects("tokens", &tokens)
+        }
+    }
+
+    /// A push-to-start or notification token.
+    package struct DeviceToken: LineCoded, Hashable, Sendable {
+        package var isStart: Bool = true
+        package var digits: [UInt8] = []
+        package var attributesType: [UInt8] = []
+        package var registeredAt: Int64 = 0
+        package var quarantine: String = ""
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            var kind: String = isStart ? "start" : "ordinary"
+            coder.text("kind", &kind, 1...32)
+            isStart = kind == "start"
+            coder.require(isStart || kind == "ordinary", "kind", "must be start or ordinary")
+            coder.token(&digits)
+            coder.text("attributes_type", &attributesType)
+            coder.time("registered_at_ms", &registeredAt)
+            coder.text("quarantine", &quarantine)
+        }
+    }
+}

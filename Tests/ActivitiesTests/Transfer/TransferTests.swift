@@ -1,0 +1,220 @@
+import Codes
+import CoreFixtures
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// Exports one owner and imports the lines into another. Fans have hexadecimal names, which are also their tokens.
+@Suite struct TransferTests {
+    private var source = Stadium()
+    private var target = Stadium()
+
+    init() { source.add([Stadium.fan("aa"), Stadium.fan("bb", os: "17.5")]) }
+
+    /// A running match with one fan on its channel and one with an update token.
+    private mutating func play() {
+        source.publish(Stadium.start())
+        source.run()
+        source.register("0b", user: "bb")
+        source.publish(Stadium.goal("goal", revision: 7))
+        source.run()
+    }
+
+    private mutating func export() throws -> [[UInt8]] {
+        target.driver.now = source.driver.now.advanced(byMilliseconds: 20_000)
+        return try source.export()
+    }
+
+    @Test(arguments: [false, true]) mutating func aRestoredMatchSendsNothingAndGoesOn(resumes: Bool) throws {
+        play()
+        let lines = try export()
+        #expect(try target.restore(lines, resumes: resumes).created == lines.count - 1)
+        #expect(try target.restore(lines, resumes: resumes).created == 0)
+        if resumes { #expect(try target.export() == lines) }
+        target.run()
+        if !resumes { target.crash() }
+        target.run()
+        #expect(target.arrived.isEmpty && target.driver.summary.rowsUnreadable == 0)
+        #expect(target.driver.show()?.funnel == source.driver.show()?.funnel)
+        #expect(target.send(.publish(Stadium.goal("goal"))).acknowledgements.map(\.isRepeated) == [true])
+        #expect(target.publish(Stadium.goal("late", revision: 6)) == ["superseded"])
+        target.publish(Stadium.goal("next", revision: 8))
+        target.run()
+        #expect(target.arrived.map(\.address) == ["Q0g=", "0b"])
+        target.add([Stadium.fan("cc")])
+        target.run()
+        #expect(target.started == (resumes ? ["cc"] : []))
+        target.publish(Stadium.start("again"))
+        target.run()
+        #expect(target.started == ["cc"])
+    }
+
+    @Test mutating func anInterruptedImportStartsNobody() throws {
+        source.publish(Stadium.start())
+        source.run()
+        let lines = try export()
+        target.add([Stadium.fan("aa"), Stadium.fan("bb")])
+        for count in 1...lines.count {
+            #expect(try target.restore(Array(lines[..<count]), resumes: true, opens: count == lines.count).refused == 0)
+            target.run()
+            target.crash()
+        }
+        target.add([Stadium.fan("cc")])
+        target.run()
+        #expect(target.arrived.map(\.address) == ["cc"])
+    }
+
+    @Test(arguments: [false, true]) mutating func anUnsentAlertGoesOutOnlyWhenResuming(resumes: Bool) throws {
+        source.register("0b", user: "bb")
+        source.driver.core.maySend = false
+        source.publish(Stadium.goal("goal"))
+        try target.restore(try export(), resumes: resumes)
+        target.run()
+        target.register("0c", user: "cc")
+        target.run()
+        #expect(target.arrived.map(\.item.quiet) == (resumes ? [false, true] : []))
+    }
+
+    @Test(arguments: [false, true]) mutating func aScheduledEventSurvives(isStart: Bool) throws {
+        if !isStart { play() }
+        var event = isStart ? Stadium.start() : Stadium.event("end", .end)
+        event.notBeforeMilliseconds = source.driver.now.wallMilliseconds + 60_000
+        source.publish(event)
+        try target.restore(try export())
+        target.run()
+        target.crash()
+        target.run()
+        #expect(target.arrived.isEmpty)
+        target.wait(40_000)
+        target.run()
+        #expect(target.arrived.map(\.address).sorted() == (isStart ? ["aa", "bb"] : ["0b", "Q0g="]))
+    }
+
+    @Test mutating func liveDataWins() throws {
+        play()
+        let lines = try export()
+        target.publish(Stadium.goal("newer"))
+        target.add([Stadium.fan("bb", topics: ["blue"])])
+        let gone = Stadium.fan("aa").name
+        target.send(.devices(DeviceInput(origin: 1, .signOut(gone, ends: false))))
+        #expect(try target.restore(lines).refused == 0)
+        target.run()
+        #expect(target.arrived.count == 2 && target.arrived.allSatisfy { $0.has("state-newer") })
+        target.crash()
+        let table = target.driver.core.registry.table
+        #expect(
+            table.slot(of: gone) == nil && table.profile(of: Stadium.fan("bb").name)?.topics == [Array("blue".utf8)])
+        #expect(target.driver.summary.rowsUnreadable == 0)
+    }
+
+    @Test mutating func aDryRunWritesNothingAndAppsAreMatchedByName() throws {
+        play()
+        let lines = try export()
+        target.driver = CoreDriver(settings: OwnerSettings(apps: ["other", "shop"]))
+        #expect(try target.restore(lines, isDryRun: true).created == lines.count - 1 && target.driver.disk.isEmpty)
+        try target.restore(lines)
+        #expect(target.driver.core.tokenCounts(app: 1).all == 1)
+        target.driver = CoreDriver(settings: OwnerSettings(apps: ["other"]))
+        #expect(try target.restore(lines).errors.map(\.fault.code) == lines.dropFirst().map { _ in .unknownApp })
+    }
+
+    @Test(arguments: [false, true]) mutating func pagesMissNoToken(moves: Bool) throws {
+        let tokens: [String] = (1_000..<3_100).map(String.init)
+        for token in tokens { source.driver.register(token) }
+        let first = try source.page(at: ExportCursor())
+        #expect(first.count == 2_000)
+        source.driver.unregister(tokens[0])
+        source.driver.commit()
+        if moves {
+            source.crash()
+            source.driver.core.renew(first.next.shard, epoch: 2, copies: 1)
+        }
+        var found: Set<String> = []
+        for line in try first.lines.split(separator: 0x0A).map(Array.init) + source.export(from: first.next) {
+            guard case .token(let token) = try TransferRecord(line) else { continue }
+            found.insert(String(decoding: token.digits, as: UTF8.self))
+        }
+        #expect(found == Set(tokens.dropFirst()))
+    }
+
+    @Test mutating func aBatchIsAcknowledgedOnlyAfterItsCommit() throws {
+        let record = try TransferRecord(try export()[0])
+        let input = TransferInput(origin: 1, shard: Shard.registry, .restore([(1, record)], ImportOptions()))
+        #expect(target.driver.send(.transfer(input)).replies.isEmpty)
+        target.driver.core.relinquish([Shard.registry])
+        #expect(target.driver.endTurn().refusals == [Code.shardMoves.slug])
+    }
+
+    @Test func everyTruncationIsDetected() throws {
+        var trailer = TransferRecord.Trailer()
+        trailer.records = 1
+        let records: [TransferRecord] = [.header(.init()), .start(.init()), .trailer(trailer)]
+        func count(_ bytes: some Sequence<UInt8>) throws -> Int {
+            var chunks: [[UInt8]] = [Array(bytes)]
+            var reader = try ExportReader(RecordReader { chunks.popLast() ?? [] })
+            while try reader.next() != nil {}
+            return reader.count
+        }
+        let file: [UInt8] = Array(records.map(\.line).joined(separator: [0x0A]))
+        #expect(try count(file) == 1)
+        for end in file.indices { #expect(throws: Fault.self) { try count(file[..<end]) } }
+        #expect(throws: Fault.self) { try count(records[0].line + records[2].line) }
+    }
+}
+
+extension Stadium {
+    fileprivate static func goal(_ id: String, revision: Int64? = nil) -> PublishInput {
+        var input = event(id)
+        let payload = Array(
+            #"{"aps":{"event":"update","content-state":{"s":"state-\#(id)"},"alert":{"title":"Goal","body":"b"}}}"#.utf8
+        )
+        input.layout = PayloadInspector().inspect(payload.span, as: .device, nowMilliseconds: 0).layout ?? input.layout
+        (input.payload, input.revision) = (payload, revision)
+        return input
+    }
+
+    fileprivate mutating func register(_ token: String, user: String) {
+        let name = Self.fan(user).name
+        let input = RegisterInput(
+            origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token(token), user: name.user,
+            device: name.device)
+        send(.register(input))
+    }
+
+    fileprivate mutating func page(at cursor: ExportCursor) throws -> ExportPage {
+        let reply = send(.transfer(TransferInput(origin: 1, shard: cursor.shard, .export(cursor)))).replies.last
+        guard case .transfer(.page(let page))? = reply else { throw Fault(.noAnswer) }
+        return try #require(ExportPage(document: page.document))
+    }
+
+    fileprivate mutating func export(from cursor: ExportCursor = ExportCursor()) throws -> [[UInt8]] {
+        guard cursor.phase != .finished else { return [] }
+        let page = try page(at: cursor)
+        return try page.lines.split(separator: 0x0A).map(Array.init) + export(from: page.next)
+    }
+
+    /// Does what the command does. The result leaves out channels.
+    @discardableResult fileprivate mutating func restore(
+        _ lines: [[UInt8]], resumes: Bool = false, isDryRun: Bool = false, opens: Bool = true
+    ) throws -> BulkResult {
+        var options = ImportOptions()
+        (options.resumes, options.isDryRun) = (resumes, isDryRun)
+        var records: [(line: Int, record: TransferRecord)] = []
+        for (number, line) in lines.enumerated() {
+            switch try TransferRecord(line) {
+            case .channel(let channel):
+                driver.makeChannel(channel.key, id: String(decoding: channel.channelID, as: UTF8.self))
+            case let record: records.append((number, record))
+            }
+        }
+        let reply = send(.transfer(TransferInput(origin: 1, shard: 0, .restore(records, options)))).replies.last
+        guard case .transfer(.restored(let result))? = reply else { throw Fault(.noAnswer) }
+        options.opensAudiences = true
+        records = records.filter { if case .audience = $0.record { opens } else { false } }
+        send(.transfer(TransferInput(origin: 1, shard: 0, .restore(records, options))))
+        return result.lines
+    }
+}
