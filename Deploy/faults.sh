@@ -32,8 +32,8 @@ skipped=
 cuts=()
 mode=${1:-}
 if [ "${1:-}" = short ]; then
-    set -- killOwner killCoordinator freezeOwner emptyDisk errorsOnFirst silenceOnFirst clockAhead restoredBackup
-    cuts=(partition oneWayPartition)
+    set -- killOwner killCoordinator errorsOnFirst clockAhead
+    cuts=(partition)
 elif [ "${1:-}" = sickness ]; then
     set -- errorsOnFirst refusalsOnFirst silenceOnFirst crawlOnFirst outage refusedKey refusedTopic errorsOnManagement \
         lostAnswers cutConnections unknownRefusals lostChannel clockAhead clockBehind freezeOwner fullDisk \

@@ -5,8 +5,18 @@
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
+#   --scenarios   instead, the long scenarios on real nodes: faults, Kubernetes and the Debian package
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
+
+if [ "$*" = --scenarios ]; then
+    Deploy/faults.sh
+    Deploy/faults.sh sickness
+    # These two say why they were skipped.
+    Deploy/kubernetes.sh all || [ $? -eq 77 ]
+    Tests/Scripts/package.sh || [ $? -eq 77 ]
+    exit
+fi
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
 while [ $# -gt 0 ]; do
@@ -15,7 +25,7 @@ while [ $# -gt 0 ]; do
     "--seeds "[1-9]*) seeds=$2 ;;
     "--first "[0-9]*) first=$2 ;;
     *)
-        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N]" >&2
+        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N] | --scenarios" >&2
         exit 64
         ;;
     esac

@@ -1,6 +1,5 @@
 internal import CLinux
 import Codes
-import Glibc
 
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, the loader, the writer.
 final class StoreFile {
