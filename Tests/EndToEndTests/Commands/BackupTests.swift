@@ -86,9 +86,11 @@ extension EndToEnd {
                     startToken: PushToken(token))
                 try await client.register(device: device, app: Trial.app)
             }
-            _ = try await client.channel(ChannelRequest(action: .create, app: Trial.app, channel: "news"))
-            _ = try await client.publish(goal(1, for: Event.target(channel: "news")))
-            for number in 1...9 { _ = try await client.publish(goal(1, for: Event.target(activity: "a\(number)"))) }
+            _ = try await client.channel(ChannelRequest(action: .create, app: Trial.app, channel: "match/news"))
+            _ = try await client.publish(goal(1, for: Event.target(channel: "match/news")))
+            for number in 1...9 {
+                _ = try await client.publish(goal(1, for: Event.target(activity: "match/a\(number)")))
+            }
             let audience = Audience(topics: ["red"])
             _ = try await client.publish(
                 Publish(target: match, id: Event.id("start"), payload: Array(Self.start.utf8), audience: audience))
