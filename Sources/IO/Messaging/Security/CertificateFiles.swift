@@ -1,5 +1,4 @@
 internal import CLinux
-internal import CZeroMQ  // its header brings rename
 public import Codes
 internal import Loops
 
