@@ -38,6 +38,7 @@ let bindings: [Target] = [
     .systemLibrary(name: "COpenSSL"),
     .systemLibrary(name: "CSQLite"),
     .systemLibrary(name: "CZlib"),
+    .systemLibrary(name: "CCurl"),
     .systemLibrary(name: "CLinux"),
     .target(name: "CToml", linkerSettings: [.linkedLibrary("tomlplusplus")]),
 ]
@@ -96,6 +97,7 @@ let shells: [Target] = [
             "Codes", "LiveActivity", "Wire", "API", "Overview", "Pages", "Loops", "HTTP2", "CMicroHTTP", "COpenSSL",
             "CZlib", "CLinux",
         ]),
+    module("HTTPClient", ["Codes", "Loops", "CCurl"]),
     module("CarillonClient", ["Codes", "LiveActivity", "Wire", "Loops", "Messaging"]),
 ]
 
@@ -128,7 +130,7 @@ let composition: [Target] = [
             "Codes", "LiveActivity", "Wire", "Overview", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
             "Terminal", "Messaging", "Web", "CarillonClient", "SimulatedAPNs", "APNsSimulator", "LocalCluster",
-            "SimulatedCluster", "Node", "Pages", "CLinux",
+            "SimulatedCluster", "Node", "Pages", "HTTPClient", "CLinux",
         ],
         swiftSettings: strict,
         // Replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.
@@ -257,8 +259,8 @@ if let kind = Context.environment["CARILLON_SANITIZER"] {
 let layers: [String: [String]] = [
     "Core": core + ["Delivery", "Gateway", "Randomness"],
     "Formats": ["Codes", "LiveActivity", "Wire", "API"],
-    "IO": ["Loops", "Messaging", "HTTP2", "Web", "APNs", "Storage"],
-    "Bindings": ["CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
+    "IO": ["Loops", "Messaging", "HTTP2", "HTTPClient", "Web", "APNs", "Storage"],
+    "Bindings": ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
     "Server": ["Node", "Configuration", "Telemetry", "Overview", "Pages"],
     "Clients": ["CarillonClient"],
     "Simulation": ["SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],

@@ -180,6 +180,11 @@ extension NodeCore {
 
     // MARK: Shards
 
+    /// Whether the shard is being handed off, or has just been moved as planned.
+    package func isMoving(_ shard: UInt16, now: Moment) -> Bool {
+        run?.handoff.isMoving(shard, now: now.bootMilliseconds) ?? false
+    }
+
     /// This node's role for a shard.
     package func role(of shard: UInt16) -> ShardRole { shards?.role(shard) ?? .none }
 

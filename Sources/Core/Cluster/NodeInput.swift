@@ -24,6 +24,8 @@ package enum NodeInput: Sendable {
     case acceptLoss(origin: UInt64, of: Set<UInt16>?)
     /// An operator removes a member for good. For the coordinator only.
     case remove(origin: UInt64, name: String, acceptsLoss: Bool)
+    /// A request about draining, weights or rebalancing. For the coordinator only.
+    indirect case placement(origin: UInt64, PlacementRequest)
     /// The node is to stop: hand over what it owns. `isFinal`: it leaves the cluster for good.
     case drain(isFinal: Bool)
     /// The sending loops report a change in whether APNs is reachable.

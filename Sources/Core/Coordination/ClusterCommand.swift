@@ -18,6 +18,10 @@ package enum ClusterCommand: Hashable, Sendable {
     case channel(key: [UInt8], value: [UInt8]?)
     /// Every member speaks mesh 2.2, so its features may be used. A 0.2 node cannot read this entry and stops serving.
     case upgrade
+    /// An admin drains or resumes a member, or sets its weight. Only after `upgrade`.
+    case override(NodeID, MemberOverride)
+    /// An admin pauses or resumes rebalancing. Only after `upgrade`.
+    case pause(Bool)
 
     /// Version of the stored form. An entry with a new command needs a higher one, or older nodes would skip it.
     static let layoutVersion: UInt8 = 3
@@ -39,6 +43,8 @@ package enum ClusterCommand: Hashable, Sendable {
         case confirm = 6
         case channel = 7
         case upgrade = 8
+        case override = 9
+        case pause = 10
 
         /// The command that reading fills in.
         var blank: ClusterCommand {
@@ -50,6 +56,8 @@ package enum ClusterCommand: Hashable, Sendable {
             case .place: .place([])
             case .confirm: .confirm([])
             case .channel: .channel(key: [], value: nil)
+            case .override: .override(.none, MemberOverride())
+            case .pause: .pause(false)
             case .upgrade: .upgrade
             }
         }
@@ -64,6 +72,8 @@ package enum ClusterCommand: Hashable, Sendable {
         case .place: .place
         case .confirm: .confirm
         case .channel: .channel
+        case .override: .override
+        case .pause: .pause
         case .upgrade: .upgrade
         }
     }
@@ -104,13 +114,13 @@ package enum ClusterCommand: Hashable, Sendable {
     /// must not stop them.
     package static func isNewer(_ payload: [UInt8]) -> Bool { payload.first.map { $0 > layoutVersion } ?? false }
 
-    /// Whether the entry holds `upgrade`.
+    /// Whether the entry holds `upgrade`, or a command that can only follow it.
     package static func upgrades(_ entry: LogEntry) -> Bool {
         entry.kind == .command && entry.payload.first == layoutVersion && decode(entry.payload) != nil
     }
 
     private static func version(of commands: [ClusterCommand]) -> UInt8 {
-        commands.contains { $0.tag == .upgrade } ? layoutVersion : baseVersion
+        commands.contains { $0.tag.rawValue >= Tag.upgrade.rawValue } ? layoutVersion : baseVersion
     }
 
     private static func code(_ commands: inout [ClusterCommand], _ coder: inout Coder) {
@@ -149,6 +159,13 @@ package enum ClusterCommand: Hashable, Sendable {
             coder.optional(&value, blank: []) { $1.bytes(&$0, limit: Self.valueBytesMax) }
             self = .channel(key: key, value: value)
         case .upgrade: self = .upgrade
+        case .override(var node, var value):
+            node.code(&coder)
+            value.code(&coder)
+            self = .override(node, value)
+        case .pause(var isPaused):
+            coder.field(&isPaused)
+            self = .pause(isPaused)
         }
     }
 }

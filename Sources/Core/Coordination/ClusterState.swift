@@ -12,7 +12,7 @@ package struct ClusterState: Hashable, Sendable {
     package static let channelsMax = 200_000
     /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
     package static let channelBytesMax = 48 << 20
-    /// Versions of the stored form. They have the same fields; 3 means `isUpgraded`, and 0.2 cannot read it.
+    /// Versions of the stored form. 3 means `isUpgraded` and may end with overrides; 0.2 cannot read it.
     package static let layoutVersions: ClosedRange<UInt8> = 2...3
     /// The minor version of the mesh protocol that an upgraded cluster requires.
     package static let upgradedMinor: UInt8 = 2
@@ -30,6 +30,8 @@ package struct ClusterState: Hashable, Sendable {
     package private(set) var nextNumber: UInt16 = 1
     /// Whether nodes may write and send what 0.2 cannot read. It never becomes false again.
     package private(set) var isUpgraded: Bool = false
+    /// Whether an admin has paused the moves that only improve the balance or drain a member.
+    package private(set) var isPaused: Bool = false
 
     /// The state before the first command.
     package init() {}
@@ -65,6 +67,8 @@ package struct ClusterState: Hashable, Sendable {
             if !confirmed.isEmpty { changes.append(.confirmed(shards: confirmed)) }
         case .channel(let key, let value): setChannel(key, value, into: &changes)
         case .upgrade: isUpgraded = true
+        case .override(let node, let value): if isUpgraded { members[node]?.override = value }
+        case .pause(let value): isPaused = isUpgraded && value
         }
     }
 
@@ -174,6 +178,7 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(
             nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
             channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+        stored.isPaused = isPaused
         if isUpgraded { stored.version = Self.layoutVersions.upperBound }
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
@@ -183,6 +188,7 @@ package struct ClusterState: Hashable, Sendable {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
         isUpgraded = stored.version == Self.layoutVersions.upperBound
+        isPaused = stored.isPaused
         nextNumber = stored.nextNumber
         placement = stored.placement
         for member in stored.members {
@@ -202,6 +208,9 @@ package struct ClusterState: Hashable, Sendable {
         var members: [EnrolledMember] = []
         var placement: Placement
         var channels: [(key: [UInt8], value: [UInt8])] = []
+        var isPaused: Bool = false
+
+        private var hasOverrides: Bool { isPaused || members.contains { !$0.override.isEmpty } }
 
         mutating func code(_ coder: inout Coder) {
             coder.field(&version)
@@ -214,6 +223,12 @@ package struct ClusterState: Hashable, Sendable {
                 coder.bytes(&row.key, limit: ClusterCommand.keyBytesMax)
                 coder.bytes(&row.value, limit: ClusterCommand.valueBytesMax)
             }
+            guard version == layoutVersions.upperBound, coder.isReading ? coder.remaining > 0 : hasOverrides else {
+                return
+            }
+            coder.field(&isPaused)
+            for index in members.indices { members[index].override.code(&coder) }
+            coder.require(hasOverrides)
         }
     }
 }

@@ -40,6 +40,9 @@ extension Coordinator {
         guard pending.start(.enrol(member.id), now: situation.now) else { return }
         if let old { commands.append(.remove(old)) }
         commands.append(.enrol(member))
+        if let kept = old.flatMap({ situation.state.members[$0]?.override }), !kept.isEmpty {
+            commands.append(.override(member.id, kept))
+        }
     }
 
     /// Removes leaving members once they neither vote nor hold shards, so that a node and its disk can be disposed of
@@ -52,7 +55,7 @@ extension Coordinator {
         }
     }
 
-    private func holdsShards(_ node: NodeID, _ situation: Situation) -> Bool {
+    func holdsShards(_ node: NodeID, _ situation: Situation) -> Bool {
         situation.state.placement.entries.contains { $0.replicas.contains(node) || $0.former.contains(node) }
     }
 

@@ -29,7 +29,8 @@ extension Coordinator {
             let shard = UInt16(index)
             if let only = settings.placedOnly, !only.contains(shard) { continue }
             if skips(index, entry, &round) { continue }
-            var step = judge.step(shard, entry, facts.rows[index], goal: plan[shard])
+            let goal = key.isPaused && !needsRepair(entry, situation) ? entry.replicas : plan[shard]
+            var step = judge.step(shard, entry, facts.rows[index], goal: goal)
             if !accepted.isEmpty {
                 step = stepOfLoss(step, shard, entry, facts.rows[index], judge)
             }
@@ -56,7 +57,15 @@ extension Coordinator {
     func scanKey(_ situation: Situation) -> ScanKey {
         ScanKey(
             placement: situation.state.placement.version, facts: facts.version, abilities: situation.abilities,
-            candidates: candidates, replicas: planReplicas)
+            candidates: candidates, replicas: planReplicas, isPaused: situation.state.isPaused)
+    }
+
+    /// Whether a shard follows the plan despite a pause, because a replica is missing, lost or leaving for good.
+    private func needsRepair(_ entry: ShardEntry, _ situation: Situation) -> Bool {
+        entry.replicas.count != planReplicas
+            || entry.replicas.contains { node in
+                situation.has(node, .leaves) || !situation.has(node, .living) && !candidates.contains { $0.id == node }
+            }
     }
 
     /// Whether the last scan's result for a shard still holds: neither its entry nor the members have changed, and its
@@ -151,7 +160,7 @@ extension Coordinator {
     /// Recomputes the plan when the candidates or the number of replicas have changed.
     private func replan(_ situation: Situation) {
         let next = nextCandidates(situation)
-        let replicas = min(settings.replicas, situation.present.count { $0.takesShards })
+        let replicas = replicaCount(situation)
         guard plan == nil || next != candidates || replicas != planReplicas else { return }
         candidates = next
         planReplicas = replicas
@@ -160,9 +169,13 @@ extension Coordinator {
             mutant: settings.mutant)
     }
 
+    func replicaCount(_ situation: Situation) -> Int {
+        min(settings.replicas, situation.present.count { $0.takesShards })
+    }
+
     /// The members that may hold copies: living ones that are settled or already candidates, and dead replicas that
     /// have not been given up yet.
-    private func nextCandidates(_ situation: Situation) -> [PlacementPlan.Candidate] {
+    func nextCandidates(_ situation: Situation) -> [PlacementPlan.Candidate] {
         let now = situation.now
         let before = Set(candidates.map(\.id))
         let isBraked = watch.isBraked(now: now)
@@ -179,7 +192,7 @@ extension Coordinator {
                 : holders.contains(node) && (isBraked || !watch.isGivenUp(node, now: now))
             guard holds else { return nil }
             return PlacementPlan.Candidate(
-                id: node, weight: member.member.weight, zone: member.member.zone,
+                id: node, weight: member.weight, zone: member.member.zone,
                 mayOwn: situation.has(node, .mayAct) && !situation.has(node, .draining) && isSettled)
         }
     }

@@ -225,7 +225,8 @@ package final class Coordinator {
         let sightings = situation.present.map(\.member.id).map { node in
             MemberWatch.Sighting(
                 node: node, isAlive: situation.isAlive(node), mayAct: situation.has(node, .mayAct),
-                hasLapsed: situation.has(node, .lapsed))
+                hasLapsed: situation.has(node, .lapsed),
+                isDrained: situation.state.members[node]?.override.isDrained == true)
         }
         watch.observe(sightings, me: me, now: now)
         for node in watch.takeFlapping() {

@@ -10,14 +10,19 @@ package struct EnrolledMember: Hashable, Sendable {
     package var member: Member
     /// Whether the member was removed for good. Its identity never comes back.
     package var isRemoved: Bool
+    /// Snapshots store this apart from the other fields, which 0.2 reads too.
+    package var override: MemberOverride = MemberOverride()
+
+    /// The weight that applies unless the member is drained.
+    package var weight: UInt16 { member.isLeaving ? 0 : override.weight ?? member.weight }
 
     /// The newest run and mark that its data directory is known to have had.
     package var mark: Incarnation {
         max(Incarnation(generation: generation), member.directoryMark)
     }
 
-    /// Whether the member may hold shards: it was not removed, and its weight is above 0.
-    package var takesShards: Bool { !isRemoved && member.weight > 0 }
+    /// Whether the member may hold shards: it was neither removed nor drained, and its weight is above 0.
+    package var takesShards: Bool { !isRemoved && !override.isDrained && weight > 0 }
     /// Whether the member wants to leave for good. Its copies are replaced, and then it is removed.
     package var leaves: Bool { !isRemoved && member.isLeaving }
 

@@ -11,6 +11,7 @@ struct MemberWatch: Sendable {
         let mayAct: Bool
         /// Whether the member's last lease has certainly expired.
         let hasLapsed: Bool
+        var isDrained: Bool = false
     }
 
     private static let flapsMax = 16
@@ -23,6 +24,8 @@ struct MemberWatch: Sendable {
         var since: Int64?
         /// An operator has said that the member is lost, and it has not come back since.
         var isWrittenOff = false
+        /// The member is down and was drained, so its absence is no failure and its return no flap.
+        var isExcused: Bool = false
         var flaps: [Int64] = []
         /// The member's lease lapsed while it was alive, and has not been renewed yet.
         var isWithoutLease = false
@@ -50,14 +53,16 @@ struct MemberWatch: Sendable {
         for member in members {
             guard var row = rows[member.node] else {
                 seen[member.node] = Row(isAlive: member.isAlive, since: member.isAlive ? nil : now)
+                seen[member.node]?.isExcused = !member.isAlive && member.isDrained
                 continue
             }
             if row.isAlive != member.isAlive {
-                if member.isAlive { row.flaps = (row.flaps + [now]).suffix(Self.flapsMax) }
+                if member.isAlive, !row.isExcused { row.flaps = (row.flaps + [now]).suffix(Self.flapsMax) }
                 row.isAlive = member.isAlive
                 row.since = now
                 row.isWrittenOff = false
             }
+            row.isExcused = !member.isAlive && (member.isDrained || row.isExcused)
             watchLease(member, &row, now: now)
             row.flaps.removeAll { now - $0 > settings.flapMilliseconds }
             row.lapses.removeAll { now - $0 > settings.flapMilliseconds }
@@ -90,6 +95,7 @@ struct MemberWatch: Sendable {
     }
 
     private mutating func brakeIfManyDied(now: Int64) {
+        let rows = rows.filter { !$0.value.isExcused }
         let died = rows.values.filter { row in
             !row.isAlive && !row.isWrittenOff && row.since.map { now - $0 <= settings.brakeWindowMilliseconds } ?? false
         }

@@ -7,6 +7,7 @@ struct ScanKey: Hashable {
     var abilities: [NodeID: Situation.Ability]
     var candidates: [PlacementPlan.Candidate]
     var replicas: Int
+    var isPaused: Bool = false
 }
 
 /// Cached scan results: shards that can be skipped until their entry or the members change.
@@ -14,15 +15,20 @@ struct ScanMemory: Sendable {
     private var abilities: [NodeID: Situation.Ability] = [:]
     private var candidates: [PlacementPlan.Candidate] = []
     private var replicas = 0
+    private var isPaused: Bool = false
     /// Epochs at which shards were as they should be; 0: not known.
     private var calm = [UInt64](repeating: 0, count: Placement.entryCount)
     /// Epochs at which shards needed new copies but no further move was allowed.
     private var deferred = [UInt64](repeating: 0, count: Placement.entryCount)
 
-    /// Clears the cache when the members or the number of replicas have changed.
+    /// Clears the cache when the members, the number of replicas or the pause have changed.
     mutating func follow(_ key: ScanKey) {
-        guard key.abilities != abilities || key.candidates != candidates || key.replicas != replicas else { return }
+        guard
+            key.abilities != abilities || key.candidates != candidates || key.replicas != replicas
+                || key.isPaused != isPaused
+        else { return }
         self = ScanMemory()
+        isPaused = key.isPaused
         (abilities, candidates, replicas) = (key.abilities, key.candidates, key.replicas)
     }
 

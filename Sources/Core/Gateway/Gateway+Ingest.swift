@@ -197,7 +197,7 @@ extension Gateway {
         case .nodeStatus(let query) where !query.mayNeedAnother:
             effects.append(.document(query, for: session.connection))
         case .hello, .get, .status, .register, .unregister, .activity, .forget, .channel, .recover, .remove, .reload,
-            .nodeStatus, .devices:
+            .placement, .nodeStatus, .devices:
             self.request(request, session, core, now: now)
         }
     }
@@ -285,7 +285,7 @@ extension ProducerMessage {
         case .publish, .batch, .register, .unregister, .forget: true
         case .devices(let request): !request.isReadOnly
         case .channel(let request): request.action == .create || request.action == .delete
-        case .hello, .get, .status, .activity, .recover, .remove, .reload, .ping, .bye, .nodeStatus: false
+        case .hello, .get, .status, .activity, .recover, .remove, .reload, .placement, .ping, .bye, .nodeStatus: false
         }
     }
 }

@@ -31,7 +31,12 @@ extension Gateway {
 
     private func way(of query: DocumentQuery, _ core: NodeCore, now: Moment) -> Routing {
         if let name = query.name { return core.routeLook(name, now: now) }
-        guard let node = query.node, node != settings.node else { return .here }
+        return way(toNode: query.node, core)
+    }
+
+    /// The route to a member by its name; nil means this node.
+    func way(toNode node: String?, _ core: NodeCore) -> Routing {
+        guard let node, node != settings.node else { return .here }
         guard let member = core.member(named: node), core.member(member.id)?.state == .alive else {
             return .nowhere(Fault(.noAnswer, "\(node) is not responding"))
         }

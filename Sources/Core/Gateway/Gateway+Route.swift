@@ -149,8 +149,8 @@ extension Gateway {
         case .channel(let channel): carry(request, channel, app, call, core, now: now)
         case .devices(let devices): carry(devices: devices, app, call, core, now: now)
         case .recover, .remove: decide(request, call, core, now: now)
-        case .reload(let reload):
-            effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
+        case .reload(let reload): carry(reload: reload, call, core, now: now)
+        case .placement(let placement): carry(placement: placement, call, core, now: now)
         case .nodeStatus(let query): look(query, call, core, now: now)
         case .hello, .publish, .batch, .ping, .bye:
             finish(pending(request.sequence, .get, call), .nack(Nack(.unknownCommand, sequence: request.sequence)))
@@ -353,7 +353,7 @@ extension ProducerMessage {
         case .channel(let channel): Array(channel.app.utf8)[...]
         case .devices(let request): request.transfer == nil ? Array(request.app.utf8)[...] : nil
         case .publish(let publish): publish.target.name.appBytes
-        case .recover, .remove, .reload, .hello, .batch, .ping, .bye, .nodeStatus: nil
+        case .recover, .remove, .reload, .placement, .hello, .batch, .ping, .bye, .nodeStatus: nil
         }
     }
 }

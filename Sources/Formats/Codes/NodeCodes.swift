@@ -19,7 +19,7 @@ extension Code {
     /// Only who does not answer can be removed from outside.
     public static let memberLives = Code(
         "CRL-N204", "member-lives", "The member is running, or was a few seconds ago.",
-        "Send SIGUSR1 to remove a running node without data loss. If it has just stopped, retry in a few seconds.",
+        "Run carillon node drain and stop the node first. If it has just stopped, retry in a few seconds.",
         retryable: true, exit: .temporary)
     /// Removing it would make a loss final.
     public static let memberNeeded = Code(
@@ -40,9 +40,25 @@ extension Code {
         "Keep its data directory. Restart it, and send SIGUSR1 again once carillon status reports healthy.",
         exit: .temporary)
 
+    /// A drain or a change of weight could not be completed.
+    public static let placementRefused: Code = Code(
+        "CRL-N209", "placement-refused", "The shards cannot be moved as requested.",
+        "Nothing was changed. Fix the cause and repeat the command.")
+    /// A command stopped waiting for shards to move.
+    public static let movesUnfinished: Code = Code(
+        "CRL-N210", "moves-unfinished", "The shards have not finished moving.",
+        "Run carillon rebalance to see the progress. A timeout does not stop the moves.", retryable: true,
+        exit: .temporary)
+
+    /// `--url` does not lead to a node's HTTP API.
+    public static let urlUnusable: Code = Code(
+        "CRL-N211", "url-unusable", "The cluster cannot be reached at this URL.",
+        "Use the address of the HTTP API of version 0.3 or later. For a private certificate authority, pass --ca-file.",
+        exit: .config)
+
     /// Area N, beginning with 200: what a node may say beside its core.
     static let nodeCodes: [Code] = [
         unknownNode, noRandomness, clusterNotMade, unknownMember, memberLives, memberNeeded, nothingToRecover,
-        clusterLives, notLeft,
+        clusterLives, notLeft, placementRefused, movesUnfinished, urlUnusable,
     ]
 }

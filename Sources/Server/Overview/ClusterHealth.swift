@@ -11,6 +11,7 @@ public struct ClusterHealth: Sendable {
     public private(set) var troubles: [Trouble] = []
     /// Which nodes may be stopped now.
     public let stops: SafeStops
+    package let rebalance: RebalanceState
 
     /// What makes the cluster unhealthy, a sentence each; empty when it is well.
     public var reasons: [String] { troubles.filter(\.code.isUnhealthy).map(\.text) }
@@ -36,6 +37,9 @@ public struct ClusterHealth: Sendable {
     /// Judges the nodes' status documents.
     public init(_ answers: [NodeAnswer]) {
         stops = SafeStops(answers)
+        rebalance = RebalanceState(answers.compactMap(\.document))
+        let spare = rebalance.spare
+        let answers = answers.filter { !spare.contains($0.name) || $0.document?["phase"]?.string == "running" }
         if answers.isEmpty { add(Trouble(.nodeSilent, about: "", "no node has been queried yet")) }
         let silent = answers.compactMap { answer -> String? in
             guard case .failure(let fault) = answer.result else { return nil }
@@ -261,12 +265,13 @@ public struct ClusterHealth: Sendable {
                 }
             }
         }
-        let unlisted = Self.unlisted(answers)
+        let unlisted = Self.unlisted(answers).filter { !rebalance.spare.contains($0) }
         for name in unlisted {
             let text = "\(name) is a cluster member, but was not queried because it is not in your cluster.toml"
             add(Trouble(.nodeUnlisted, about: name, text))
         }
-        if owned < total, silent.isEmpty, unlisted.isEmpty,
+        // Nodes respond at different moments, so a moving shard may be in neither owner's count.
+        if owned < total, silent.isEmpty, unlisted.isEmpty, !rebalance.hasRecentMoves,
             !troubles.contains(where: { Self.beforeShards.contains($0.code) })
         {
             add(Trouble(.shardsUnserved, about: "", "\(total - owned) of \(total) shards have no active owner"))
@@ -296,7 +301,7 @@ public struct ClusterHealth: Sendable {
         }
         for stop in stops.notSafe {
             switch stop.why {
-            case .copies where wanted < 3: break
+            case .copies where wanted < 3 || rebalance.isSwitching: break
             case .copies(let shards):
                 let text = "without \(stop.node), \(shards) shards would have too few replicas"
                 add(Trouble(.copiesMissing, about: stop.node, text))

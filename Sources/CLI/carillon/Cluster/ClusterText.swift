@@ -33,6 +33,7 @@ struct ClusterText {
             let isStuck = health.troubles.contains { $0.code == .shardsStuck }
             parts.append("\(active) of \(total) shards \(isStuck ? "owned" : "served")")
         }
+        if let note = health.rebalance.summary { parts.append(note) }
         return "\(name): " + parts.joined(separator: ", ")
     }
 
@@ -140,7 +141,8 @@ struct ClusterText {
         func time(_ value: JSONValue?) -> Table.Cell {
             .init(value?.integer.map { Humanised.duration(milliseconds: $0) } ?? "")
         }
-        let phase = document["phase"]?.string ?? ""
+        var phase = document["phase"]?.string ?? ""
+        if phase == "running" { phase = health.rebalance.drainState(of: answer.name) ?? phase }
         return [
             .init(answer.name), .init(phase, phase == "running" ? .green : .yellow),
             .init(MemberText.role(answer.name, own, cluster)),

@@ -124,11 +124,14 @@ enum MemberText {
         func number(_ name: String) -> Table.Cell { .init(member[name]?.integer.map(String.init) ?? "") }
         let state = text("state")
         let isDraining = member["is_draining"]?.bool == true
+        let isDrained = member["is_drained"]?.bool == true
+        let drain: String =
+            isDrained && member["copies"]?.integer == 0 ? ", drained" : isDrained || isDraining ? ", draining" : ""
         let isCutOff = member["is_cut_off"]?.bool == true
         let disk = member["disk"]?.string ?? "ok"
         let flaps = flapping[text("name")] != nil
         let words =
-            state + (isDraining ? ", draining" : "") + (isCutOff ? ", no APNs" : "")
+            state + drain + (isCutOff ? ", no APNs" : "")
             + (member["is_stranded"]?.bool == true ? ", stranded" : "")
             + (disk == "ok" ? "" : ", disk \(disk)") + (flaps ? ", flapping" : "")
         let clock = member["clock_offset_ms"]?.integer.map { ($0 > 0 ? "+" : "") + "\($0) ms" } ?? ""

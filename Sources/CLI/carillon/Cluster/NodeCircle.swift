@@ -2,6 +2,7 @@ internal import CarillonClient
 internal import Codes
 internal import Configuration
 internal import LiveActivity
+internal import Loops
 internal import Overview
 internal import Terminal
 internal import Wire
@@ -14,12 +15,46 @@ final class NodeCircle: Sendable {
     /// How long a node's port may refuse connections before the node counts as stopped, in milliseconds.
     private static let absentMilliseconds: Int64 = 500
 
-    private let members: [(name: String, client: Result<CarillonProducer, Fault>)]
+    private typealias Link = (name: String, client: Result<CarillonProducer, Fault>)
+    /// The cluster's members, and a client whose node relays requests to them.
+    private typealias Relay = (roster: Roster, client: CarillonProducer)
+
+    /// The least timeout for `--url`, which may need a TLS handshake over a long distance.
+    private static let remoteMilliseconds: Int64 = 2000
+
+    private let members: [Link]
+    /// Set if all members are reached through one URL.
+    private let entrance: (url: String, client: CarillonProducer)?
+    /// Whether to query the cluster's other members too, by relay.
+    private let discovers: Bool
+    private let relay: Lock<Relay?> = Lock(nil)
+
+    /// The cluster's members as of the last query; nil if they are unknown.
+    var roster: Roster? { relay.withLock { $0?.roster } }
+
+    /// Reaches all members, or the one that the command line names, by `--url` or by the configuration.
+    convenience init(
+        _ program: Program, _ invocation: Invocation, patience: Int64 = .max, asksAll: Bool = false
+    ) throws(Fault) {
+        let only = asksAll ? nil : invocation.text("node")
+        guard let remote = try RemoteCluster(program, invocation) else {
+            let discovers = asksAll || only == nil && invocation.text("endpoint") == nil
+            try self.init(configured: program, invocation, patience: patience, asksAll: asksAll, discovers: discovers)
+            return
+        }
+        let timeout = min(Reach(invocation).timeoutMilliseconds, max(patience, Self.remoteMilliseconds))
+        let client = remote.client(timeoutMilliseconds: timeout)
+        if let only {
+            self.init(links: [(only, .success(client.relaying(to: only)))], discovers: false)
+        } else {
+            self.init(links: [], entrance: (remote.url, client), discovers: true)
+        }
+    }
 
     /// Connects to every node that the command line or the configuration names. `patience` caps `--timeout`, in
     /// milliseconds. With `asksAll`, every configured node is asked even if `--node` or `--endpoint` names one.
     convenience init(
-        _ program: Program, _ invocation: Invocation, patience: Int64 = .max, asksAll: Bool = false
+        configured program: Program, _ invocation: Invocation, patience: Int64, asksAll: Bool, discovers: Bool = false
     ) throws(Fault) {
         let settings = try program.settingsToAsk()
         var reach = Reach(invocation)
@@ -37,7 +72,7 @@ final class NodeCircle: Sendable {
             }
             members.append((node.name, connection))
         }
-        self.init(connections: members)
+        self.init(connections: members, discovers: discovers)
     }
 
     /// Connects to nodes.
@@ -45,39 +80,87 @@ final class NodeCircle: Sendable {
         self.init(connections: members.map { ($0.name, .success($0.connection)) })
     }
 
-    private init(connections: [(name: String, connection: Result<CarillonClient.ProducerSettings, Fault>)]) {
-        members = connections.map { member in
+    private convenience init(
+        connections: [(name: String, connection: Result<CarillonClient.ProducerSettings, Fault>)],
+        discovers: Bool = false
+    ) {
+        let links: [Link] = connections.map { member in
             (member.name, Result { () throws(Fault) in try CarillonProducer(try member.connection.get()) })
         }
+        self.init(links: links, discovers: discovers)
+    }
+
+    private init(links: [Link], entrance: (url: String, client: CarillonProducer)? = nil, discovers: Bool) {
+        members = links
+        self.entrance = entrance
+        self.discovers = discovers
     }
 
     /// Queries all nodes except `others` in parallel and waits for each answer or timeout. The results are in the order
-    /// of the configuration.
+    /// of the configuration, followed by the members that it does not list.
     func ask(_ subject: DocumentQuery.Subject, except others: [String] = []) -> [NodeAnswer] {
-        ask(except: others) { client throws(Refusal) in try await client.document(subject) }
+        ask(except: others, isStatus: subject == .status) { client throws(Refusal) in try await client.document(subject)
+        }
     }
 
     /// Asks all nodes for their status. A node without descriptors leaves a new connection waiting but keeps those to
     /// its peers, so one that lets the time run out is asked again through a node that has answered.
     func askStatus() -> [NodeAnswer] {
         var answers = ask(.status)
-        guard let relay = answers.first(where: { $0.document != nil })?.name else { return answers }
-        let others = members.map(\.name).filter { $0 != relay }
-        for (index, answer) in answers.enumerated() {
+        guard let relay = responder(among: answers)?.link else { return answers }
+        for (index, answer) in answers.enumerated() where members.contains(where: { $0.name == answer.name }) {
             // A refusing port or a failed look-up gives another detail. Such a node must not hold the command up.
             guard case .failure(let fault) = answer.result,
                 fault == Fault(.noAnswer) || fault == Refusal.lookUpPending.fault
             else { continue }
             let name = answer.name
-            let again = ask(except: others) { client throws(Refusal) in try await client.document(.status, of: name) }
+            let again = Self.wait(for: [relay]) { client throws(Refusal) in try await client.document(.status, of: name)
+            }
             answers[index].relayed = again.first?.document
         }
         return answers
     }
 
     /// The same as `ask` for another request that is answered by a document.
-    func ask(except others: [String] = [], _ question: @escaping Question) -> [NodeAnswer] {
-        let members = members.filter { !others.contains($0.name) }
+    func ask(except others: [String] = [], isStatus: Bool = false, _ question: @escaping Question) -> [NodeAnswer] {
+        let direct = Self.wait(for: members.filter { !others.contains($0.name) }, question)
+        guard discovers else { return direct }
+        if isStatus || roster == nil, let failure = discover(direct, isStatus: isStatus) { return [failure] }
+        guard let (roster, client) = relay.withLock({ $0 }) else { return direct }
+        let known = others + members.map(\.name)
+        // A dead, empty member that was deleted from cluster.toml is only worth a warning.
+        let expected = roster.names.filter {
+            entrance != nil || roster.reachable.contains($0) || roster.holders.contains($0)
+        }
+        let links = expected.filter { !known.contains($0) }.map { name -> Link in
+            (name, roster.reachable.contains(name) ? .success(client.relaying(to: name)) : .failure(Fault(.noAnswer)))
+        }
+        return direct.filter { $0.document != nil || !roster.retired.contains($0.name) }
+            + Self.wait(for: links, question)
+    }
+
+    /// Reads the roster from the URL, or from a node that has just responded. Returns the URL's failure, if any.
+    private func discover(_ answers: [NodeAnswer], isStatus: Bool) -> NodeAnswer? {
+        relay.withLock { $0 = nil }
+        let responder = responder(among: answers)
+        let remote: Link? = entrance.map { ($0.url, .success($0.client)) }
+        guard let link = remote ?? responder?.link, case .success(let client) = link.client else { return nil }
+        var status = isStatus ? responder?.answer : nil
+        if status == nil {
+            status = Self.wait(for: [link]) { client throws(Refusal) in try await client.nodeStatus() }.first
+        }
+        guard let roster = status?.document.flatMap(Roster.init) else { return remote == nil ? nil : status }
+        relay.withLock { $0 = (roster, client) }
+        return nil
+    }
+
+    /// The first directly connected node that has responded.
+    private func responder(among answers: [NodeAnswer]) -> (link: Link, answer: NodeAnswer)? {
+        guard let answer = answers.first(where: { $0.document != nil }) else { return nil }
+        return members.first { $0.name == answer.name }.map { ($0, answer) }
+    }
+
+    private static func wait(for members: [Link], _ question: @escaping Question) -> [NodeAnswer] {
         let answers = Waiting.result { () async throws(Refusal) -> [NodeAnswer] in
             await Self.ask(members, question)
         }

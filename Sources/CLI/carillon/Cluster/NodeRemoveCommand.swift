@@ -9,11 +9,11 @@ internal import Wire
 /// `carillon node remove`: removes a dead node from the cluster permanently.
 enum NodeRemoveCommand {
     static let command = Command(
-        "node remove", "Remove a permanently failed node from the cluster.",
+        "node remove", "Remove a drained or permanently failed node from the cluster.",
         details: """
             The node loses its vote, and its replicas are rebuilt on other nodes immediately. Afterwards, delete its \
             section from cluster.toml and, if it was a voter, list another one. You do not need this command to \
-            replace a node under the same name. To remove a running node without data loss, send it SIGUSR1.
+            replace a node under the same name. To remove a running node without data loss, drain and stop it first.
             """,
         arguments: [CommandArgument("NAME", "Node name, as listed by carillon members.")],
         options: [

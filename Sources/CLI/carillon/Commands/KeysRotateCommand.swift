@@ -23,7 +23,7 @@ enum KeysRotateCommand {
             .flag("finish", "Revoke the old key."),
             .flag("take-back", "Cancel the rotation and revoke the new key."),
             .flag("force", "Revoke the key even if it is in use or a node is not responding."),
-        ] + Program.askingOptions,
+        ] + Program.directOptions,
         examples: [
             CommandExample("carillon keys rotate scores", "Starts a rotation, or lists its remaining steps."),
             CommandExample("carillon keys rotate scores --finish", "Revokes the old key if it is unused."),
@@ -58,7 +58,7 @@ enum KeysRotateCommand {
             name: invocation.argument("NAME") ?? "", role: role.rawValue, former: former.description,
             next: keys[1].description, publicFile: files.nextPublicPath, secretFile: files.nextSecretPath)
         // Use a short timeout, so that a silent node does not use up the time the others have to read the new file.
-        let circle = try NodeCircle(program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
+        let circle = try NodeCircle(configured: program, invocation, patience: isNew ? 1000 : .max, asksAll: true)
         look(&change, circle, until: isNew ? \.isKnownEverywhere : ends ? \.isDone : nil)
         if ends { return try finish(change, files, program, isForced: invocation.flag("force")) }
         if takesBack { return try takeBack(change, files, program, isForced: invocation.flag("force")) }

@@ -2,7 +2,9 @@ internal import CarillonClient
 internal import Codes
 internal import LiveActivity
 internal import Node
+internal import Overview
 internal import Terminal
+internal import Wire
 
 /// `carillon metrics`: a node's figures as Prometheus text, with the names that its probes leave out.
 enum MetricsCommand {
@@ -10,7 +12,7 @@ enum MetricsCommand {
         "metrics", "Print a node's metrics in the Prometheus text format.",
         details: """
             Prints the same metrics as `/metrics` on the probe port, plus the app, producer and node names that \
-            require authentication. Counters reset when the node restarts. Queries the first configured node unless \
+            require authentication. Counters reset when the node restarts. Queries the first node unless \
             you pass --node. `carillon_cluster_ping_seconds` measures control plane latency: a p99 above 50 ms \
             indicates an overloaded host or network.
             """,
@@ -23,17 +25,28 @@ enum MetricsCommand {
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let settings = try program.settingsToAsk()
-        // Always ask the same node; counters would jump if different nodes answered.
-        let node = Array(try program.nodes(settings, invocation).prefix(1))
-        let bytes = try program.ask(try program.connection(settings, Reach(invocation), node)) {
-            client throws(Refusal) in
-            try await client.nodeStatus()
-        }
+        let bytes = try status(program, invocation)
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
             throw Fault(.malformed, "the node's status is not valid JSON")
         }
         program.console.write(NodeMetrics.text(document, withNames: true))
         return .success
+    }
+
+    private static func status(_ program: Program, _ invocation: Invocation) throws(Fault) -> [UInt8] {
+        if try RemoteCluster(program, invocation) != nil {
+            return try program.ask(invocation) { client throws(Refusal) in
+                if let node = invocation.text("node") { return try await client.document(.status, of: node) }
+                let status = NodeAnswer.read(try await client.nodeStatus())
+                return try await client.document(.status, of: (try? status.get()).flatMap(Roster.init)?.names.first)
+            }
+        }
+        let settings = try program.settingsToAsk()
+        // Always ask the same node; counters would jump if different nodes answered.
+        let node = Array(try program.nodes(settings, invocation).prefix(1))
+        return try program.ask(try program.connection(settings, Reach(invocation), node)) {
+            client throws(Refusal) in
+            try await client.nodeStatus()
+        }
     }
 }

@@ -12,7 +12,7 @@ enum StatusCommand {
     static let command = Command(
         "status", "Show the health of the cluster or of one node.",
         details: """
-            Queries all configured nodes, and reports problems, their remedies and the nodes that are safe to stop. A \
+            Queries all nodes, and reports problems, their remedies and the nodes that are safe to stop. A \
             cluster is healthy when all nodes respond, all shards are served and fully replicated, all voters are \
             available, and no update has been pending for more than 15 s, except on a few failing devices. With three \
             voters and three replicas, a healthy cluster tolerates one node failure. To test APNs credentials before \
@@ -38,14 +38,7 @@ enum StatusCommand {
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let toStop = invocation.text("may-stop")
-        if let toStop, try program.settingsToAsk().node(toStop) == nil {
-            throw Fault(.unknownNode, "no section [node.\(Printable.text(toStop))]", at: "--may-stop")
-        }
         let zone = invocation.text("may-stop-zone")
-        let inZone = zone == nil ? [] : try program.settingsToAsk().nodes.filter { $0.zone == zone }.map(\.name)
-        if let zone, zone.isEmpty || inZone.isEmpty {
-            throw Fault(.badOptionValue, "no node is in zone '\(Printable.text(zone))'", at: "--may-stop-zone")
-        }
         if zone != nil, toStop != nil {
             throw Fault(.badOptionValue, "cannot be combined with --may-stop", at: "--may-stop-zone")
         }
@@ -55,6 +48,7 @@ enum StatusCommand {
         let judgesCluster = invocation.flag("watch") || invocation.flag("exit-when-healthy") || toStop ?? zone != nil
         let circle = try NodeCircle(program, invocation, patience: patience, asksAll: judgesCluster)
         defer { circle.close() }
+        let inZone = toStop ?? zone == nil ? [] : try checkStopOptions(program, invocation, circle)
         if judgesCluster { return try StatusWatch(program, invocation, circle, inZone: inZone).run() }
         let answers = circle.askStatus()
         let documents = try answers.documents()
@@ -71,6 +65,34 @@ enum StatusCommand {
             if answers.count == 1 { program.console.write("\n" + StatusText.table(documents[0]).text(wide: isWide)) }
         }
         return text.health.isHealthy ? .success : .unhealthy
+    }
+
+    /// Checks that the node or zone to stop exists. Returns the nodes of the zone.
+    private static func checkStopOptions(_ program: Program, _ invocation: Invocation, _ circle: NodeCircle)
+        throws(Fault) -> [String]
+    {
+        let isRemote = try RemoteCluster(program, invocation) != nil
+        var nodes: [(name: String, zone: String)] =
+            isRemote ? [] : try program.settingsToAsk().nodes.map { ($0.name, $0.zone) }
+        let answers = circle.ask(.status)
+        if isRemote { _ = try answers.documents() }
+        let roster = circle.roster
+        for name in roster?.names ?? [] where !nodes.contains(where: { $0.name == name }) {
+            nodes.append((name, roster?.zones[name] ?? ""))
+        }
+        let retired = roster?.retired ?? []
+        if let name = invocation.text("may-stop"), !retired.contains(name), !nodes.contains(where: { $0.name == name })
+        {
+            let shown = Printable.text(name)
+            if isRemote { throw Fault(.unknownMember, "\(shown) is not a member of the cluster", at: "--may-stop") }
+            throw Fault(.unknownNode, "no section [node.\(shown)]", at: "--may-stop")
+        }
+        guard let zone = invocation.text("may-stop-zone") else { return [] }
+        let inZone = nodes.filter { $0.zone == zone && !retired.contains($0.name) }.map(\.name)
+        guard !zone.isEmpty, !inZone.isEmpty else {
+            throw Fault(.badOptionValue, "no node is in zone '\(Printable.text(zone))'", at: "--may-stop-zone")
+        }
+        return inZone
     }
 
     private static func showNode(_ document: JSONValue, _ program: Program) -> ExitStatus {
@@ -125,7 +147,7 @@ private final class StatusWatch {
     private let withinMilliseconds: Int64
     private let screen: Screen
     private var shown = ""
-    /// Consecutive healthy polls required, because a cluster looks healthy briefly between two rebalancing steps.
+    /// Consecutive healthy polls without a switching shard that are required, since rebalancing has brief gaps.
     private static let looksMin = 5
     private var looks = 0
 
@@ -148,10 +170,11 @@ private final class StatusWatch {
             // The first sign of trouble is shown without waiting for a second opinion.
             let answers = looks > 0 ? circle.ask(.status) : circle.askStatus()
             let text = ClusterText(answers)
+            let safe: [String] = text.health.stops.safe + text.health.rebalance.spare
             let isWell =
-                text.health.isHealthy && toStop.map(text.health.stops.safe.contains) ?? true
+                text.health.isHealthy && toStop.map(safe.contains) ?? true
                 && zone.map { text.health.stops.safeZones[$0] == Set(inZone) } ?? true
-            looks = isWell ? looks + 1 : 0
+            looks = isWell && !text.health.rebalance.isSwitching ? looks + 1 : 0
             // No waiting makes the only node safe to stop.
             let givesUp = toStop ?? zone != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
             let isOver = endsWhenHealthy && (looks >= Self.looksMin || givesUp)

@@ -29,7 +29,10 @@ struct Reach {
 /// How a command reaches nodes: which endpoint, as whom.
 extension Program {
     /// Options of every command that asks a node.
-    static let askingOptions: [CommandOption] = [
+    static let askingOptions: [CommandOption] = RemoteCluster.options + directOptions
+
+    /// Options for connecting over ZeroMQ.
+    static let directOptions: [CommandOption] = [
         .text("node", "NAME", "Node to connect to. Defaults to any node that responds.")
             .variable("CARILLON_NODE"),
         .text("endpoint", "ENDPOINT", "Address to connect to, instead of the node's configured address.")
@@ -47,8 +50,17 @@ extension Program {
     func ask<Answer: Sendable>(
         _ invocation: Invocation, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
     ) throws(Fault) -> Answer {
+        try ask(try client(invocation), body)
+    }
+
+    /// A client for any node, by `--url` or by the configuration.
+    func client(_ invocation: Invocation) throws(Fault) -> CarillonProducer {
+        let reach = Reach(invocation)
+        if let remote = try RemoteCluster(self, invocation) {
+            return remote.client(timeoutMilliseconds: reach.timeoutMilliseconds)
+        }
         let settings = try settingsToAsk()
-        return try ask(try connection(settings, Reach(invocation), try nodes(settings, invocation)), body)
+        return try CarillonProducer(try connection(settings, reach, try nodes(settings, invocation)))
     }
 
     /// Asks over a connection and waits for what `body` returns.
@@ -56,7 +68,13 @@ extension Program {
         _ connection: CarillonClient.ProducerSettings,
         _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
     ) throws(Fault) -> Answer {
-        let client = try CarillonProducer(connection)
+        try ask(try CarillonProducer(connection), body)
+    }
+
+    /// Waits for what `body` returns, and closes the client.
+    func ask<Answer: Sendable>(
+        _ client: CarillonProducer, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
+    ) throws(Fault) -> Answer {
         let result = Waiting.result { () async throws(Refusal) in
             let answer = await Result(catching: { () async throws(Refusal) in try await body(client) })
             await client.close(flushMilliseconds: 1000)

@@ -70,7 +70,7 @@ struct Program {
 
     /// Variables beginning with CARILLON_ that tools beside the command read.
     private static let ownVariables: Set<String> = [
-        "CARILLON_BINARY", "CARILLON_BENCHMARKS", "CARILLON_SEED", "CARILLON_UPDATE_DOCS",
+        "CARILLON_BINARY", "CARILLON_BENCHMARKS", "CARILLON_SEED", "CARILLON_UPDATE_DOCS", RemoteCluster.tokenVariable,
     ]
 
     /// A log on standard error as configured; stop the writer at the end.

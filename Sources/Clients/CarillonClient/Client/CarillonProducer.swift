@@ -16,7 +16,11 @@ public import Wire
 public final class CarillonProducer: Sendable {
     private let settings: ProducerSettings
     private let shared: ClientShared
-    private let thread: LoopThread
+    private let thread: LoopThread?
+    private let transport: Transport?
+
+    /// Sends one request and returns its response, in place of a ZeroMQ session.
+    package typealias Transport = @Sendable (ProducerMessage) async throws(Refusal) -> GatewayMessage
 
     /// Starts connecting. Throws when an endpoint cannot be parsed or a node with a server key is named without a
     /// certificate, and `out-of-resources` when the process has too few descriptors or threads left.
@@ -49,11 +53,21 @@ public final class CarillonProducer: Sendable {
         self.settings = settings
         self.shared = shared
         self.thread = thread
+        transport = nil
+    }
+
+    /// A client without a session. It takes no batches through `submit` and gets no receipts.
+    package init(transport: @escaping Transport) {
+        settings = ProducerSettings(nodes: [])
+        shared = ClientShared(settings, wakeup: Wakeup(), onResults: nil)
+        shared.end(ProducerStatistics())
+        thread = nil
+        self.transport = transport
     }
 
     deinit {
         shared.end(by: 0)
-        if !thread.isCurrent { thread.join() }
+        if let thread, !thread.isCurrent { thread.join() }
     }
 
     /// The node's `ready` message for the latest session; nil before the first session.
@@ -70,6 +84,11 @@ public final class CarillonProducer: Sendable {
 
     /// Publishes one event and waits for its answer.
     public func publish(_ event: Publish) async throws(Refusal) -> Ack {
+        if let transport {
+            let answer = try await transport(.publish(event))
+            guard case .ack(let ack) = answer else { throw unexpected(answer) }
+            return ack
+        }
         let deadline = deadline()
         let result = await withCheckedContinuation { continuation in
             let waiter = shared.waiters.add(publish: continuation)
@@ -97,6 +116,7 @@ public final class CarillonProducer: Sendable {
     /// Sends a request and waits for its answer; `make` builds it with its number. A cancelled task gets
     /// `no-answer` at once. Its request goes on, so that a sign-out is not lost with the task that began it.
     func ask(_ make: @escaping @Sendable (Int64) -> ProducerMessage) async throws(Refusal) -> GatewayMessage {
+        if let transport { return try await transport(make(1)) }
         let deadline = deadline()
         let number = Lock<UInt64?>(nil)
         let result = await withTaskCancellationHandler {

@@ -33,6 +33,8 @@ package enum Reply: Hashable, Sendable {
     case channels([ChannelSummary])
     /// Where APNs and the catalogue differ.
     indirect case compared(ChannelComparison)
+    /// The progress of rebalancing.
+    indirect case placement(PlacementReport)
     /// The operator's acceptance of data loss applies to these shards. Any others in the request are not stuck.
     case lossAccepted([StuckShard])
     /// The member is about to be removed.

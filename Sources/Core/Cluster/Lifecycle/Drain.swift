@@ -65,6 +65,11 @@ final class Drain {
         }
         owner.prepareToStop()
         lease.hurry()
+        // A node of configured weight 0 announces no stop, but an admin may have given it shards.
+        let assigned = log.state.members[me]?.override.weight ?? 0
+        if !isFinal, assigned > 0, membership.me.weight == 0, !membership.me.isLeaving {
+            membership.describe({ $0.weight = assigned }, now: now)
+        }
         membership.describe({ $0.drain(forGood: isFinal) }, now: now)
     }
 

@@ -19,6 +19,7 @@ final class Leadership {
     private let lease: LeaseKeeper
     private let health: HealthMonitor
     private let channels: ChannelService
+    private let placement: PlacementService
 
     /// How often a coordinator that cannot serve looks whether another voter should lead, in milliseconds.
     private static let resignMilliseconds: Int64 = 1_000
@@ -42,6 +43,7 @@ final class Leadership {
         self.lease = lease
         self.health = health
         self.channels = channels
+        placement = PlacementService(membership, log, outbox)
     }
 
     func join(_ coordinator: Coordinator) { self.coordinator = coordinator }
@@ -61,10 +63,14 @@ final class Leadership {
             lease.know(coordinator: consensus.leader, now: now.bootMilliseconds)
         }
         let term = consensus.isEstablished && !log.isLeftBehind ? consensus.term : nil
-        guard term != coordinatesTerm else { return }
+        guard term != coordinatesTerm else {
+            if let coordinator { placement.confirm(coordinator, now: now) }
+            return
+        }
         if coordinatesTerm != nil {
             coordinator?.end()
             channels.stepDown()
+            placement.stepDown()
         }
         coordinatesTerm = term
         guard let term else { return }
@@ -131,6 +137,11 @@ final class Leadership {
         }
         return coordinator.unsettledVoters(
             state: log.state, view: membership.rows, voters: consensus.voters, charter: charter, now: now)
+    }
+
+    func handle(_ request: PlacementRequest, for origin: UInt64, now: Moment) {
+        guard coordinatesTerm != nil, let coordinator else { return outbox.emit(ChannelDesk.moved(origin)) }
+        placement.handle(request, origin: origin, coordinator, now: now)
     }
 
     func acceptLoss(of shards: Set<UInt16>?, for origin: UInt64, now: Moment) {

@@ -153,6 +153,7 @@ final class LogApplier {
             if before.epoch != entry.epoch { handoff.cancel(shard) }
         }
         let isReplayed = log.state.members[me]?.generation != membership.me.incarnation.generation
+        if !isReplayed { handoff.notePlaced(shard, before: before, now: now.bootMilliseconds) }
         shards.place(
             shard, entry, keepsServing: owner.releases(shard), isReplayed: isReplayed, batch: outbox.disk.openBatch,
             now: now.bootMilliseconds)

@@ -19,6 +19,7 @@ final class Handoff {
     private let bridge: OwnerBridge
 
     private var handing: Handing = Handing()
+    private var moves: PlannedMoves = PlannedMoves()
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ owner: OwnerCore, _ membership: Membership, _ shards: ShardSet,
@@ -41,6 +42,16 @@ final class Handoff {
 
     /// Whether the shard is paused for its handoff.
     func contains(_ shard: UInt16) -> Bool { handing.contains(shard) }
+
+    /// Whether the shard is being handed off, or has just been moved as planned.
+    func isMoving(_ shard: UInt16, now: Int64) -> Bool { handing.contains(shard) || moves.contains(shard, now: now) }
+
+    func notePlaced(_ shard: UInt16, before: ShardEntry, now: Int64) {
+        let isOrderly = before.replicas.allSatisfy { node in
+            membership.row(node).map { $0.state == .alive && !$0.member.isDraining } ?? false
+        }
+        moves.note(shard, from: before, to: log.state.placement[shard], isOrderly: isOrderly, now: now)
+    }
 
     func cancel(_ shard: UInt16) { handing.forget(shard) }
 

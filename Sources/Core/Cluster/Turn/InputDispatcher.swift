@@ -47,6 +47,7 @@ final class InputDispatcher {
         case .acceptLoss(let origin, let shards): leadership.acceptLoss(of: shards, for: origin, now: now)
         case .remove(let origin, let name, let acceptsLoss):
             leadership.remove(named: name, acceptsLoss: acceptsLoss, for: origin, now: now)
+        case .placement(let origin, let request): leadership.handle(request, for: origin, now: now)
         case .drain(let isFinal): drain.beginDrain(isFinal: isFinal, now: now)
         case .reach(let reach): health.take(reach, now: now.bootMilliseconds)
         case .tick: break

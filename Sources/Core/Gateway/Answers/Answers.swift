@@ -35,6 +35,7 @@ extension GatewayMessage {
             self = .registered(
                 Registered(
                     sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed))
+        case .placement(let report): self = .nodeStatus(sequence: sequence, document: report.document)
         case .activity(let activity): self = .activity(ActivityReport(activity, sequence: sequence))
         case .channel, .channelDeleted, .channels, .compared: self = Self.channels(reply, to: request)
         case .transfer(let answer):

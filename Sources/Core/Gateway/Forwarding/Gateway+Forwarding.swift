@@ -80,7 +80,7 @@ extension Gateway {
             request.transfer?.shard(by: core.shard) ?? request.target.flatMap { core.shard(of: $0.name) }
                 ?? Shard.registry
         case .nodeStatus(let query): query.name.map { core.shard(of: $0) } ?? nil
-        case .publish, .channel, .recover, .remove, .reload, .hello, .batch, .ping, .bye: nil
+        case .publish, .channel, .recover, .remove, .reload, .placement, .hello, .batch, .ping, .bye: nil
         }
     }
 
@@ -231,7 +231,9 @@ extension Gateway {
             return rights.refusal(of: request) == nil
         // The caller's own node has checked the role, which is not forwarded.
         case .nodeStatus(let query): return query.mayNeedAnother
-        case .publish, .reload, .hello, .batch, .ping, .bye: return false
+        case .placement(let request): return request.action == .status || settings.access.isAdmin(forwarded: user)
+        case .reload(let reload): return reload.node != nil && settings.access.isAdmin(forwarded: user)
+        case .publish, .hello, .batch, .ping, .bye: return false
         }
     }
 

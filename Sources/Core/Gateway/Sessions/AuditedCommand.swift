@@ -27,6 +27,7 @@ extension ProducerMessage {
         case .recover, .remove, .forget, .reload: true
         case .channel(let channel): [.create, .delete, .discard, .restore].contains(channel.action)
         case .devices(let request) where request.transfer != nil: true
+        case .placement(let request): !request.isReadOnly
         case .register, .unregister: isAdmin
         case .devices(let request): isAdmin && !request.isReadOnly || request.action == .erase
         default: false

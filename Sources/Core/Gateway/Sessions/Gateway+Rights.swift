@@ -25,7 +25,7 @@ extension Gateway {
         case .channel(let channel): refusal(of: channel, session)
         case .devices(let request): refusal(ofDevices: request, session)
         // These need only the role's rights, which Ingest has checked.
-        case .recover, .remove, .reload, .nodeStatus: nil
+        case .recover, .remove, .reload, .placement, .nodeStatus: nil
         case .hello, .publish, .batch, .ping, .bye: Nack(.unknownCommand, sequence: request.sequence)
         }
     }

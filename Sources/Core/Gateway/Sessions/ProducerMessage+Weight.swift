@@ -8,6 +8,7 @@ extension ProducerMessage {
         case .nodeStatus(let query): query.weight
         // The coordinator looks through all channels of the app.
         case .channel: 500
+        case .placement: 2_500
         case .activity: 10
         case .publish(let publish): 1 + (publish.audience?.count ?? 0) / 10
         case .devices(let request):

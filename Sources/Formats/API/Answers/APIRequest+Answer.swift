@@ -6,6 +6,9 @@ public import Wire
 extension APIRequest {
     /// Converts a node's answer to an HTTP answer.
     public func answer(_ message: GatewayMessage) -> HTTPAnswer {
+        if hasEnvelope {
+            return HTTPAnswer(200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
+        }
         switch message {
         case .nack(var nack):
             if route.takesEventID, nack.field == "id" { nack.field = "Idempotency-Key" }

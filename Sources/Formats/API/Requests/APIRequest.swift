@@ -97,6 +97,8 @@ public struct APIRequest: Sendable {
             return .success(.answer(HTTPAnswer(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
         case .schema: return .success(.schema)
         case .budget: return .success(.budget)
+        case .envelope:
+            return Result { () throws(Refused) in .ask([.success(try unwrap(request.body, sequence: first))]) }
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
         case .changes: return target.map { .changes($0, after: request.header["last-event-id"] ?? "") }
         case .description: return .success(.answer(HTTPAnswer(200, Description.document)))
@@ -162,7 +164,7 @@ public struct APIRequest: Sendable {
         if let refusal = audience.write(into: &json) { return .failure(Refused(refusal)) }
         var frames = [ProducerProtocol.tag]
         switch route.body {
-        case .none, .lines, .source: break
+        case .none, .lines, .source, .envelope: break
         case .payload:
             guard let id = eventID(request) else {
                 let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
@@ -189,7 +191,7 @@ public struct APIRequest: Sendable {
         return key.count > 2 && key.hasPrefix("\"") && key.hasSuffix("\"") ? String(key.dropFirst().dropLast()) : key
     }
 
-    private func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
+    func read(_ frames: [[UInt8]]) -> Result<ProducerMessage, Refused> {
         ProducerMessage.decode(frames).mapError { fault in
             let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
             let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"

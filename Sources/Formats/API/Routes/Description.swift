@@ -1,4 +1,5 @@
 internal import LiveActivity
+internal import Wire
 
 /// The OpenAPI 3.1 document, generated from the route table so that the two cannot disagree.
 enum Description {
@@ -131,6 +132,7 @@ enum Description {
         case .members(let members): content("application/json", object(members))
         case .source: content("text/plain", ["type": "string", "description": "Swift source."])
         case .lines: batch
+        case .envelope: content(FrameEnvelope.contentType, ["type": "string", "format": "binary"])
         case .records(let members): records(object(members))
         }
     }
@@ -178,6 +180,7 @@ enum Description {
         let schema: JSONValue
         switch route.work {
         case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
+        case .envelope: (type, schema) = (FrameEnvelope.contentType, ["type": "string", "format": "binary"])
         case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
         case .command("publish", _): (type, schema) = ("application/json", acknowledgement)
         case .command, .lint, .schema, .description, .code, .budget:

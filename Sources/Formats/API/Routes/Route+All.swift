@@ -53,7 +53,7 @@ extension Route {
     ]
 
     /// All routes, in the order of the OpenAPI document.
-    static let all: [Route] = events + channels + activities + devices + administration + others
+    static let all: [Route] = events + channels + activities + devices + administration + placement + others
 
     private static let events: [Route] = [
         Route(
@@ -151,8 +151,11 @@ extension Route {
             .post, "/v1/members/{node}/remove", "Remove a permanently lost node", .command("member-remove"),
             query: [.flag("accept_loss", "Remove the node even if shards need its replicas.")]),
         Route(
-            .post, "/v1/reload", "Reload this node's configuration", .command("reload"),
-            query: [.flag("trial", "Dry run: report the changes without applying them.")]),
+            .post, "/v1/reload", "Reload a node's configuration", .command("reload"),
+            query: [
+                .flag("trial", "Dry run: report the changes without applying them."),
+                .text("node", 64, "Default: the node that receives the request."),
+            ]),
     ]
 
     private static let others: [Route] = [
@@ -169,6 +172,7 @@ extension Route {
         Route(
             .get, "/v1/events/{id}/trace", "Get this node's trace of an event",
             .command("node-status", ["what": "trace"])),
+        Route(.post, "/v1/requests", "Send one request of the producer protocol", .envelope, body: .envelope),
         Route(.get, "/v1/errors/{slug}", "Explain an error or warning code", .code),
         Route(.get, "/v1/openapi.json", "Get this OpenAPI document", .description),
     ]

@@ -1,3 +1,5 @@
+internal import Wire
+
 /// One endpoint of the HTTP API. The route table drives both request parsing and the OpenAPI document.
 struct Route: Sendable {
     enum Method: String, Sendable, CaseIterable {
@@ -20,6 +22,8 @@ struct Route: Sendable {
         case lines
         /// Swift source.
         case source
+        /// The frames of a protocol request.
+        case envelope
     }
 
     /// How the request is handled.
@@ -38,6 +42,8 @@ struct Route: Sendable {
         case changes
         /// The budgets of all nodes.
         case budget
+        /// Any request of the producer protocol, with its response in the same form.
+        case envelope
         /// The OpenAPI document.
         case description
         /// What a code means.
@@ -83,7 +89,7 @@ struct Route: Sendable {
     var isOpen: Bool {
         switch work {
         case .description, .code: true
-        case .command, .events, .lint, .schema, .receipts, .changes, .budget: false
+        case .command, .events, .lint, .schema, .receipts, .changes, .budget, .envelope: false
         }
     }
 
@@ -107,6 +113,7 @@ struct Route: Sendable {
         case .members: 4_096
         case .records: 64 << 20
         case .lines: 1_048_576
+        case .envelope: FrameEnvelope.bytesMax
         }
     }
 

@@ -110,7 +110,7 @@ public struct Coder {
     /// How many bytes have been read or written.
     @inlinable public var offset: Int { position }
 
-    @inlinable var remaining: Int { end - position }
+    @inlinable package var remaining: Int { end - position }
 
     /// Steps over `count` bytes and returns their offset; nil if they lie beyond the end.
     @inlinable @inline(__always)

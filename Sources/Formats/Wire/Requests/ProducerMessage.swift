@@ -32,6 +32,8 @@ public enum ProducerMessage: Hashable, Sendable {
     case recover(ShardRecovery)
     /// Admin: removes a member that will never return.
     case remove(MemberRemoval)
+    /// Reader or admin: reports on rebalancing. Admin: drains nodes, sets weights, pauses rebalancing.
+    indirect case placement(PlacementRequest)
     /// Admin: asks the node to read its configuration again.
     case reload(Reload)
     /// Changes or lists devices and topics, or registers many update tokens.
@@ -50,6 +52,7 @@ public enum ProducerMessage: Hashable, Sendable {
         case .register(let message), .unregister(let message): message.sequence
         case .channel(let message): message.sequence
         case .nodeStatus(let message): message.sequence
+        case .placement(let message): message.sequence
         case .recover(let message): message.sequence
         case .remove(let message): message.sequence
         case .reload(let message): message.sequence
@@ -109,6 +112,7 @@ extension ProducerMessage {
         case "ping": return .ping(sequence: try header.requireSequence())
         case "bye": return .bye(sequence: try header.requireSequence())
         case "node-status": return .nodeStatus(try DocumentQuery(&header))
+        case "placement": return .placement(try PlacementRequest(&header))
         case "shard-recover": return .recover(try ShardRecovery(&header))
         case "member-remove": return .remove(try MemberRemoval(&header))
         case "reload": return .reload(try Reload(&header))
@@ -149,6 +153,7 @@ extension ProducerMessage {
         case .ping(let sequence): return [tag, Self.bare("ping", sequence)]
         case .bye(let sequence): return [tag, Self.bare("bye", sequence)]
         case .nodeStatus(let message): return [tag, message.header()]
+        case .placement(let message): return [tag, message.header()]
         case .recover(let message): return [tag, message.header()]
         case .remove(let message): return [tag, message.header()]
         case .reload(let message): return [tag, message.header()]

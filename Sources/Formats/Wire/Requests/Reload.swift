@@ -7,6 +7,8 @@ public struct Reload: Hashable, Sendable, HeaderCoded {
     public var sequence: Int64
     /// Report what the reload would do, without applying it.
     public var isTrial: Bool
+    /// The node to reload; nil means the one that receives the request.
+    package var node: String?
 
     /// Makes the message; `CarillonProducer` sets the number itself.
     public init(sequence: Int64 = 0, isTrial: Bool = false) {
@@ -17,10 +19,12 @@ public struct Reload: Hashable, Sendable, HeaderCoded {
     init(_ header: inout HeaderReader) throws(WireFault) {
         sequence = try header.requireSequence()
         isTrial = try header.flag("trial")
+        node = try header.name("node", limit: Member.nameBytesMax).map { String(decoding: $0, as: UTF8.self) }
     }
 
     func write(_ header: inout HeaderWriter) {
         header.integer("seq", sequence)
         header.flag("trial", isTrial)
+        if let node { header.string("node", node) }
     }
 }

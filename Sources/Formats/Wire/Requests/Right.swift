@@ -17,6 +17,7 @@ extension ProducerMessage {
     public var right: Right {
         switch self {
         case .hello, .batch, .ping, .bye: .speak
+        case .placement(let request): request.action == .status ? .look : .administer
         case .nodeStatus: .look
         case .recover, .remove, .reload: .administer
         case .channel(let request):

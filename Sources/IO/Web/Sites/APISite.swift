@@ -203,7 +203,8 @@ final class APISite: HTTPHandler {
         }
         let now = Clock.wallMilliseconds()
         let order = work.call.order(exchange.request, first: lastNumber + 1, nowMilliseconds: now)
-        if let name = work.owner?.name {
+        // The budget would throttle the bulk uploads of admin commands.
+        if let name = work.owner?.name, !(work.call.hasEnvelope && work.owner?.role == "admin") {
             budget.charge(order, of: work.call, bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
         }
         switch order {

@@ -37,9 +37,24 @@ extension ProducerMessage {
         case .channel(let request):
             ("channel \(request.action.rawValue)", "\(request.app)/channel/\(request.channel)\(request.channelID)")
         case .nodeStatus: ("status", "")
+        case .placement(let request): request.whatAndAbout
         case .recover(let recovery): ("shard recover", recovery.shard.map { "shard \($0)" } ?? "all stuck shards")
         case .remove(let removal): ("node remove", removal.node)
         case .reload(let reload): ("reload", reload.isTrial ? "check" : "")
+        }
+    }
+}
+
+extension PlacementRequest {
+    fileprivate var whatAndAbout: (what: String, about: String) {
+        let names = nodes.joined(separator: " ")
+        return switch action {
+        case .status: ("rebalance", "")
+        case .drain: ("node drain", names)
+        case .resume: ("node resume", names)
+        case .weight, .resetWeight: ("node weight", "\(names) \(weight?.description ?? "default")")
+        case .pauseRebalancing: ("rebalance pause", "")
+        case .resumeRebalancing: ("rebalance resume", "")
         }
     }
 }

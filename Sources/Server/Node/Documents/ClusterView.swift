@@ -32,12 +32,16 @@ struct ClusterView {
     private(set) var epochMax: UInt64 = 0
     let rows: Int
     private var copies: CopyCount
+    private var rebalance: RebalanceView
+    /// Shards of this node that are not served because of a planned move.
+    private var inTransit: Int = 0
 
     init(_ core: NodeCore, _ settings: Settings, _ nodeName: String, now: Moment) {
         self.settings = settings
         self.nodeName = nodeName
         self.now = now
         rows = core.rowCount
+        rebalance = RebalanceView(core, now: now)
         copies = CopyCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
         for row in core.members where !row.member.zone.isEmpty { copies.zones[row.member.id] = row.member.zone }
         for shard in 0...Shard.registry { count(core, shard) }
@@ -48,6 +52,7 @@ struct ClusterView {
         if let owner = entry.owner { shares[owner, default: Share()].owned += 1 }
         for node in entry.replicas { shares[node, default: Share()].copies += 1 }
         epochMax = max(epochMax, entry.epoch)
+        let activeBefore = active
         switch ShardsDocument.State(core, shard) {
         case .elsewhere, .copy: break
         case .behind: behind += 1
@@ -60,14 +65,16 @@ struct ClusterView {
         }
         guard let owner = entry.owner, owner == core.id else { return }
         owned += 1
+        func isUp(_ node: NodeID) -> Bool { core.member(node)?.state == .alive && core.isPresent(node) }
+        let isMoving = core.isMoving(shard, now: now) && core.hasLease(now: now) && entry.replicas.allSatisfy(isUp)
+        if isMoving, active == activeBefore {
+            inTransit += 1
+            rebalance.isSwitching = true
+        }
         guard core.role(of: shard) == .owner(.active) else { return }
-        copies.add(
-            entry,
-            inStep: entry.replicas.filter { node in
-                node == owner
-                    || core.isInStep(shard, node) && core.member(node)?.state == .alive
-                        && core.isPresent(node)
-            })
+        let inStep = entry.replicas.filter { $0 == owner || core.isInStep(shard, $0) && isUp($0) }
+        if isMoving, inStep.count < entry.replicas.count || !entry.former.isEmpty { rebalance.isSwitching = true }
+        copies.add(entry, inStep: inStep, isMoving: isMoving)
     }
 
     /// The nodes that must meet to found the cluster. A lone voter first asks all nodes whether a cluster exists.
@@ -96,7 +103,8 @@ struct ClusterView {
                 roundTrip: core.roundTrip(to: row.member.id), clockOffset: core.clockOffset(of: row.member.id),
                 flapMilliseconds: core.flapPenalty(of: row.member.id, now: now))
         }
-        (facts.owned, facts.active) = (owned, active)
+        facts.members.removeAll { $0.name != nodeName && rebalance.spare.contains($0.name) }
+        (facts.owned, facts.active) = (owned - inTransit, active)
         facts.unsettledVoters = core.unsettledVoters(now: now).map { core.knownName(of: $0) ?? "\($0)" }
         if core.voters.count == 1, facts.members.count > 2, core.coordinatorID == core.id {
             facts.loneVoter = core.knownName(of: core.voters[0])
@@ -177,6 +185,7 @@ struct ClusterView {
         json.beginArray()
         for enrolled in core.state.present.prefix(Self.enrolledShown) { json.string(enrolled.member.name) }
         json.endArray()
+        rebalance.write(&json)
         json.member("is_single", settings.isClusterOfOne)
         let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)
         Figures.lease.write(left, &json)
@@ -197,7 +206,9 @@ struct ClusterView {
         json.member("id", "\(member.id)")
         json.member("state", row.state.name)
         json.member("zone", member.zone)
-        json.count("weight", member.weight)
+        let assigned = core.state.members[member.id]?.override
+        json.count("weight", assigned?.weight ?? member.weight)
+        json.member("is_drained", assigned?.isDrained ?? false)
         json.count("generation", member.incarnation.generation)
         if let release { json.member("version", release.description) }
         json.member("mesh_protocol", "\(MeshHeader.major).\(member.minor)")

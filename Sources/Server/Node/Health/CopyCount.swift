@@ -19,9 +19,10 @@ struct CopyCount {
     init(wanted: Int) { self.wanted = wanted }
 
     /// Counts a shard. `inStep` lists the replicas that have all its changes, including the owner.
-    mutating func add(_ entry: ShardEntry, inStep: [NodeID]) {
-        if inStep.count < wanted { short += 1 }
-        for node in entry.replicas where !inStep.contains(node) { lacking[node, default: 0] += 1 }
+    /// `isMoving` says that the others only have yet to confirm the epoch of a planned move.
+    mutating func add(_ entry: ShardEntry, inStep: [NodeID], isMoving: Bool = false) {
+        if (isMoving ? entry.replicas : inStep).count < wanted { short += 1 }
+        for node in entry.replicas where !isMoving && !inStep.contains(node) { lacking[node, default: 0] += 1 }
         // A new owner needs this many copies to form both a read quorum and a write quorum.
         let enough = max(entry.copiesNeeded, ShardEntry.readsNeeded(of: entry.replicas.count))
         func needs(_ copies: Int) -> Bool { !entry.former.isEmpty || inStep.count - copies < enough }

@@ -43,7 +43,7 @@ extension Forwarded: MeshCoded {
 }
 
 extension Coder {
-    fileprivate mutating func frames(_ frames: inout [[UInt8]]) {
+    mutating func frames(_ frames: inout [[UInt8]]) {
         list(&frames, limit: Forward.framesMax, smallest: 4, blank: []) { frame, coder in
             coder.bytes(&frame, limit: Forward.frameBytesMax, prefix: .fourBytes)
         }

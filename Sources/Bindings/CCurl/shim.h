@@ -1,0 +1,26 @@
+// libcurl 7 or 8 (curl license). Threads: a handle is used by one thread at a time.
+// Ownership: libcurl copies string options; other pointers must stay valid until the handle is reset.
+#pragma once
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
+#endif
+#include <curl/curl.h>
+
+// Swift cannot import variadic functions.
+static inline void crl_curl_start(void) { curl_global_init(CURL_GLOBAL_DEFAULT); }
+static inline void crl_curl_number(CURL *curl, CURLoption name, long value) { curl_easy_setopt(curl, name, value); }
+static inline void crl_curl_pointer(CURL *curl, CURLoption name, const void *value) {
+    curl_easy_setopt(curl, name, value);
+}
+static inline void crl_curl_text(CURL *curl, CURLoption name, const char *value) {
+    curl_easy_setopt(curl, name, value);
+}
+static inline void crl_curl_receiver(CURL *curl, void *context, curl_write_callback receive) {
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, context);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, receive);
+}
+static inline long crl_curl_status(CURL *curl) {
+    long status = 0;
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    return status;
+}

@@ -1,0 +1,32 @@
+package import Wire
+
+/// Requests of the command line that concern the whole cluster.
+extension CarillonProducer {
+    /// Reads or changes the placement of shards. Returns the report as a JSON object.
+    package func placement(_ request: PlacementRequest) async throws(Refusal) -> [UInt8] {
+        let answer = try await ask { sequence in
+            var request = request
+            request.sequence = sequence
+            return .placement(request)
+        }
+        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        return document
+    }
+
+    /// A client for the requests about one member, `document` and `reload`, which this client's node relays to it.
+    package func relaying(to node: String) -> CarillonProducer {
+        CarillonProducer(transport: { [self] message throws(Refusal) in
+            try await ask { sequence in
+                switch message {
+                case .nodeStatus(var query):
+                    (query.sequence, query.node) = (sequence, query.node ?? node)
+                    return .nodeStatus(query)
+                case .reload(var reload):
+                    (reload.sequence, reload.node) = (sequence, node)
+                    return .reload(reload)
+                default: preconditionFailure("only documents and reloads can be relayed to a member")
+                }
+            }
+        })
+    }
+}

@@ -1,0 +1,65 @@
+import Activities
+import Codes
+import Consensus
+import Coordination
+import CoreTypes
+import Delivery
+import Membership
+import Wire
+
+/// Serves placement requests on the coordinator. A change is confirmed once it is committed. Changes run one at a
+/// time, so that two drains cannot each count on the other's node.
+final class PlacementService {
+    private let membership: Membership
+    private let log: ClusterLog
+    private let outbox: Outbox
+    private var pending: (origin: UInt64, index: UInt64)?
+
+    init(_ membership: Membership, _ log: ClusterLog, _ outbox: Outbox) {
+        self.membership = membership
+        self.log = log
+        self.outbox = outbox
+    }
+
+    func handle(_ request: PlacementRequest, origin: UInt64, _ coordinator: Coordinator, now: Moment) {
+        do throws(Fault) {
+            guard log.state.isUpgraded, log.hasQuorum(now: now) else { throw Fault(.noCoordinator) }
+            guard request.isReadOnly || pending == nil else {
+                throw Fault(.overloaded, "Another change of the placement is being committed")
+            }
+            let commands = try coordinator.commands(for: request, state: log.state, view: membership.rows, now: now)
+            let payload = ClusterCommand.encode(commands)
+            if request.isDryRun || commands.isEmpty {
+                var state = log.state
+                _ = state.apply(payload)
+                return reply(to: origin, state, isDryRun: request.isDryRun, coordinator, now: now)
+            }
+            guard let index = log.consensus?.propose(payload, now: now.bootMilliseconds) else {
+                throw Fault(.noCoordinator)
+            }
+            pending = (origin, index)
+        } catch {
+            outbox.emit(.reply(origin: origin, .refused(error, retryMilliseconds: error.code.retryable ? 100 : nil)))
+        }
+    }
+
+    /// Confirms the pending change if it has been applied. Call it only in the term in which it was proposed.
+    func confirm(_ coordinator: Coordinator, now: Moment) {
+        guard let pending, pending.index <= log.stateIndex else { return }
+        self.pending = nil
+        reply(to: pending.origin, log.state, isDryRun: false, coordinator, now: now)
+    }
+
+    /// Tells the caller of a pending change to repeat it with the next coordinator.
+    func stepDown() {
+        if let pending = pending.take() { outbox.emit(ChannelDesk.moved(pending.origin)) }
+    }
+
+    private func reply(
+        to origin: UInt64, _ state: ClusterState, isDryRun: Bool, _ coordinator: Coordinator, now: Moment
+    ) {
+        var report = coordinator.report(state: state, view: membership.rows, voters: log.voters, now: now)
+        report.isDryRun = isDryRun
+        outbox.emit(.reply(origin: origin, .placement(report)))
+    }
+}

@@ -1,0 +1,33 @@
+import Cluster
+import Codes
+import Coordination
+import Delivery
+import Wire
+
+/// Routes placement requests to the coordinator, and reloads to the node that they name.
+extension Gateway {
+    mutating func carry(placement request: PlacementRequest, _ call: Call, _ core: NodeCore, now: Moment) {
+        let kind: PendingRequest.Kind = request.isReadOnly ? .document : .recovery
+        guard core.isClusterUpgraded else {
+            let isMixed = core.present.contains { $0.member.minor < ClusterState.upgradedMinor }
+            let detail = "Draining and rebalancing by command need version 0.3 on all nodes"
+            let fault = isMixed ? Fault(.placementRefused, detail) : Fault(.noCoordinator)
+            return refuse(pending(request.sequence, kind, call), fault)
+        }
+        direct(.placement(request), kind, call, core.routeCoordinator(), core, now: now) { origin in
+            .placement(origin: origin, request)
+        }
+    }
+
+    mutating func carry(reload: Reload, _ call: Call, _ core: NodeCore, now: Moment) {
+        switch way(toNode: reload.node, core) {
+        case .here: effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
+        case .node(let member) where member.minor < ClusterState.upgradedMinor:
+            let detail = "\(member.name) runs an older version, which only reloads over a direct connection"
+            refuse(pending(reload.sequence, .reload, call), Fault(.unknownCommand, detail))
+        case .node(let member):
+            handOn(OutgoingRequest(.reload(reload), .reload, shard: nil), call, to: member, core, now: now)
+        case .nowhere(let fault): refuse(pending(reload.sequence, .reload, call), fault)
+        }
+    }
+}

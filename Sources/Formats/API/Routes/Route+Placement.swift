@@ -1,0 +1,26 @@
+internal import Wire
+
+/// The routes that drain nodes, set weights and control rebalancing.
+extension Route {
+    static let placement: [Route] = [
+        Route(.get, "/v1/rebalance", "Get the progress of rebalancing", .command("placement", ["action": "status"])),
+        change(.post, "/v1/rebalance/pause", "Pause rebalancing", .pauseRebalancing),
+        change(.post, "/v1/rebalance/resume", "Resume rebalancing", .resumeRebalancing),
+        change(.post, "/v1/members/{node}/drain", "Move all shards off a node", .drain),
+        change(.post, "/v1/members/{node}/resume", "Let a drained node take shards again", .resume),
+        change(.post, "/v1/members/{node}/weight", "Set a node's weight", .weight, query: [weight]),
+        change(.delete, "/v1/members/{node}/weight", "Restore a node's configured weight", .resetWeight),
+    ]
+
+    private static let weight: Member = Member(
+        name: "weight", kind: .integer(PlacementRequest.weights), meaning: "The node's relative share of the shards.",
+        isRequired: true)
+
+    private static func change(
+        _ method: Method, _ path: String, _ summary: String, _ action: PlacementRequest.Action, query: [Member] = []
+    ) -> Route {
+        Route(
+            method, path, summary, .command("placement", ["action": action.rawValue]),
+            query: query + [.flag("dry_run", "Report the resulting moves without changing anything.")])
+    }
+}

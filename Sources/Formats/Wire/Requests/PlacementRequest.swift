@@ -1,0 +1,53 @@
+/// `placement`: reads or changes how shards are spread over the nodes. The response is a `PlacementReport`.
+public struct PlacementRequest: Hashable, Sendable, HeaderCoded {
+    static let command: StaticString = "placement"
+    package static let weights: ClosedRange<Int64> = 0...1000
+
+    package enum Action: String, CaseIterable, Sendable {
+        case status, drain, resume, weight
+        case resetWeight = "reset-weight"
+        case pauseRebalancing = "pause-rebalancing"
+        case resumeRebalancing = "resume-rebalancing"
+
+        var needsNodes: Bool { ![.status, .pauseRebalancing, .resumeRebalancing].contains(self) }
+    }
+
+    package var sequence: Int64 = 0
+    package let action: Action
+    package let nodes: [String]
+    /// The new weight, for `Action.weight`.
+    package let weight: UInt16?
+    package let isDryRun: Bool
+
+    package init(_ action: Action, nodes: [String] = [], weight: UInt16? = nil, isDryRun: Bool = false) {
+        self.action = action
+        self.nodes = nodes
+        self.weight = weight
+        self.isDryRun = isDryRun
+    }
+
+    package var isReadOnly: Bool { action == .status || isDryRun }
+
+    init(_ header: inout HeaderReader) throws(WireFault) {
+        sequence = try header.requireSequence()
+        let action = try header.requireWord("action", Action.self)
+        let single = try header.text("node", limit: Member.nameBytesMax)
+        let nodes =
+            try header.strings("nodes", entries: 256, limit: Member.nameBytesMax) + (single.isEmpty ? [] : [single])
+        guard nodes.isEmpty != action.needsNodes else {
+            throw header.fault("nodes", nodes.isEmpty ? "missing" : "not allowed with this action")
+        }
+        self.action = action
+        self.nodes = nodes
+        weight = action == .weight ? UInt16(try header.require("weight", in: Self.weights)) : nil
+        isDryRun = try header.flag("dry_run")
+    }
+
+    func write(_ header: inout HeaderWriter) {
+        header.integer("seq", sequence)
+        header.string("action", action.rawValue)
+        header.strings("nodes", nodes)
+        header.integer("weight", weight.map { Int64($0) })
+        header.flag("dry_run", isDryRun)
+    }
+}
