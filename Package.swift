@@ -118,11 +118,13 @@ let doubles: [Target] = [
 
 let composition: [Target] = [
     module(
+        "Migration", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Activities", "Cluster", "Storage"]),
+    module(
         "Node",
         [
             "Codes", "LiveActivity", "Wire", "API", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry",
-            "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "CLinux",
+            "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "Migration", "CLinux",
         ]),
     .executableTarget(
         name: "carillon",
@@ -261,7 +263,7 @@ let layers: [String: [String]] = [
     "Formats": ["Codes", "LiveActivity", "Wire", "API"],
     "IO": ["Loops", "Messaging", "HTTP2", "HTTPClient", "Web", "APNs", "Storage"],
     "Bindings": ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
-    "Server": ["Node", "Configuration", "Telemetry", "Overview", "Pages"],
+    "Server": ["Node", "Migration", "Configuration", "Telemetry", "Overview", "Pages"],
     "Clients": ["CarillonClient"],
     "Simulation": ["SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
     "CLI": ["carillon", "Terminal"],

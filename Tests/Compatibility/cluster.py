@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
+BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
 RELEASES = ROOT / "Tests/Fixtures/releases"
 APP = "/v1/apps/cricket"
 
@@ -61,15 +62,29 @@ class Cluster(contextlib.ExitStack):
         state.write_bytes(struct.pack("qq", seconds - int(time.time()), 0))
         self._variables |= {"LD_PRELOAD": str(library), "CARILLON_MACHINE_FILE": str(state)}
 
+    def use_first_release(self, binary: Path) -> None:
+        """Runs 0.1, which has no HTTP listeners, from now on."""
+        self._binary = binary.resolve()
+        self._variables = {key: value for key, value in self._variables.items() if not key.endswith(("HTTP", "PROBES"))}
+
     def start(self) -> None:
+        self.create_keys()
+        self.start_simulator([])
+        self.start_nodes()
+
+    def create_keys(self) -> None:
         for owner in ["admin ops", "producer scores", *(f"node {name}" for name in self.names)]:
             self.run(f"keys new --role {owner}")
         self._token = re.findall(r"crl_\w+", self.run("keys new --role admin --http ops"))[0]
-        self._spawn("simulator", ["apns-simulator"])
+
+    def start_simulator(self, options: list[str]) -> None:
+        self._spawn("simulator", ["apns-simulator", *options])
         wait_for("the simulator", (self.directory / "data/simulator/control.sock").exists)
+
+    def start_nodes(self, listener: str = "HTTP") -> None:
         for name in self.names:
             self._spawn(name, ["node", "--name", name])
-        wait_for("the nodes", lambda: all(self._is_listening(name) for name in self.names))
+        wait_for("the nodes", lambda: all(self._is_listening(name, listener) for name in self.names))
         self.run("status --exit-when-healthy --within 100s")
 
     def stop(self, names: list[str], kill: bool) -> None:
@@ -110,11 +125,11 @@ class Cluster(contextlib.ExitStack):
     def address(self, name: str, listener: str) -> tuple[str, int]:
         return "127.0.0.1", int(self._variables[f"CARILLON_NODE_{name.upper()}_{listener}"].rsplit(":", 1)[1])
 
-    def _is_listening(self, name: str) -> bool:
+    def _is_listening(self, name: str, listener: str) -> bool:
         if self._processes[name].poll() is not None:
             raise AssertionError(f"{name} exited:\n{(self.directory / f'{name}.log').read_text()}")
         with socket.socket() as probe:
-            return probe.connect_ex(self.address(name, "HTTP")) == 0
+            return probe.connect_ex(self.address(name, listener)) == 0
 
     def _spawn(self, name: str, arguments: list[str]) -> None:
         with (self.directory / f"{name}.log").open("w") as log:

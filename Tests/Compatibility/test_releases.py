@@ -13,9 +13,11 @@ from pathlib import Path
 import stored_data
 import surface
 import swift_api
-from cluster import APP, RELEASES, ROOT, Cluster, wait_for
+from cluster import APP, BINARY, RELEASES, ROOT, Cluster, wait_for
+from test_migration import Migration
 
-BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
+__all__ = ["Migration"]
+
 MODULES = Path(os.environ.get("CARILLON_MODULES", ROOT / ".build/debug/Modules"))
 # Ceilings whose defaults have grown since 0.2. They may not be lower than the recorded ones.
 RAISED_DEFAULTS = (

@@ -14,8 +14,12 @@ extension Code {
             + "node with an empty data directory.", exit: .config)
     /// Written by a Carillon whose files this one does not read.
     public static let storageTooOld = Code(
-        "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1, whose format is not supported.",
-        "No data was changed. Keep running 0.1, or follow Docs/Upgrading.md.", exit: .config)
+        "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1 and must be migrated.",
+        "No data was changed. Stop all nodes and run carillon migrate (Docs/Upgrading.md).", exit: .config)
+    /// The directories of a 0.1 cluster are incomplete or do not belong together.
+    public static let migrationRefused = Code(
+        "CRL-S120", "migration-refused", "The data of Carillon 0.1 was not migrated.",
+        "0.1 can still use its directories. See Docs/Upgrading.md.", exit: .data)
     /// Not a database of Carillon.
     public static let storageForeign = Code(
         "CRL-S103", "storage-foreign", "The database belongs to another program.",
@@ -64,5 +68,6 @@ extension Code {
     static let storageCodes: [Code] = [
         storageLocked, storageUnusable, storageNewer, storageForeign, storageCorrupt, storageFull, storageIO,
         storageFailed, storageOutdated, storageOfAnother, storageShort, storageTooOld, backupMissing,
+        migrationRefused,
     ]
 }

@@ -36,6 +36,10 @@ extension Code {
     public static let exportInvalid = Code(
         "CRL-U118", "export-invalid", "The input is not a complete export.",
         "Use a complete file from `carillon export`. Docs/Protocol/Export.md describes the format.", exit: .data)
+    /// A CSV file has no usable header or rows.
+    public static let badCSV = Code(
+        "CRL-U119", "bad-csv", "The file cannot be read as CSV with device tokens.",
+        "Nothing was imported. Docs/Migration.md lists the columns.", exit: .data)
     /// An output cannot be written.
     public static let outputUnwritable = Code(
         "CRL-U112", "output-unwritable", "The output cannot be written.",
@@ -61,6 +65,6 @@ extension Code {
     static let usageCodes: [Code] = [
         noSuchCommand, noSuchOption, optionValueMissing, badOptionValue, argumentMissing, tooManyArguments,
         incompleteCommand, inputUnreadable, inputTooLarge, outputUnwritable, outputExists, exportInvalid, unknownCode,
-        internalTrouble, promiseBroken,
+        internalTrouble, promiseBroken, badCSV,
     ]
 }

@@ -53,8 +53,9 @@ enum Schema {
             throw Fault(.storageNewer, "format version \(found); the newest supported is \(settings.layout)", at: path)
         }
         guard found >= settings.oldestLayout else {
-            throw Fault(
-                .storageTooOld, "format version \(found); the oldest supported is \(settings.oldestLayout)", at: path)
+            let note: String = found > 1 ? ", and data of a development build cannot be migrated" : ""
+            let detail: String = "format version \(found); the oldest supported is \(settings.oldestLayout)\(note)"
+            throw Fault(.storageTooOld, detail, at: path)
         }
     }
 

@@ -45,7 +45,7 @@ extension EndToEnd {
             #expect(trial.log.count("stored row skipped") == 0)
         }
 
-        @Test(.timeLimit(.minutes(1))) func aDirectoryOf01IsRefusedAndStaysAsItIs() throws {
+        @Test(.timeLimit(.minutes(1))) func anUnreleasedFormatIsRefusedAndStaysAsItIs() throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }
             try unpack("0.1", "data", trial)

@@ -8,6 +8,7 @@ enum CommandTable {
     static let all: [(command: Command, body: Body)] = [
         (DemoCommand.command, DemoCommand.run),
         (InitCommand.command, InitCommand.run),
+        (MigrateCommand.command, MigrateCommand.run),
         (DoctorCommand.command, DoctorCommand.run),
         (NodeCommand.command, NodeCommand.run),
         (PlacementCommands.drain, PlacementCommands.drain),

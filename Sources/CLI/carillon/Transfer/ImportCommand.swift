@@ -15,20 +15,23 @@ enum ImportCommand {
     ]
 
     static let command: Command = Command(
-        "import", "Restore an export into a running cluster.",
+        "import", "Restore an export, or load device tokens from CSV.",
         details: """
             Adds what the cluster lacks and keeps what it has, so it is safe to repeat. Nothing is sent to phones, \
             except events that are scheduled for later. Valid lines are kept; if any line is refused, the command \
-            names it and exits with status 65. Needs an admin of all apps.
+            names it and exits with status 65. An export needs an admin of all apps.
             """,
         arguments: [CommandArgument("FILE", "The file to import; - is standard input.", path: true)],
-        options: modes + ExportCommand.askingOptions,
+        options: modes + CSVImport.options + ExportCommand.askingOptions,
         examples: [
             CommandExample("carillon import backup.ndjson --dry-run", "Checks a backup."),
             CommandExample("carillon import backup.ndjson", "Restores it."),
+            CommandExample("carillon import devices.csv --app cricket", "Loads device tokens (Docs/Migration.md)."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        if try CSVImport.handles(invocation) { return try CSVImport.run(program, invocation) }
+        try invocation.refuse(CSVImport.ownOptions, because: "applies only to CSV files")
         let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
         let total: Int? = try countRecords(in: path)
         let result: BulkResult = try program.ask(invocation) { client throws(Refusal) in

@@ -24,7 +24,8 @@ final class Deduplication {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? earlierStart(withIDOf: event, name) : nil
         guard let known = start.map(entry) ?? name.earlierEvent(withIDOf: event, now: now) else { return nil }
-        guard known.content == RecentEvents.content(of: event.payload, event.layout) else {
+        // Events that were migrated from 0.1 have no payload hash.
+        guard known.content == 0 || known.content == RecentEvents.content(of: event.payload, event.layout) else {
             return .failure(Fault(.reusedID))
         }
         if let start, let targets = event.targets ?? event.audience.map(StartTargets.init),

@@ -80,7 +80,7 @@ struct RecentEvents: Equatable, Sendable {
     }
 
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
-    /// payload in 65,536 is taken for another one.
+    /// payload in 32,768 is taken for another one.
     static func content(of payload: [UInt8], _ layout: PayloadLayout) -> UInt16 {
         let stamp = min(Int(layout.stampOffset), payload.count)
         let rest = min(stamp + Int(layout.stampLength), payload.count)

@@ -176,15 +176,7 @@ final class StartLoader {
 
     /// A record's own row has no marks, so they follow from its state.
     private static func status(of start: DeviceStart) -> StartLedger.Status {
-        let marks: StartLedger.Marks =
-            switch start.state {
-            case .sending, .unknown: .sent
-            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
-            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
-            case .channel: [.sent, .accepted, .onChannel]
-            case .refused, .limited, .tokenless: .hadFallback
-            case .wanted: []
-            }
+        let marks = StartLedger.Marks(rawValue: start.state.impliedMarks)
         return StartLedger.Status(
             state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
     }
@@ -195,5 +187,21 @@ final class StartLoader {
         }
         return (left.name.user + [0] + left.name.device).lexicographicallyPrecedes(
             right.name.user + [0] + right.name.device)
+    }
+}
+
+extension StartState {
+    /// The `StartLedger.Marks` of a record that was stored without them.
+    package var impliedMarks: UInt8 {
+        let marks: StartLedger.Marks =
+            switch self {
+            case .sending, .unknown: .sent
+            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
+            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
+            case .channel: [.sent, .accepted, .onChannel]
+            case .refused, .limited, .tokenless: .hadFallback
+            case .wanted: []
+            }
+        return marks.rawValue
     }
 }

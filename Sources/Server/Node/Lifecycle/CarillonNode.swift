@@ -84,6 +84,7 @@ package final class CarillonNode: Sendable {
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
         log.noteProxy(settings)
         let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
+        try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
         let door = try ProducerDoor(settings, node, log: log)

@@ -44,7 +44,8 @@ package enum ClusterRescue {
             copies: plan.copies)
     }
 
-    private static func write(_ writes: [StoreWrite], to store: Store) throws(Fault) {
+    /// Commits the rows in one transaction and closes the store.
+    static func write(_ writes: [StoreWrite], to store: Store) throws(Fault) {
         let failure = Lock<Fault?>(nil)
         store.start { _, fault in
             if let fault { failure.withLock { $0 = fault } }

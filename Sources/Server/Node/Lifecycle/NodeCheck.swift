@@ -53,8 +53,7 @@ package enum NodeCheck {
             }
         }
         if isRestored { attempt { () throws(Fault) in try requireBackup(of: node) } }
-        let obstacle = Store.obstacle(
-            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
+        let obstacle = storeObstacle(settings, node, isRestored: isRestored)
         if obstacle?.code == .storageLocked { findings.running = obstacle }
         if let fault = findings.running == nil ? obstacle : nil {
             faults.append(fault)
@@ -77,6 +76,16 @@ package enum NodeCheck {
         }
         (findings.faults, findings.warnings) = (faults, notes.withLock { $0 } + certificateWarnings(settings, node))
         return findings
+    }
+
+    private static func storeObstacle(_ settings: Settings, _ node: NodeSettings, isRestored: Bool) -> Fault? {
+        do throws(Fault) {
+            if try DataMigration.isDueAtStart(settings, node) {
+                return LegacyDirectory.obstacle(at: node.dataDirectory)
+            }
+        } catch { return error }
+        return Store.obstacle(
+            directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: node.name)
     }
 
     /// The certificates and token files that a node would skip. Throws if the directory cannot be read.

@@ -1,0 +1,93 @@
+internal import Codes
+
+/// Which column of a CSV file holds which field of a device.
+struct CSVColumns {
+    enum Field: String, CaseIterable {
+        case user, device, token, kind, language, topics, platform
+        case startToken = "start_token", ordinaryToken = "ordinary_token"
+        case attributesType = "attributes_type", osVersion = "os_version"
+
+        /// Other header names, normalized, with the preferred ones first.
+        fileprivate var aliases: [String] {
+            switch self {
+            case .user: ["externaluserid", "externalid", "userid", "nameduserid", "nameduser", "customerid", "uid"]
+            case .device: ["deviceid", "installationid", "subscriptionid", "playerid", "endpointid", "idfv"]
+            case .token: ["devicetoken", "pushtoken", "apnstoken", "apnsdevicetoken", "pushaddress", "identifier"]
+            case .kind: ["tokenkind", "tokentype"]
+            case .language: ["lang", "locale", "localeidentifier"]
+            case .topics: ["topic"]
+            case .platform: ["devicetype", "os"]
+            case .startToken: ["pushtostarttoken", "pushtostart", "liveactivitypushtostarttoken"]
+            case .ordinaryToken: ["notificationtoken"]
+            case .attributesType: ["activitytype", "activityattributes"]
+            case .osVersion: ["iosversion", "deviceos", "systemversion"]
+            }
+        }
+    }
+
+    /// The values of `--column`: a header name or a column number for each field. An empty one ignores the field.
+    typealias Mapping = [Field: String]
+
+    private(set) var positions: [Field: Int] = [:]
+    /// Why this header cannot be used.
+    private(set) var problem: String?
+    /// Empty if the file has no header.
+    let header: [String]
+
+    var hasToken: Bool { [Field.token, .startToken, .ordinaryToken].contains { positions[$0] != nil } }
+
+    init(header: [String], _ mapping: Mapping) {
+        self.header = header
+        let names = header.map(Self.normalized)
+        for field in Field.allCases {
+            guard let name = mapping[field], !name.isEmpty else { continue }
+            positions[field] = Int(name).map { $0 - 1 } ?? find(Self.normalized(name), in: names, for: field)
+            if positions[field] == nil { problem = "the header has no column '\(name)' for --column \(field.rawValue)" }
+        }
+        let free = names.enumerated().map { positions.values.contains($0.offset) ? "" : $0.element }
+        for field in Field.allCases where mapping[field] == nil {
+            // Beside an ID column, "User" and "Device" are display names.
+            let own = [Self.normalized(field.rawValue)]
+            let candidates = field == .user || field == .device ? field.aliases + own : own + field.aliases
+            guard let name = candidates.first(where: free.contains) else { continue }
+            positions[field] = find(name, in: free, for: field)
+        }
+    }
+
+    private mutating func find(_ name: String, in names: [String], for field: Field) -> Int? {
+        guard let first = names.firstIndex(of: name), let last = names.lastIndex(of: name) else { return nil }
+        if first != last {
+            problem =
+                "columns \(first + 1) and \(last + 1) are both named '\(header[first])'; choose one with "
+                + "--column \(field.rawValue)=\(first + 1)"
+        }
+        return first
+    }
+
+    /// The columns that are read and those that are not, for the user to check.
+    var summary: String {
+        let used: [String] = positions.sorted { $0.value < $1.value }.map { field, position in
+            "\(field.rawValue)=\(position < header.count ? header[position] : String(position + 1))"
+        }
+        let rest = header.indices.filter { !positions.values.contains($0) && !header[$0].isEmpty }.map { header[$0] }
+        return "Columns: \(used.joined(separator: ", "))."
+            + (rest.isEmpty ? "" : " Ignored: \(rest.joined(separator: ", ")).")
+    }
+
+    static func mapping(_ options: [String]) throws(Fault) -> Mapping {
+        var mapping: Mapping = [:]
+        for option in options {
+            let sides = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            let field = Field.allCases.first { normalized($0.rawValue) == normalized(sides[0]) }
+            guard sides.count == 2, let field, Int(sides[1]) ?? 1 > 0 else {
+                let fields = Field.allCases.map(\.rawValue).joined(separator: ", ")
+                let detail = "expected FIELD=HEADER or FIELD=NUMBER, counted from 1; the fields are \(fields)"
+                throw Fault(.badOptionValue, detail, at: "--column")
+            }
+            mapping[field] = sides[1]
+        }
+        return mapping
+    }
+
+    static func normalized(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
+}

@@ -1,0 +1,90 @@
+internal import Codes
+internal import Wire
+
+/// Finds the header and the delimiter of a CSV file, then reads its devices one at a time.
+final class CSVDeviceReader {
+    private static let titleLinesMax: Int = 50
+
+    let columns: CSVColumns
+    /// How many rows were for other platforms.
+    private(set) var skipped: Int = 0
+    private let lines: CSVLines
+    private let delimiter: UInt8
+    private let kind: String?
+
+    init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
+        let (columns, delimiter) = try Self.readHeader(lines, mapping)
+        if let problem = columns.problem { throw Fault(.badCSV, problem) }
+        // Beside a column of push-to-start tokens, a plain token is the one for notifications.
+        let kind = kind ?? (columns.positions[.startToken] == nil ? nil : "ordinary")
+        if let position = columns.positions[.token], columns.positions[.kind] == nil, kind == nil {
+            let detail =
+                "column \(position + 1) does not say which kind of token it has; add --kind start for push-to-start "
+                + "tokens, or --kind ordinary for notification tokens"
+            throw Fault(.argumentMissing, detail)
+        }
+        (self.lines, self.columns, self.delimiter, self.kind) = (lines, columns, delimiter, kind)
+    }
+
+    /// The next row's line number, and its device or why it is refused; nil at the end.
+    func next() throws(Fault) -> (line: Int, device: Result<DeviceRegistration, Fault>)? {
+        while try lines.peek() != nil {
+            let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
+            lines.skip(row.lineCount)
+            if let problem = row.problem { return (number, .failure(Fault(.malformed, problem))) }
+            // Files that were joined repeat their header.
+            if row.isBlank || row.cells == columns.header { continue }
+            do throws(Fault) {
+                if let device = try CSVDevice(cells: row.cells, columns: columns, kind: kind).registration() {
+                    return (number, .success(device))
+                }
+                skipped += 1
+            } catch { return (number, .failure(error)) }
+        }
+        return nil
+    }
+
+    private static func readHeader(_ lines: CSVLines, _ mapping: CSVColumns.Mapping) throws(Fault) -> (
+        CSVColumns, UInt8
+    ) {
+        guard let first = try lines.peek() else { throw Fault(.badCSV, "the file is empty") }
+        guard !first.starts(with: [0x50, 0x4B, 3, 4]), !first.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) else {
+            throw Fault(.badCSV, "the file is a workbook or a ZIP archive; save the sheet as CSV")
+        }
+        var widest: [String] = []
+        while lines.number <= titleLinesMax, try lines.peek() != nil {
+            let (row, delimiter) = try widestRow(lines)
+            if row.cells.contains(where: { $0.utf8.count >= 64 && PushToken($0) != nil }) {
+                // The data has begun without a header.
+                let columns = CSVColumns(header: [], mapping)
+                if columns.hasToken { return (columns, delimiter) }
+                break
+            }
+            let columns = CSVColumns(header: row.cells, mapping)
+            if columns.hasToken, !row.isBlank {
+                // With numbered columns, only the cells tell whether this row is a header.
+                let device = try? CSVDevice(cells: row.cells, columns: columns, kind: "start").registration()
+                if device != nil { return (CSVColumns(header: [], mapping), delimiter) }
+                lines.skip(row.lineCount)
+                return (columns, delimiter)
+            }
+            lines.skip()
+            if row.cells.count > widest.count { widest = row.cells }
+        }
+        let names = widest.prefix(30).map { "'\($0.prefix(24))'" }.joined(separator: ", ")
+        throw Fault(
+            .badCSV,
+            "found no token column\(names.isEmpty ? "" : " among " + names); name it with --column start_token=HEADER, "
+                + "or with --column start_token=NUMBER if the file has no header")
+    }
+
+    /// The next row, cut at the delimiter that gives the most cells.
+    private static func widestRow(_ lines: CSVLines) throws(Fault) -> (CSVRow, UInt8) {
+        var best = (try CSVRow(lines, delimiter: UInt8(ascii: ",")), UInt8(ascii: ","))
+        for delimiter in ";\t|".utf8 {
+            let row = try CSVRow(lines, delimiter: delimiter)
+            if row.problem == nil, row.cells.count > best.0.cells.count { best = (row, delimiter) }
+        }
+        return best
+    }
+}

@@ -1,0 +1,136 @@
+internal import CLinux
+internal import CarillonClient
+internal import Codes
+internal import LiveActivity
+internal import Loops
+internal import Terminal
+internal import Wire
+
+/// `carillon import` for a CSV file: sends its rows through the bulk device upload, and names each refused line.
+final class CSVImport {
+    static let options: [CommandOption] = [
+        .word("format", ["ndjson", "csv"], "The file's format. Detected by default; a pipe is CSV if --app is given."),
+        .text("app", "APP", "For CSV: the app of the devices.").variable("CARILLON_APP"),
+        .text("column", "FIELD=HEADER", "For CSV: the header or number of the column that has a field.").repeatable(),
+        .word("kind", ["start", "ordinary"], "For CSV: whether a plain token column is for push-to-start or alerts."),
+    ]
+    static let ownOptions: [String] = ["app", "column", "kind"]
+    private static let previewMax: Int = 10
+
+    private let reader: CSVDeviceReader
+    private let console: Console
+    private var progress: ProgressLine
+    private var total: BulkResult = BulkResult()
+
+    /// Whether the input is CSV. A pipe can be read only once, so the options decide for it.
+    static func handles(_ invocation: Invocation) throws(Fault) -> Bool {
+        if let format = invocation.text("format") { return format == "csv" }
+        let path: String = invocation.argument("FILE") ?? "-"
+        var status = stat()
+        guard path != "-", stat(path, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
+            return ownOptions.contains { invocation.origin($0) == .commandLine }
+        }
+        if path.lowercased().hasSuffix(".csv") { return true }
+        if [".ndjson", ".jsonl", ".json"].contains(where: path.hasSuffix) { return false }
+        return try ChunkReader(path).next().first { $0 > 0x20 && $0 < 0x80 }.map { !"{[".utf8.contains($0) } ?? false
+    }
+
+    static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
+        try invocation.refuse(["resume"], because: "does not apply to CSV files")
+        let console = program.console
+        let result: BulkResult
+        if invocation.flag("dry-run") {
+            result = try CSVImport(invocation, console).check()
+        } else {
+            guard let app = invocation.text("app") else {
+                throw Fault(.argumentMissing, "name the app that the devices in the CSV file belong to", at: "--app")
+            }
+            result = try program.ask(invocation) { client throws(Refusal) in
+                let upload: CSVImport
+                do throws(Fault) { upload = try CSVImport(invocation, console) } catch { throw Refusal(error) }
+                return try await upload.send(client, app: app)
+            }
+        }
+        guard result.accepted + result.refused > 0 else { throw Fault(.badCSV, "the file has no iOS devices") }
+        FileUpload.show(result, console)
+        return result.refused == 0 ? .success : .data
+    }
+
+    private init(_ invocation: Invocation, _ console: Console) throws(Fault) {
+        let mapping = try CSVColumns.mapping(invocation.all("column"))
+        let file = try ChunkReader(invocation.argument("FILE") ?? "-")
+        reader = try CSVDeviceReader(CSVLines(read: file.next), mapping: mapping, kind: invocation.text("kind"))
+        self.console = console
+        progress = ProgressLine("Devices", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
+        say(reader.columns.summary)
+    }
+
+    /// Checks every row as a node would, except for rights and limits, and shows how the first ones were read.
+    private func check() throws(Fault) -> BulkResult {
+        while let (number, device) = try next() {
+            do throws(WireFault) {
+                _ = try DeviceLine(device.line)
+                total.accepted += 1
+                if total.accepted <= Self.previewMax { say(Self.preview(device)) }
+            } catch { refuse(number, error.fault) }
+        }
+        say("Dry run: nothing was imported.")
+        return finish()
+    }
+
+    private func send(_ client: CarillonProducer, app: String) async throws(Refusal) -> BulkResult {
+        while true {
+            var (lines, numbers) = (JSONLines(), [Int]())
+            do throws(Fault) {
+                while !lines.isFull, let (number, device) = try next() {
+                    lines.append(device.line)
+                    numbers.append(number)
+                }
+            } catch { throw Refusal(error) }
+            guard let first = numbers.first else { return finish() }
+            let result: BulkResult
+            do { result = try await client.upload(DeviceRequest(app: app, .update(lines))) } catch {
+                if total.accepted > 0 { say("Stopped at line \(first). It is safe to import the whole file again.") }
+                throw error
+            }
+            total.accepted += result.accepted
+            total.created += result.created
+            for error in result.errors where numbers.indices.contains(error.line - 1) {
+                refuse(numbers[error.line - 1], error.fault)
+            }
+        }
+    }
+
+    private func next() throws(Fault) -> (Int, DeviceRegistration)? {
+        if let text = progress.update(done: total.accepted, total: nil, at: Clock.bootMilliseconds()) {
+            Descriptor.writeAll(2, text)
+        }
+        while let (number, row) = try reader.next() {
+            do { return (number, try row.get()) } catch { refuse(number, error) }
+        }
+        return nil
+    }
+
+    private func finish() -> BulkResult {
+        Descriptor.writeAll(2, progress.finish() ?? "")
+        if reader.skipped > 0 { say("Rows skipped because they are for other platforms: \(reader.skipped).") }
+        return total
+    }
+
+    private func refuse(_ line: Int, _ fault: Fault) {
+        total.refuse(line: line, fault)
+        say("line \(line): \(fault.detail)")
+    }
+
+    private func say(_ text: String) { console.say((progress.finish() ?? "") + Printable.text(text)) }
+
+    private static func preview(_ device: DeviceRegistration) -> String {
+        let fields: [(CSVColumns.Field, String?)] = [
+            (.user, device.user), (.device, device.device), (.startToken, device.startToken?.description),
+            (.attributesType, device.attributesType), (.ordinaryToken, device.ordinaryToken?.description),
+            (.osVersion, device.osVersion), (.language, device.language),
+            (.topics, device.addTopics.joined(separator: ",")),
+        ]
+        return fields.filter { $0.1?.isEmpty == false }.map { "  \($0.0.rawValue)=\($0.1 ?? "")" }.joined()
+    }
+}

@@ -1,0 +1,78 @@
+import Wire
+
+/// An event as 0.1 stored it, with the recent events of its key.
+struct LegacyEvent {
+    /// In the order of their stored codes.
+    private static let outcomes: [String] = ["accepted", "apns_accepted", "superseded", "expired", "failed", "unknown"]
+
+    private(set) var recent: [TransferRecord.RecentEvent] = []
+    private(set) var isPushToStart: Bool = false
+    private var event: TransferRecord.Event = TransferRecord.Event()
+    /// The event's first version, by which intents name it.
+    private var born: UInt64 = 0
+
+    init(_ row: inout Coder) {
+        let layout = row.byte()
+        row.require(layout == 3 || layout == 4)
+        row.skip(8)
+        (event.version, born, event.instance, event.timestamp) = (row.read(), row.read(), row.read(), row.read())
+        // The kind of event and the payload's layout are skipped, because the import derives them.
+        row.skip(1)
+        (event.important, event.mayBeSent, event.priority) = (row.byte() != 0, row.byte() != 0, row.byte())
+        row.optional(&event.revision)
+        row.optional(&event.notBefore)
+        row.optional(&event.expiresAt)
+        (event.acceptedAt, event.id, event.producer) = (row.read(), row.string(), row.string())
+        row.skip(9)
+        event.payload = row.string()
+        readRecent(&row)
+        guard layout == 4 else { return }
+        isPushToStart = true
+        row.skip(2)
+        (event.user, event.device) = (row.string(), row.string())
+        row.skipList(of: 1)
+        row.skip(1)
+        event.fallback = row.byte() != 0
+    }
+
+    /// Applies the row in which 0.1 stored later outcomes.
+    mutating func readSettlement(_ row: inout Coder) {
+        row.version(1)
+        for _ in 0..<row.byte() {
+            let (version, code, reason): (UInt64, UInt8, [UInt8]) = (row.read(), row.byte(), row.string())
+            guard let index = recent.firstIndex(where: { $0.version == version }) else { continue }
+            recent[index].outcome = Self.outcome(code)
+            recent[index].reason = String(decoding: reason, as: UTF8.self)
+        }
+    }
+
+    /// The event with its outcome. Alerts up to version `intended` may have reached APNs.
+    func event(among recent: [TransferRecord.RecentEvent], intended: UInt64) -> TransferRecord.Event {
+        var event = event
+        if let entry = recent.first(where: { $0.version == event.version }) {
+            (event.outcome, event.reason) = (entry.outcome, entry.reason)
+        }
+        event.mayBeSent = event.mayBeSent || intended >= born
+        return event
+    }
+
+    private mutating func readRecent(_ row: inout Coder) {
+        let count = row.byte()
+        guard count > 0 else { return }
+        let (version, instance): (UInt64, UInt32) = (row.read(), row.read())
+        for _ in 0..<count {
+            var (entry, distance) = (TransferRecord.RecentEvent(), UInt64(0))
+            entry.idHash = row.read()
+            let flags = row.byte()
+            row.scaled(&distance)
+            (entry.version, entry.outcome) = (version &- distance, Self.outcome(flags & 0x3F))
+            entry.instance = flags & 0x40 == 0 ? instance : row.read()
+            if flags & 0x80 != 0 {
+                entry.reason = String(decoding: row.readBytes(limit: 255, prefix: .oneByte), as: UTF8.self)
+            }
+            recent.append(entry)
+        }
+    }
+
+    private static func outcome(_ code: UInt8) -> String { outcomes[min(Int(code), outcomes.count - 1)] }
+}
