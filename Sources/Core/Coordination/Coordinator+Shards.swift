@@ -106,6 +106,10 @@ extension Coordinator {
             round.closed += 1
             return
         case .wait: break
+        case .place where !entry.former.isEmpty && pending.hasProposedConfirm(shard, epoch: entry.epoch):
+            // The confirmation makes the former replicas discard their rows. An entry behind it in the log that still
+            // named them would wait for those rows forever.
+            take(.confirm, shard, entry, situation, into: &round)
         case .place(let next, let isMove):
             // A shard with a living learner already counts as a move, so it must not wait for a second slot.
             if isMove, round.isBraked || !situation.isMoving(entry) {

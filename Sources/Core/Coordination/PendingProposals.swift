@@ -41,6 +41,9 @@ struct PendingProposals: Sendable {
         Self.start(&confirms[Int(shard)], epoch, now, patience)
     }
 
+    /// Whether a confirmation of this epoch was proposed, however long ago.
+    func hasProposedConfirm(_ shard: UInt16, epoch: UInt64) -> Bool { confirms[Int(shard)].epoch == epoch }
+
     /// Whether to ask the owner of this epoch for a hand-over now.
     mutating func startHandOver(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
         Self.start(&handOvers[Int(shard)], epoch, now, patience)
