@@ -68,6 +68,11 @@ package final class LegacyDirectory {
         guard access(staging + "/node.sqlite-wal", F_OK) != 0 else {
             throw Fault(.storageIO, "the new database was not closed cleanly; check the free disk space", at: staging)
         }
+        // Root may migrate for a service that runs as another user.
+        var old = stat()
+        if geteuid() == 0, stat(file, &old) == 0, chown(staging + "/node.sqlite", old.st_uid, old.st_gid) != 0 {
+            throw Store.diskFault(staging)
+        }
         let kept = path + "/" + Self.keptName
         unlink(kept)
         CommitNote.remove(path)

@@ -20,7 +20,7 @@ package struct ConvertedData {
     ) throws(Fault) {
         var cluster = LegacyCluster()
         for directory in directories { try cluster.add(directory) }
-        let old = LegacyRecords(cluster)
+        let old = LegacyRecords(cluster, wallMilliseconds: wallMilliseconds)
         losses = cluster.missingNodes.map { "the directory of node \($0) is missing" }
         if old.corruptRows > 0 { losses.append("\(old.corruptRows) rows are corrupt") }
 

@@ -12,7 +12,7 @@ struct LegacyRecords {
     private(set) var records: [TransferRecord] = []
     private(set) var corruptRows: Int = 0
 
-    init(_ cluster: LegacyCluster) {
+    init(_ cluster: LegacyCluster, wallMilliseconds: Int64) {
         for (name, row) in cluster.log.channels { addChannel(name, row) }
         var rows: [StoredKind: Rows] = [:]
         var tokens: [[UInt8]: TransferRecord.Token] = [:]
@@ -44,6 +44,8 @@ struct LegacyRecords {
         }
         for (var device, tokens) in devices {
             device.tokens = tokens
+            // 0.1 did not record the last use, so the time until an unused token expires begins now.
+            for index in tokens.indices { device.tokens[index].registeredAt = wallMilliseconds }
             records.append(.device(device))
         }
     }

@@ -56,6 +56,16 @@ import Wire
         #expect(updated.map(\.destination).filter { $0.kind == .token } == [CoreDriver.token("tbenjamin")])
     }
 
+    @Test(arguments: [1, 2]) func onlyASingleUnnamedTokenCountsAsTheStartedUsers(count: Int) {
+        start(Stadium.start("s", user: "annabel"))
+        for token in (0..<count).map({ CoreDriver.token("unnamed\($0)") }) {
+            stadium.send(.register(RegisterInput(origin: 1, key: CoreDriver.activity(), destination: token)))
+        }
+        erase("annabel")
+        stadium.run()
+        #expect(rows(with: "annabel") == [] && rows(with: "unnamed").isEmpty == (count == 1))
+    }
+
     @Test func theNextOwnerFinishesAnErasure() {
         start(Stadium.start())
         stadium.send(.devices(DeviceInput(origin: 1, .signOut(Stadium.fan("annabel").name, ends: false))))

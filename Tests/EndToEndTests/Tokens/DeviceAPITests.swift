@@ -70,6 +70,9 @@ extension EndToEnd {
             #expect(device.tokens.map(\.token) == ["abab…01"])
             let listed = DeviceList(try #require(try run("device list --topic all --limit 1100").json))
             #expect(Set(listed.devices.map(\.user)).count == 1_100 && listed.next != nil)
+            try TextFile.write("user,start_token\nformer,\(token(1))\nnew,\(token(5_000))", to: file + ".csv")
+            #expect(try run("import \(file).csv").json?["created"]?.integer == 1)
+            #expect(DeviceList(try http(2, "devices?user=u1")).devices.first?.tokens.count == 1)
             #expect(try run("device remove --user u9").errors.contains("Only the app"))
             #expect(try run("topic show all").json?["size"]?.integer == 2_199)
         }

@@ -89,7 +89,9 @@ final class CSVImport {
             } catch { throw Refusal(error) }
             guard let first = numbers.first else { return finish() }
             let result: BulkResult
-            do { result = try await client.upload(DeviceRequest(app: app, .update(lines))) } catch {
+            var request = DeviceRequest(app: app, .update(lines))
+            request.keepsOwners = true
+            do { result = try await client.upload(request) } catch {
                 if total.accepted > 0 { say("Stopped at line \(first). It is safe to import the whole file again.") }
                 throw error
             }

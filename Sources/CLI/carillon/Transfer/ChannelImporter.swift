@@ -51,9 +51,11 @@ struct ChannelImporter: Sendable {
         for id in ids where !isDryRun {
             request.channelID = id
             do { _ = try await client.channel(request) } catch {
-                // A former channel may have been deleted since the export.
-                guard id != ids.last, error.fault.code == .badField else { throw error }
-                continue
+                // Former and automatic channels are deleted in time, perhaps since the export.
+                guard error.fault.code == .badField else { throw error }
+                if id != ids.last { continue }
+                guard request.channel.hasPrefix("auto/") else { throw error }
+                return false
             }
             request.action = .restore
         }

@@ -7,6 +7,7 @@ final class DeviceEditor {
         var producer: [UInt8]
         var tokensMax: Int
         var topicScope: [[UInt8]] = []
+        var keepsOwners: Bool = false
         /// How old the time of a registration must be before an unchanged one rewrites it.
         var renewsAfterMilliseconds: Int64
     }
@@ -43,6 +44,7 @@ final class DeviceEditor {
         let moving: [(token: Destination, holder: DeviceName)] = wanted.compactMap { token in
             table.owner(of: token.destination).flatMap { $0 == name ? nil : (token.destination, $0) }
         }
+        if caller.keepsOwners, !moving.isEmpty { return (false, false) }
         for move in moving { try checkMove(from: move.holder, to: name, by: caller) }
         try checkSize(of: name, isNew: slot == nil, tokens: wanted.count, topics: profile.topics.count)
         // A device that keeps its profile still counts after its token has left.

@@ -131,6 +131,7 @@ final class DeviceRequests {
         }
         let caller = DeviceEditor.Caller(
             producer: input.producer, tokensMax: input.tokensMax, topicScope: input.topicScope,
+            keepsOwners: input.keepsOwners,
             renewsAfterMilliseconds: min(Self.renewalMilliseconds, context.settings.deviceTokenKeepMilliseconds / 6))
         progressEpoch = registry.adoptedEpoch
         for index in progress.next..<updates.count {

@@ -33,8 +33,12 @@ struct ErasureScope {
     func coversWhole(_ name: Name) -> Bool {
         let plan: StartPlan? = records[name]
         if let plan, !coversWhole(plan) { return false }
-        // The app of a started user may register its token without naming the user.
-        func isOwn(_ row: TokenRow) -> Bool { row.user.isEmpty ? plan?.anchor != nil : covers(row, of: name) }
+        let isOnlyToken: Bool = name.tokenCount + tokens.quarantine.destinations(of: name).count == 1
+        func isOwn(_ row: TokenRow) -> Bool {
+            guard row.user.isEmpty, let plan, plan.anchor != nil else { return covers(row, of: name) }
+            // The app of a started user may register its token without naming the user.
+            return row.device.isEmpty ? isOnlyToken : plan.place(meantBy: row.deviceName(app: plan.ledger.app)) != nil
+        }
         return name.followers.tokensByInstance.joined().allSatisfy { ($0 as? TokenEntry).map { isOwn($0.row) } ?? true }
             && tokens.quarantine.destinations(of: name).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)
     }

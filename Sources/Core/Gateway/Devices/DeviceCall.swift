@@ -47,6 +47,7 @@ final class DeviceCall {
             operation = .list(query)
         }
         var input = DeviceInput(origin: origin, operation)
+        input.keepsOwners = request.keepsOwners
         (input.producer, input.tokensMax, input.topicScope) = (
             Array(rights.caller.utf8), limits.deviceTokens, rights.topics
         )

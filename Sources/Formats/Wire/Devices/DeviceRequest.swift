@@ -26,6 +26,8 @@ public struct DeviceRequest: Hashable, Sendable {
     package var device: String
     /// Set by the node that authenticated the caller, so that the owner checks the lines against the right section.
     package var isFromAdmin: Bool = false
+    /// Whether an update skips lines with a token that another device has.
+    package var keepsOwners: Bool = false
 
     package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
         (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
@@ -69,6 +71,7 @@ extension DeviceRequest {
         app = try header.requireText("app", limit: Key.appBytesMax)
         (user, device) = (try header.subject("user"), try header.subject("device"))
         isFromAdmin = try header.flag("from_admin")
+        keepsOwners = try header.flag("keep_owners")
         switch try header.requireWord("action", Word.self) {
         case .transfer: action = .transfer(try TransferRequest(&header, frames, sequence: sequence))
         case .update: action = .update(try JSONLines(frames: frames[2...], sequence: sequence))
@@ -127,6 +130,7 @@ extension DeviceRequest {
         header.text("user", user)
         header.text("device", device)
         header.flag("from_admin", isFromAdmin)
+        header.flag("keep_owners", keepsOwners)
         switch action {
         case .update, .tokens, .erase: break
         case .remove(let ends): header.flag("end", ends)
