@@ -82,7 +82,7 @@ def scale(release: Release, measurements: Measurements) -> None:
 
 def administer(release: Release, measurements: Measurements, token: str) -> None:
     with measurements.during("drain, resume and weight through a port-forward"), release.port_forward(token) as cli:
-        assert "one-zone" in cli("status", "-o", "json")
+        assert "zone-shared" in cli("status", "-o", "json")
         cli("node", "drain", "carillon-4")
         assert shard_owners(cli("members", "-o", "json")) == 4
         cli("status", "--may-stop", "carillon-4")
