@@ -18,7 +18,7 @@ CARILLON = os.environ.pop("CARILLON_BINARY")
 
 def run(*command: str | Path, stdin: str = "", env: dict[str, str] | None = None) -> str:
     result = subprocess.run(
-        command, input=stdin, env=os.environ | (env or {}), capture_output=True, text=True, timeout=400, check=False
+        command, input=stdin, env=os.environ | (env or {}), capture_output=True, text=True, timeout=200, check=False
     )
     if result.returncode:
         line = " ".join(map(str, command))
@@ -64,6 +64,12 @@ class Release:
 
     def pods(self) -> list[Any]:
         return get("pods", self.selector)["items"]
+
+    def delete_pods(self) -> None:
+        """kubectl's own wait can hang when a replacement has the same name, so this compares UIDs."""
+        old = {pod["metadata"]["uid"] for pod in self.pods()}
+        run("kubectl", "delete", "pods", self.selector, "--wait=false")
+        wait_for("the pods to stop", lambda: old.isdisjoint(pod["metadata"]["uid"] for pod in self.pods()))
 
     def wait_until_healthy(self, count: int) -> None:
         def is_ready() -> bool:

@@ -48,8 +48,8 @@ class Measurements:
         if lost or not report.acknowledged or not (is_available or is_outage):
             self._failed.append(operation)
 
-    def check(self) -> None:
-        lost = self._api.count_missing(self._acknowledged)
+    def check(self, api: API) -> None:
+        lost = api.count_missing(self._acknowledged)
         step(f"in all, {lost} of {len(self._acknowledged)} acknowledged events lost")
         assert not lost
         assert not self._failed, f"lost events, over {MAX_FAILED_SHARE:.1%} failed or a long gap in: {self._failed}"
@@ -115,11 +115,20 @@ def default_values(is_short: bool) -> None:
         with measurements.during("roll back 5 to 3"):
             run("helm", "rollback", release.name, "--wait")
             release.wait_until_healthy(3)
+        with measurements.during("upgrade with a new configuration"):
+            release.upgrade(replicaCount=3, config={"reader": {"wall": {}}})
+            release.wait_until_healthy(3)
         with measurements.during("cold restart", is_outage=True):
-            run("kubectl", "delete", "pods", release.selector)
+            release.delete_pods()
             release.wait_until_healthy(3)
     deliver(api, "last-event", *simulator)
-    measurements.check()
+    if not is_short:
+        step("uninstall and install again")
+        run("helm", "uninstall", release.name)
+        wait_for("the pods to stop", lambda: not release.pods())
+        release.upgrade()
+        release.wait_until_healthy(3)
+    measurements.check(release.api("cricket", tokens["producer.server"]))
     run("helm", "uninstall", release.name)
 
 

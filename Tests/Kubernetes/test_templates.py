@@ -35,6 +35,8 @@ def settings(**values: Any) -> dict[str, Any]:
 
 
 class TemplateTests(unittest.TestCase):
+    maxDiff = None
+
     def test_lint(self) -> None:
         for values in ({}, EVERYTHING):
             self.assertIn(
@@ -53,7 +55,7 @@ class TemplateTests(unittest.TestCase):
             file = Path(directory, "cluster.toml")
             run(CARILLON, "init", "--config", file)
             expected = tomllib.loads(file.read_text())
-        del expected["node"], expected["simulator"]["starts_with_node"]
+        del expected["node"], expected["cluster"]["voters"], expected["simulator"]["starts_with_node"]
         del expected["app"]["cricket"]["key_file"], expected["producer"]["server"]["apps"]
 
         def subset(actual: Any, shape: Any) -> Any:

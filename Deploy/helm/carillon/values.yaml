@@ -33,6 +33,8 @@ config:
   budget:
     app:
       priority_10_per_hour: 60
+  network:
+    proxy_from_environment: true
   producer:
     server:
       apps: ["*"]

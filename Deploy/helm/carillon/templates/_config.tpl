@@ -58,8 +58,9 @@ network:
   {{- fail "proxy.url would expose credentials in a ConfigMap: put them in proxy.existingSecret" }}
   {{- end }}
   proxy: {{ quote . }}
-  no_proxy: {{ append $.Values.proxy.noProxy (print $name "-simulator") | toJson }}
   {{- end }}
+  {{- $simulator := empty (include "carillon.simulated" .) | ternary "" (print $name "-simulator") }}
+  no_proxy: {{ append .Values.proxy.noProxy $simulator | compact | toJson }}
   {{- with .Values.trustedProxies }}
   trusted_proxies: {{ toJson . }}
   {{- end }}
