@@ -74,7 +74,7 @@ final class CSVImport {
                 if total.accepted <= Self.previewMax { say(Self.preview(device)) }
             } catch { refuse(number, error.fault) }
         }
-        say("Dry run: nothing was imported.")
+        say("Dry run: nothing was imported, so no device counts as created.")
         return finish()
     }
 

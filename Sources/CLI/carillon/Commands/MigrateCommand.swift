@@ -8,8 +8,8 @@ enum MigrateCommand {
     static let command: Command = Command(
         "migrate", "Migrate the data of a stopped 0.1 cluster.",
         details: """
-            Run it on the host of the first voter, which gets all data. The other nodes then join with empty \
-            directories. Each old database is kept as node.0.1.sqlite. A single node migrates by itself when it starts.
+            Run it on the host of the first voter, which gets all data. The other nodes then replicate it when they \
+            start. Each old database is kept as node.0.1.sqlite. A single node migrates by itself when it starts.
             """,
         options: [
             .path("from", "DIR", "The data directory of a node from another host.").repeatable(),
@@ -34,7 +34,7 @@ enum MigrateCommand {
             json: .object(zip(types, counts).map { JSONValue.Member($0, .count($1)) }))
         for path in report.kept { console.say("Kept \(Printable.text(path)).") }
         let next =
-            "Start all nodes; those other than \(report.node) need empty directories. \(DataMigration.keptAdvice)"
+            "Start all nodes; the others replicate the data from \(report.node). \(DataMigration.keptAdvice)"
         console.say(migration.isDryRun ? "Dry run: nothing was migrated." : next)
         return .success
     }

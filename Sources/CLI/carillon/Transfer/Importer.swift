@@ -41,7 +41,7 @@ final class Importer {
             return result
         } catch {
             if result.accepted > 0, !options.isDryRun {
-                progress.say("Stopped after \(result.accepted) records. Import the whole file again before publishing.")
+                progress.say("Stopped after record \(result.accepted). Import the whole file again before publishing.")
             }
             throw error
         }
