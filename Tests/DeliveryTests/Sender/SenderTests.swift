@@ -36,7 +36,7 @@ import Testing
         }
         #expect(dispatch(at: 1).count == 256)
         #expect(sender.canDispatch(sender.routes[0]))
-        #expect(dispatch(at: 1).count > 256)
+        #expect(!dispatch(at: 1).isEmpty && sender.routes[0].pool.room == 0)
     }
 
     @Test func nothingLeavesWithoutAProviderToken() {
