@@ -1,5 +1,6 @@
 """Real nodes and an APNs simulator on loopback, run with the configuration file of a release."""
 
+import atexit
 import contextlib
 import http.client
 import json
@@ -19,12 +20,17 @@ ROOT = Path(__file__).resolve().parents[2]
 BINARY = Path(os.environ.get("CARILLON_BINARY", ROOT / ".build/debug/carillon"))
 RELEASES = ROOT / "Tests/Fixtures/releases"
 APP = "/v1/apps/cricket"
+_reservations: contextlib.ExitStack = contextlib.ExitStack()
+atexit.register(_reservations.close)
 
 
 def free_ports() -> Iterator[int]:
-    for port in random.sample(range(10_000, 32_768), 1000):
+    """Ports below those of the Swift tests. Each stays bound, so that no parallel test picks it before it is used."""
+    for port in random.sample(range(2_000, 7_000), 1000):
         with contextlib.suppress(OSError):
-            socket.create_server(("127.0.0.1", port)).close()
+            holder = _reservations.enter_context(socket.socket())
+            holder.bind(("127.0.0.1", port))
+            holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             yield port
 
 
