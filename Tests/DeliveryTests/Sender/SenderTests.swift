@@ -28,11 +28,13 @@ import Testing
         #expect(sender.inFlight == 0 && sender.routes[0].pool.inUse == 0)
     }
 
-    @Test func fewRequestsLeaveWhileALargeAudienceArrives() throws {
+    @Test func fewRequestsLeaveWhileAHugeAudienceArrives() throws {
         sender.answered(try #require(dispatch(at: 0).first).id, Answer(status: 200), now: moment(1))
+        var huge = item(1)
+        huge.isHuge = true
         for number in 0..<10_000 {
             let token = Destination(kind: .token, app: 0, address: Array(String(number).utf8))
-            sender.lanes.offer(item(1), to: token, now: moment(1))
+            sender.lanes.offer(huge, to: token, now: moment(1))
         }
         #expect(dispatch(at: 1).count == 256)
         #expect(sender.canDispatch(sender.routes[0]))

@@ -8,6 +8,7 @@ import Wire
 final class Dispatcher {
     /// An offer to more followers is bulk. The lanes get offers in pieces, so only the core can count them.
     private static let smallAudienceMax = 100
+    private static let hugeAudienceMin: Int = 500_000
 
     /// A reused buffer for the tickets that Admit releases.
     private var released: [UInt64] = []
@@ -193,6 +194,7 @@ final class Dispatcher {
             stamp: sending.record.stampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
+        item.isHuge = followers.count >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {

@@ -45,6 +45,8 @@ public final class LaneTable {
     private var idle = LaneList()
     /// The item of the last offer. The offers of one event come together.
     private var lastItem: SharedItem?
+    /// How many offers of huge audiences have come.
+    private(set) var hugeOffers: Int = 0
     private var serial: UInt64 = 0
     private var random: SplitMix64
     private var reports: [LaneReport] = []
@@ -95,6 +97,7 @@ public final class LaneTable {
     public func offer(_ item: PushItem, to destination: Destination, now: Moment) {
         guard !item.isRecall else { return recall(item, from: destination, now) }
         counters.offered += 1
+        if item.isHuge { hugeOffers += 1 }
         guard !item.isExpired(now) else { return reject(item, destination, .expired) }
         guard let lane = lane(for: destination, ticket: item.ticket) else {
             return reject(item, destination, .overloaded)

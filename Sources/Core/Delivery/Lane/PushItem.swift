@@ -24,6 +24,8 @@ public struct PushItem: Sendable, Hashable {
     public var quiet: Bool
     /// Whether it goes to so many destinations that its lanes queue apart from the others (`ReadyLanes`).
     public var isBulk = false
+    /// Whether sending it takes many key intervals, so that a newer item is likely to overtake it.
+    package var isHuge: Bool = false
     /// `apns-priority`: 5 or 10.
     public var priority: UInt8
     /// `apns-expiration` in seconds since 1970; 0 is one attempt, not stored.

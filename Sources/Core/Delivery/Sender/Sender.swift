@@ -18,8 +18,8 @@ public final class Sender {
 
     /// The most requests of an outlet in one dispatch, so that a large pool does not exhaust the burst in one call.
     private static let batchMax: Int = 4_096
-    /// While this many offers arrive between two dispatches, few requests leave. The offers still to come may replace
-    /// what waits in the lanes, and sending that first would only delay the newer state.
+    /// While this many offers of a huge audience arrive between two dispatches, few requests leave. The offers still to
+    /// come may replace what waits in the lanes. Smaller audiences are faster if sending begins at once.
     private static let floodMin: Int = 8_192
     private static let requestsInFloodMax: Int = 256
 
@@ -175,8 +175,8 @@ public final class Sender {
     /// Makes as many requests as the pools and the budget allow. `prepare` is called with the index of each route for
     /// which lanes wait, and returns nil if the route has no provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
-        let most: Int = lanes.counters.offered - offeredAtDispatch >= Self.floodMin ? Self.requestsInFloodMax : .max
-        offeredAtDispatch = lanes.counters.offered
+        let most: Int = lanes.hugeOffers - offeredAtDispatch >= Self.floodMin ? Self.requestsInFloodMax : .max
+        offeredAtDispatch = lanes.hugeOffers
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
             guard waiting(for: route) > 0, let departure = prepare(index) else {
