@@ -20,6 +20,10 @@ extension Gateway {
     }
 
     mutating func carry(reload: Reload, _ call: Call, _ core: NodeCore, now: Moment) {
+        if let node = reload.node, node != settings.node, core.member(named: node) == nil {
+            let fault = Fault(.unknownMember, "\(settings.node) has not heard from a node named \(node)")
+            return refuse(pending(reload.sequence, .reload, call), fault)
+        }
         switch way(toNode: reload.node, core) {
         case .here: effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
         case .node(let member) where member.minor < ClusterState.upgradedMinor:
