@@ -124,7 +124,8 @@ let composition: [Target] = [
         [
             "Codes", "LiveActivity", "Wire", "API", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry",
-            "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "Migration", "CLinux",
+            "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "Migration", "HTTPClient", "COpenSSL",
+            "CLinux",
         ]),
     .executableTarget(
         name: "carillon",

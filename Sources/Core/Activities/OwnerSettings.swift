@@ -81,6 +81,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var channelScopes: [UInt16: ChannelScope] = [:]
     /// Whether `stage` effects are wanted.
     package var traces = false
+    /// Whether `feedback` notices are wanted.
+    package var emitsFeedback: Bool = false
     /// A fault that the simulation has switched on; nil everywhere else.
     package var mutant: Mutant?
 

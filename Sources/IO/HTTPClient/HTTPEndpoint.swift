@@ -16,7 +16,7 @@ package final class HTTPEndpoint: Sendable {
     }
 
     private static let responseBytesMax: Int = 16 << 20
-    private static let library: Void = crl_curl_start()
+    static let library: Void = crl_curl_start()
 
     private let url: String
     private let headers: [String]

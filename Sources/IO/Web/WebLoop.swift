@@ -101,6 +101,7 @@ actor WebLoop {
         probeServer?.whenRefused = node.refused
         var isBusy = false
         while !answers.isClosed { isBusy = turn(isBusy: isBusy) }
+        api?.outcomes.stop()
         // Deliver the core's last answers before closing the connections.
         takeAnswers()
         apiServer?.drain()
@@ -118,7 +119,7 @@ actor WebLoop {
         // libmicrohttpd 0.9.75 calls itself busy for as long as any TLS handshake is unfinished, which a stranger can
         // bring about at will. So after more turns than honest work takes, each waits a little.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
-        let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, stopCheckAt)
+        let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
         let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
         poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.insert($0.tag) }
         api?.arrivals.beginTurn(now: Clock.bootMilliseconds())
@@ -129,6 +130,7 @@ actor WebLoop {
         let now = Clock.bootMilliseconds()
         if now >= lookAt { look(now: now) }
         api?.releaseHeld(now: now)
+        api?.outcomes.poll(now: now)
         followStage(now: now)
         var isBusyStill = false
         for (server, tag) in [(apiServer, Tag.api), (probeServer, Tag.probes)] {
@@ -145,6 +147,7 @@ actor WebLoop {
         probes?.isStopping = true
         apiServer?.keepsAlive = false
         guard stage == .finishing else { return }
+        api?.outcomes.stop()
         apiServer?.stopListening()
         stopCheckAt = now + 20
         if apiServer?.isInUse(after: now - Self.activeMilliseconds) != true { finished.signal() }

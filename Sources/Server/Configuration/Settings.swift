@@ -31,6 +31,8 @@ public struct Settings: Sendable, Hashable {
     public var delivery = DeliverySettings()
     /// `[network]`.
     package var network: NetworkSettings = NetworkSettings()
+    /// `[webhook.NAME]`, by name, without those that are off.
+    package var webhooks: [WebhookSettings] = []
     /// `[budget.…]`.
     public var budgets = Budgets()
     /// `[limits]`.

@@ -52,6 +52,7 @@ actor CoreLoop {
         let rules: Lock<GatewaySettings>
         let core: NodeCore
         let mailboxes: Mailboxes
+        let webhooks: Webhooks
         /// Whether an earlier run in this process moved an outdated data directory aside.
         let hasBegunAnew: Bool
         let whenOver: CarillonNode.WhenOver
@@ -72,6 +73,7 @@ actor CoreLoop {
     let mesh: MeshTransport
     let store: StoreLink
     let dispatcher: Dispatcher
+    nonisolated let webhooks: Webhooks
 
     let history: EventHistory
     let health: HealthMonitor
@@ -93,6 +95,7 @@ actor CoreLoop {
         core = parts.core
         web = parts.web
         audit = parts.audit
+        webhooks = parts.webhooks
         reloader = Reloader(
             settings: settings, schemas: parts.schemas, nodeName: parts.nodeName, rules: parts.rules, apns: apns,
             log: log, readSettings: parts.readSettings)
@@ -116,7 +119,8 @@ actor CoreLoop {
             allowLists: allowLists, log: log, begunAnewAt: parts.hasBegunAnew ? startedAt : nil)
         let status = StatusDocument(
             core: core, reloader: reloader, poll: poll, producers: producers, mesh: mesh, store: store,
-            dispatcher: dispatcher, history: history, health: health, log: log, startedAtMilliseconds: startedAt)
+            dispatcher: dispatcher, history: history, health: health, webhooks: webhooks, log: log,
+            startedAtMilliseconds: startedAt)
         let keys = KeysDocument(port: parts.port, book: parts.book, ownKey: parts.identity?.own, allowLists: allowLists)
         documents = Documents(core: core, reloader: reloader, history: history, status: status, keys: keys)
     }

@@ -120,6 +120,7 @@ extension CoreLoop {
             case .manage(let intent, let app, let operation): dispatcher.manage(intent, app, operation)  // Dispatch
             case .reply(let origin, let reply): self.reply(origin, reply, now: now)  // Settle
             case .receipt(let receipt): gateway.tell(receipt, now: now)  // Settle
+            case .notice(.feedback(let feedback)): webhooks.send(feedback, apps: core.owner.settings.apps, now: now)
             case .notice(let notice): notices.note(notice)
             case .clusterNotice(let notice):
                 notices.note(notice)

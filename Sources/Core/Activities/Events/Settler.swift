@@ -124,6 +124,7 @@ final class Settler {
                 outbox.emit(receipt)
             }
         }
+        if let feedback = context.feedback(on: outcome, of: sending, name) { buffer.afterWrites(of: name, feedback) }
         if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .settled(outcome))) }
     }
 

@@ -133,6 +133,9 @@ final class Retention {
             let outcome = sending.isUnoffered ? unoffered : sending.tally.accepted > 0 ? .apnsAccepted : .unknown
             return name.receipt(for: sending, name.allowingForLostAnswers(outcome, of: sending))
         }
+        let feedback: [OwnerEffect] = starts.unsettledEvents(of: name).filter(\.isUnoffered).compactMap {
+            context.feedback(on: name.allowingForLostAnswers(unoffered, of: $0), of: $0, name)
+        }
         outbox.counters.forgotten += 1
         shards.keepStamp(name, now: now)
         // Fallback alerts are not kept by name, and may outlast the starts of their instance.
@@ -149,6 +152,7 @@ final class Retention {
         vacate(name)
         scheduleDeletion(rest)
         for receipt in receipts { buffer.afterWrites(name.shard, .receipt(receipt)) }
+        for effect in feedback { buffer.afterWrites(name.shard, effect) }
     }
 
     private func withdrawOffers(of name: Name) {

@@ -1,8 +1,10 @@
 package import Codes
 package import Wire
 
-/// What the core finds worth logging. Holds no token and no payload.
+/// What the core finds worth logging. Only `feedback`, which is not logged, may hold a token.
 package enum Notice: Hashable, Sendable {
+    /// For webhooks; only with `OwnerSettings.emitsFeedback`.
+    indirect case feedback(Feedback)
     /// A batch could not be written; its events were refused and it is written again later.
     case storeFailed(batch: UInt64)
     /// A row of an adopted shard is unusable and was skipped. The shard's other rows were loaded.

@@ -1,4 +1,5 @@
 import Delivery
+import Wire
 
 /// Records what an app says about an activity on its device: its update token, its dismissal or its end.
 final class AppReports {
@@ -43,6 +44,7 @@ final class AppReports {
 
     /// `known` is the owner of the token just removed; nil if the token was unknown.
     func noteEnd(_ end: ActivityEnd, of name: Name, _ input: RegisterInput, _ known: TokenOwner?) {
+        if end == .dismissed, context.settings.emitsFeedback { emitDismissal(of: name, input, known) }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
         guard (known?.instance ?? input.instance ?? 1) == name.instance else { return }
         var device = input.deviceName
@@ -71,6 +73,20 @@ final class AppReports {
             let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
         if plan.ledger.status(at: place).state == .joined { records.set(.signedOut, at: place, in: plan) }
+    }
+
+    /// Reports a dismissal, unless it is recorded already.
+    private func emitDismissal(of name: Name, _ input: RegisterInput, _ known: TokenOwner?) {
+        let instance: UInt32 = known?.instance ?? input.instance ?? 1
+        var device: DeviceName = input.deviceName
+        if let known, !known.device.isEmpty { device.device = known.device }
+        if let known, !known.user.isEmpty { device.user = known.user }
+        guard known != nil || device.isNamed && instance == name.instance else { return }
+        if let plan = records[name], plan.instance == instance, let place = plan.place(meantBy: device) {
+            guard known != nil || plan.ledger.status(at: place).state != .dismissed else { return }
+            if device.user.isEmpty { device = plan.ledger.device(at: place) }
+        }
+        outbox.emit(.notice(.feedback(.dismissed(name.key.with(instance: instance), device))))
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Wire
 
 /// Quarantines or removes tokens that APNs has rejected, and tries them again later.
 final class TokenRejections {
@@ -240,6 +241,20 @@ final class TokenRejections {
         return true
     }
 
+    /// Reports a refusal, unless it only confirms an earlier one.
+    private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
+        let fault: TokenFault = TokenFault(status: status, reason: reason) ?? .dead
+        let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
+        let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.doubt?.fault
+        guard earlier != fault else { return }
+        let refused = Feedback.RefusedToken(
+            token: destination,
+            device: entry?.row.deviceName(app: destination.app) ?? registry.table.owner(of: destination),
+            activity: entry.map { $0.name.key.with(instance: $0.row.instance) }, reason: reason,
+            sinceMilliseconds: since)
+        outbox.emit(.notice(.feedback(fault == .dead ? .tokenDead(refused) : .tokenQuarantined(refused))))
+    }
+
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
     func noteDeath(_ report: LaneReport, _ name: Name) {
@@ -253,6 +268,7 @@ final class TokenRejections {
         // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
         // the present clock may be the wrong one, and the time also decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
+        if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
         if let fault = TokenFault(status: status, reason: reason) {
             return putInQuarantine(report.destination, fault, reason)
         }

@@ -3,7 +3,7 @@ public struct HTTPRequest: Sendable {
     /// The header fields that the API reads, in lower case. Others are ignored.
     public static let fields = [
         "apns-expiration", "apns-priority", "authorization", "content-encoding", "host", "idempotency-key",
-        "last-event-id", "origin",
+        "last-event-id", "origin", "prefer",
     ]
 
     /// The method, as it was sent.

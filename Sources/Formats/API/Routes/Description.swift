@@ -85,7 +85,9 @@ enum Description {
                 "schema": ["type": "string", "minLength": 1, "maxLength": 64],
             ])
         }
-        if route.publishes { all += APNsHeaders.members.map { parameter($0, in: "header") } }
+        if route.publishes {
+            all += (APNsHeaders.members + [WaitPreference.member]).map { parameter($0, in: "header") }
+        }
         return all + route.query.map { parameter($0, in: "query") }
     }
 
@@ -167,9 +169,17 @@ enum Description {
             "warnings": [
                 "type": "array", "items": ["type": "object"],
                 "description": "Why the accepted event may not do what you intend: `rule`, `path` and `text`.",
-            ]
+            ],
+            "outcome": outcome("The final outcome, if `Prefer: wait` was sent and it was known in time."),
+            "reason": ["type": "string", "description": "Why the outcome is `failed`."],
+            "activity_outcome": outcome("The activity's outcome, for an event to a channel and an activity."),
         ],
     ]
+
+    private static func outcome(_ description: String) -> JSONValue {
+        let words: [JSONValue] = Outcome.allCases.filter(\.isFinal).map { .string($0.rawValue) }
+        return ["type": "string", "enum": .array(words), "description": .string(description)]
+    }
 
     private static func content(_ type: String, _ schema: JSONValue) -> JSONValue {
         ["required": true, "content": .object([.init(type, ["schema": schema])])]

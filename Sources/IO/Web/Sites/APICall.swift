@@ -22,6 +22,9 @@ final class APICall {
     /// Who has sent `items`, and when.
     var caller: DoorCaller?
     var askedAt: Int64 = 0
+    /// Set if the caller waits for outcomes.
+    var preference: WaitPreference?
+    private(set) var outcomeQueries: [(item: Int, query: OutcomeQuery)] = []
 
     /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
     static let patienceMilliseconds: Int64 = 20_000
@@ -35,6 +38,16 @@ final class APICall {
 
     /// The item with this number; nil for a part of an upload.
     func request(_ number: Int64) -> ProducerMessage? { upload == nil ? try? items[Int(number - first)].get() : nil }
+
+    /// Records the core's answer to the item with this number.
+    func record(_ message: GatewayMessage, _ number: Int64) {
+        let item: Int = Int(number - first)
+        answers[item] = call.answer(message)
+        guard preference != nil, !call.hasEnvelope, case .ack(let ack) = message,
+            case .publish(let publish) = request(number)
+        else { return }
+        for query in OutcomeQuery.all(for: publish, ack) { outcomeQueries.append((item, query)) }
+    }
 
     /// The combined answer. Items without an answer are reported as timed out.
     var answer: HTTPAnswer {

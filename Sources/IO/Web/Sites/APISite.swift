@@ -36,6 +36,7 @@ final class APISite: HTTPHandler {
     private let console: ConsoleSite
     private let changes: ChangesSite
     let schemas: SchemaSite
+    let outcomes: OutcomeSite
     var arrivals = ArrivalClock()
     /// Nil: everybody is let in, as an admin.
     private var tokens: TokenDirectory?
@@ -66,6 +67,7 @@ final class APISite: HTTPHandler {
         console = ConsoleSite(node)
         changes = ChangesSite(node)
         schemas = SchemaSite(wakeup)
+        outcomes = OutcomeSite(node)
         self.tokens = tokens
         reloadTokens()
     }
@@ -282,6 +284,7 @@ final class APISite: HTTPHandler {
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
+        work.preference = WaitPreference(exchange.request)
         work.first = lastNumber + 1
         lastNumber += Int64(items.count)
         var requests: [DoorRequest] = []
@@ -358,6 +361,7 @@ final class APISite: HTTPHandler {
         }
         if ConsoleSite.asked(number) { return console.take(message, number) }
         if ChangesSite.asked(number) { return changes.take(message, number) }
+        if OutcomeSite.asked(number) { return outcomes.take(message, number, now: arrivals.turnBegan) }
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
         if work.upload != nil {
             work.upload?.take(message, now: arrivals.turnBegan)
@@ -371,13 +375,13 @@ final class APISite: HTTPHandler {
             waiting[number] = exchange
             return
         }
-        work.answers[Int(number - work.first)] = work.call.answer(message)
+        work.record(message, number)
         if case .nack(let nack) = message {
             budget.charge(
                 nack, bytes: exchange.request.body.count / work.items.count, to: name, now: arrivals.turnBegan)
         }
         work.left -= 1
-        if work.left == 0 { exchange.answer(work.answer) }
+        if work.left == 0 { outcomes.respond(exchange, work, now: arrivals.turnBegan) }
     }
 
     private func mayHold(_ name: String) -> Bool { accounts[name]?.connections ?? 0 <= Self.heldRequestsMax }

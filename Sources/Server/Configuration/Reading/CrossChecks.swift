@@ -26,6 +26,7 @@ struct CrossChecks {
         for producer in settings.producers {
             checkApps(producer.apps, at: "producer.\(producer.name).apps", &reader)
         }
+        for webhook in settings.webhooks { checkApps(webhook.apps, at: "webhook.\(webhook.name).apps", &reader) }
         for admin in settings.admins { checkApps(admin.apps, at: "admin.\(admin.name).apps", &reader) }
     }
 

@@ -98,6 +98,7 @@ extension Settings {
         settings.delivery = reader.read("delivery", entry("delivery"), base: settings.delivery)
         settings.network = reader.read("network", entry("network"), base: settings.network)
         ProxySelection.read(into: &settings, &reader)
+        settings.webhooks = WebhookSettings.readAll(entry("webhook"), &reader)
         settings.budgets = readBudgets(entry("budget"), &reader)
         settings.limits = reader.read("limits", entry("limits"), base: settings.limits)
         LegacySettings.readStorage(entry("storage"), into: &settings, &reader)

@@ -63,6 +63,7 @@ public struct SettingsChange: Sendable, Hashable {
         }
         keys += differences("network", old.network, new.network)
         if old.network.proxy != new.network.proxy, !keys.contains("network.proxy") { keys.append("network.proxy") }
+        keys += differences("webhook", old.webhooks, new.webhooks)
         keys += differences("limits", old.limits, new.limits)
         keys += differences("storage", old.storage, new.storage)
         keys += differences("log", old.log, new.log)

@@ -31,6 +31,9 @@ public struct StartFiles: Sendable {
             let next = file.replacing(".key_secret", with: ".next.key_secret")
             wanted.append(("node.\(name).secret_key_file", [next, file]))
         }
+        for webhook in settings.webhooks where webhook.secret == nil {
+            wanted.append(("webhook.\(webhook.name).secret_file", [webhook.secretFile]))
+        }
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 

@@ -46,6 +46,10 @@ extension SectionDescription {
             example: "wall", values: [:]),
         .plain("delivery", DeliverySettings(), "Connections to APNs, timeouts and pacing."),
         .plain("network", NetworkSettings(), "Proxies toward APNs and in front of the HTTP API."),
+        .named(
+            "webhook", WebhookSettings.self,
+            "A receiver of failed events, dead tokens and dismissals (Docs/Webhooks.md).", example: "backend",
+            values: [:]),
         .plain("budget.app", Budgets().app, "Rate limit for all pushes of one app."),
         .plain(
             "budget.channel_stored", Budgets().channelStored,

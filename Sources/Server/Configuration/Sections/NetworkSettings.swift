@@ -26,7 +26,7 @@ extension NetworkSettings: SettingsSection {
         .text(
             "proxy", \.proxyText, .any,
             """
-            HTTP CONNECT proxy for all connections to APNs, as http://HOST:PORT. Give credentials as USER:PASSWORD in \
+            HTTP CONNECT proxy for APNs and webhooks, as http://HOST:PORT. Give credentials as USER:PASSWORD in \
             CARILLON_NETWORK_PROXY_CREDENTIALS, or in the URL.
             """),
         .boolean(
@@ -34,7 +34,7 @@ extension NetworkSettings: SettingsSection {
             "Use HTTPS_PROXY and NO_PROXY if proxy is empty. Loopback hosts are then reached directly."),
         .list(
             "no_proxy", \.noProxy, of: bypassForm,
-            "APNs hosts to reach without the proxy. A domain includes its subdomains.", optional: true),
+            "Hosts to reach without the proxy. A domain includes its subdomains.", optional: true),
         .list(
             "trusted_proxies", \.trustedProxies, of: rangeForm,
             """

@@ -26,13 +26,14 @@ struct StatusDocument {
     private let dispatcher: Dispatcher
     private let history: EventHistory
     private let health: HealthMonitor
+    private let webhooks: Webhooks
     private let log: Logger
     private let startedAtMilliseconds: Int64
 
     init(
         core: NodeCore, reloader: Reloader, poll: LoopPoll, producers: ProducerListener, mesh: MeshTransport,
-        store: StoreLink, dispatcher: Dispatcher, history: EventHistory, health: HealthMonitor, log: Logger,
-        startedAtMilliseconds: Int64
+        store: StoreLink, dispatcher: Dispatcher, history: EventHistory, health: HealthMonitor, webhooks: Webhooks,
+        log: Logger, startedAtMilliseconds: Int64
     ) {
         self.core = core
         self.reloader = reloader
@@ -43,6 +44,7 @@ struct StatusDocument {
         self.dispatcher = dispatcher
         self.history = history
         self.health = health
+        self.webhooks = webhooks
         self.log = log
         self.startedAtMilliseconds = startedAtMilliseconds
     }
@@ -74,6 +76,7 @@ struct StatusDocument {
         writeApps(readings, &json)
         writeBudgets(readings, &json, now: now)
         write(producers.reports, as: Figures.producers, &json)
+        Figures.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
         Figures.process.write(ProcessUsage.current(), &json)
         json.endObject()
         return json.bytes

@@ -33,6 +33,7 @@ final class NoticeLog {
     func note(_ notice: Notice) {
         func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
         switch notice {
+        case .feedback: break
         case .storeFailed(let batch):
             log.error("events rejected: disk failing", stage: .replicate, ["batch": .count(batch)])
         case .rowLeftOut(let shard, let fault):

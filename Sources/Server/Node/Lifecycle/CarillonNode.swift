@@ -75,15 +75,13 @@ package final class CarillonNode: Sendable {
             throw Fault(.unknownNode, "no section [node.\(name)]; configured nodes: \(known)", at: settings.file)
         }
         DescriptorLimit.raise(log)
-        if settings.cluster.insecure {
-            log.warning(
-                "insecure = true: anyone who can connect has admin rights", ["endpoint": .string(node.producers)])
-        }
+        if settings.cluster.insecure { warnOfInsecure(node, log: log) }
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
         log.noteProxy(settings)
         let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
+        let webhooks = try Webhooks(settings, log: log)
         try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
@@ -110,9 +108,10 @@ package final class CarillonNode: Sendable {
                 }, nodeName: name, log: log.with("core"), audit: door.audit, port: door.port,
                 web: web.map { WebEnd($0) }, mesh: mesh, allowList: door.allowList, identity: door.identity,
                 book: door.book, members: door.members, store: store, apns: apns, rules: rules, core: core,
-                mailboxes: mailboxes, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
+                mailboxes: mailboxes, webhooks: webhooks, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
         store.start { batch, failure in mailboxes.commits.post(.transaction(upTo: batch, failure: failure)) }
         apns.start { reports in mailboxes.reports.post(reports) }
+        webhooks.start()
         loop.start()
         web?.start()
         log.notice(
@@ -124,6 +123,10 @@ package final class CarillonNode: Sendable {
         return CarillonNode(
             loop: loop, store: store, apns: apns, web: web, context: context, authenticator: authenticator, log: log,
             endpoint: endpoint)
+    }
+
+    private static func warnOfInsecure(_ node: NodeSettings, log: Logger) {
+        log.warning("insecure = true: anyone who can connect has admin rights", ["endpoint": .string(node.producers)])
     }
 
     /// Reads every stored row into a new core. The core learns only later which of the shards it serves.
@@ -224,6 +227,7 @@ package final class CarillonNode: Sendable {
 
     /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
     private func endOtherThreads(patience: Int64) -> Bool {
+        defer { loop.webhooks.stop() }
         guard tasks.wait(milliseconds: patience, { [web] in web?.stop() }) else { return giveUp("web") }
         guard tasks.wait(milliseconds: patience, { [store] in store.stop() }) else { return giveUp("store") }
         return tasks.wait(milliseconds: patience) { [authenticator] in authenticator?.stop() }

@@ -50,6 +50,7 @@ struct ConfigurationReader: Sendable {
             report.changed = change.changed + replaced.filter { !heldKeys.contains($0) }
             report.waiting = change.waiting + files.filter { !change.waiting.contains($0) }
             do throws(Fault) {
+                for webhook in loaded.settings.webhooks { _ = try webhook.loadKeys() }
                 let keys = try readKeys(change)
                 guard report.isTaken else { return nil }
                 return Reading(

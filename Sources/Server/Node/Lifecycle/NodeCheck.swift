@@ -52,6 +52,7 @@ package enum NodeCheck {
                 }
             }
         }
+        for webhook in settings.webhooks { attempt { () throws(Fault) in _ = try webhook.loadKeys() } }
         if isRestored { attempt { () throws(Fault) in try requireBackup(of: node) } }
         let obstacle = storeObstacle(settings, node, isRestored: isRestored)
         if obstacle?.code == .storageLocked { findings.running = obstacle }

@@ -43,6 +43,7 @@ extension OwnerSettings {
                 isSimulator: app.environment == .simulator)
         }
         traces = true
+        emitsFeedback = !settings.webhooks.isEmpty
     }
 }
 

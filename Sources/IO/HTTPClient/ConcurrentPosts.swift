@@ -1,0 +1,136 @@
+internal import CCurl
+package import Loops
+
+/// Where `ConcurrentPosts` sends its requests.
+package struct PostTarget: Sendable {
+    fileprivate let url: String
+    fileprivate let caFile: String
+    fileprivate let timeoutMilliseconds: Int
+    /// Empty for a direct connection.
+    fileprivate var proxy: String = ""
+
+    /// `caFile` may be empty.
+    package init(url: String, caFile: String, timeoutMilliseconds: Int) {
+        HTTPEndpoint.library
+        (self.url, self.caFile, self.timeoutMilliseconds) = (url, caFile, timeoutMilliseconds)
+    }
+
+    /// `credentials` are `USER:PASSWORD`, not percent-encoded.
+    package mutating func useProxy(host: String, port: UInt16, credentials: [UInt8]?) {
+        var login: String = ""
+        for byte in credentials ?? [] {
+            let isSeparator: Bool = byte == UInt8(ascii: ":") && !login.contains(":")
+            login += isSeparator ? ":" : (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+        }
+        if !login.isEmpty { login += "@" }
+        proxy = host.contains(":") ? "http://\(login)[\(host)]:\(port)" : "http://\(login)\(host):\(port)"
+    }
+}
+
+/// How a request ended.
+package struct PostResult: Sendable {
+    /// 0 without a response.
+    package let status: Int
+    /// 0 without the header.
+    package let retryAfterSeconds: Int
+    /// For the log. It quotes neither the URL nor the response.
+    package let summary: String
+}
+
+/// Runs POST requests side by side over reused connections. It follows no redirects, ignores the proxy variables and
+/// discards response bodies.
+///
+/// Threads: one.
+package final class ConcurrentPosts<Tag> {
+    private struct Transfer {
+        let tag: Tag
+        let headers: UnsafeMutablePointer<curl_slist>?
+        let startedAt: Int64
+    }
+
+    private let target: PostTarget
+    private let multi: UnsafeMutableRawPointer? = curl_multi_init()
+    private var transfers: [UnsafeMutableRawPointer: Transfer] = [:]
+    private var finished: [(tag: Tag, result: PostResult)] = []
+
+    package init(_ target: PostTarget) { self.target = target }
+
+    deinit {
+        for handle in Array(transfers.keys) { remove(handle) }
+        curl_multi_cleanup(multi)
+    }
+
+    /// Requests whose results `wait` has yet to return.
+    package var count: Int { transfers.count + finished.count }
+    /// When the oldest running request began, in milliseconds since boot.
+    package var oldestStart: Int64? { transfers.values.map(\.startedAt).min() }
+
+    /// `headers` are whole lines without line breaks.
+    package func start(_ body: [UInt8], headers: [String], tag: Tag) {
+        guard let handle = target.makeHandle() else { return failToStart(tag) }
+        var lines: UnsafeMutablePointer<curl_slist>?
+        for header in headers + ["Expect:"] { lines = curl_slist_append(lines, header) }
+        crl_curl_pointer(handle, CURLOPT_HTTPHEADER, lines)
+        crl_curl_number(handle, CURLOPT_POSTFIELDSIZE, body.count)
+        crl_curl_pointer(handle, CURLOPT_COPYPOSTFIELDS, body)
+        transfers[handle] = Transfer(tag: tag, headers: lines, startedAt: Clock.bootMilliseconds())
+        guard curl_multi_add_handle(multi, handle) != CURLM_OK else { return }
+        remove(handle)
+        failToStart(tag)
+    }
+
+    /// Waits for network activity or `wakeup`, which it clears, and returns the requests that have ended.
+    package func wait(milliseconds: Int64, wakeup: Wakeup) -> [(tag: Tag, result: PostResult)] {
+        let timeout: Int64 = finished.isEmpty ? max(0, milliseconds) : 0
+        var extra = curl_waitfd(fd: wakeup.descriptor, events: Int16(CURL_WAIT_POLLIN), revents: 0)
+        if curl_multi_poll(multi, &extra, 1, Int32(clamping: timeout), nil) != CURLM_OK {
+            wakeup.wait(milliseconds: timeout)
+        }
+        wakeup.clear()
+        var unused: Int32 = 0
+        curl_multi_perform(multi, &unused)
+        while let message = curl_multi_info_read(multi, &unused)?.pointee {
+            guard let handle = message.easy_handle, let transfer = transfers[handle] else { continue }
+            finished.append((transfer.tag, result(of: handle, message.data.result)))
+            remove(handle)
+        }
+        defer { finished = [] }
+        return finished
+    }
+
+    private func result(of handle: UnsafeMutableRawPointer, _ code: CURLcode) -> PostResult {
+        let (status, proxyStatus): (Int, Int) = (crl_curl_status(handle), crl_curl_proxy_status(handle))
+        // The status decides, even if the body after it was cut off.
+        guard status < 200 else {
+            return PostResult(
+                status: status, retryAfterSeconds: crl_curl_retry_after(handle), summary: "HTTP \(status)")
+        }
+        let summary: String =
+            proxyStatus >= 300 ? "HTTP \(proxyStatus) from the proxy" : String(cString: curl_easy_strerror(code))
+        return PostResult(status: 0, retryAfterSeconds: 0, summary: summary)
+    }
+
+    private func failToStart(_ tag: Tag) {
+        finished.append((tag, PostResult(status: 0, retryAfterSeconds: 0, summary: "libcurl cannot start a request")))
+    }
+
+    private func remove(_ handle: UnsafeMutableRawPointer) {
+        curl_multi_remove_handle(multi, handle)
+        curl_easy_cleanup(handle)
+        curl_slist_free_all(transfers.removeValue(forKey: handle)?.headers)
+    }
+}
+
+extension PostTarget {
+    fileprivate func makeHandle() -> UnsafeMutableRawPointer? {
+        guard let handle = curl_easy_init() else { return nil }
+        crl_curl_text(handle, CURLOPT_URL, url)
+        crl_curl_text(handle, CURLOPT_PROXY, proxy)
+        crl_curl_text(handle, CURLOPT_NOPROXY, "")
+        if !caFile.isEmpty { crl_curl_text(handle, CURLOPT_CAINFO, caFile) }
+        crl_curl_number(handle, CURLOPT_NOSIGNAL, 1)
+        crl_curl_number(handle, CURLOPT_TIMEOUT_MS, timeoutMilliseconds)
+        crl_curl_receiver(handle, nil) { _, _, count, _ in count }
+        return handle
+    }
+}

@@ -1,0 +1,115 @@
+package import Codes
+
+/// The `type` of a webhook message.
+package enum WebhookType: String, Sendable, CaseIterable {
+    case eventFailed = "event.failed"
+    case tokenDead = "token.dead"
+    case tokenQuarantined = "token.quarantined"
+    case activityDismissed = "activity.dismissed"
+}
+
+/// `[webhook.NAME]`: one receiver of webhooks.
+package struct WebhookSettings: Sendable, Hashable {
+    private static let secretPrefix: String = "whsec_"
+    private static let keyBytesMin: Int = 24
+
+    package var name: String = ""
+    /// May hold credentials, so no message quotes it.
+    package var url: String = ""
+    package var caFile: String = ""
+    package var timeoutMilliseconds: Int = 15_000
+    package var retryMilliseconds: Int = 3_600_000
+    package var queueSize: Int = 100_000
+    var types: [String] = WebhookType.allCases.map(\.rawValue)
+    var apps: [String] = ["*"]
+    var secretFile: String = ""
+    var secret: Secret?
+
+    package func wants(_ type: WebhookType, app: String) -> Bool {
+        types.contains(type.rawValue) && (apps.contains("*") || apps.contains(app))
+    }
+
+    /// The proxy for this receiver; nil to connect directly, as always on loopback.
+    package func proxy(_ network: NetworkSettings) -> ProxyURL? {
+        guard let (host, port) = address, !ProxyBypass(ProxyBypass.loopback).contains(host: host, port: port) else {
+            return nil
+        }
+        return network.proxy(host: host, port: port)
+    }
+
+    /// Reads the signing keys, and checks that `ca_file` is readable. Only nodes need these, so parsing does not check.
+    package func loadKeys() throws(Fault) -> [[UInt8]] {
+        guard secret != nil || !secretFile.isEmpty else {
+            throw Fault(.settingMissing, "[webhook.\(name)] has no secret_file, and \(secretVariable) is not set")
+        }
+        if !caFile.isEmpty { _ = try ConfigurationFile.read(caFile).get() }
+        let text: [UInt8] = if let secret { secret.bytes } else { try ConfigurationFile.read(secretFile).get() }
+        let keys: [[UInt8]] = text.split { $0 <= 0x20 }.map { word in
+            Base64.decode(word.dropFirst(word.starts(with: Self.secretPrefix.utf8) ? Self.secretPrefix.count : 0)) ?? []
+        }
+        guard !keys.isEmpty, keys.allSatisfy({ $0.count >= Self.keyBytesMin }) else {
+            let detail: String =
+                "the secret of webhook \(name) must be whsec_ and at least \(Self.keyBytesMin) bytes in base64; "
+                + "create one with: echo whsec_$(openssl rand -base64 32)"
+            throw Fault(.badValue, detail, at: secret?.description ?? secretFile)
+        }
+        return keys
+    }
+
+    private var secretVariable: String { Variables.name(of: "webhook.\(name).secret") }
+
+    /// Nil if `url` is not an HTTP or HTTPS URL.
+    private var address: (host: String, port: Int)? {
+        guard let scheme = ["https://", "http://"].first(where: { url.lowercased().hasPrefix($0) }),
+            url.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        else { return nil }
+        let authority: Substring = url.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
+        let hostPart: Substring = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
+        guard let parts = HostAndPort(hostPart), TextForm.isHost(parts.host.filter { $0 != "_" }) else { return nil }
+        return (String(parts.host), Int(parts.port ?? (scheme == "https://" ? 443 : 80)))
+    }
+
+    /// Reads and checks the sections, and returns those that have a URL.
+    static func readAll(_ entry: TomlEntry?, _ reader: inout SettingsReader) -> [WebhookSettings] {
+        var all: [WebhookSettings] = reader.readAll("webhook", entry)
+        for index in all.indices { all[index].secret = reader.secret("webhook.\(all[index].name).secret") }
+        all.removeAll { $0.url.isEmpty }
+        for webhook in all { webhook.check(&reader) }
+        return all
+    }
+
+    private func check(_ reader: inout SettingsReader) {
+        let section: String = "webhook.\(name)"
+        if address == nil {
+            reader.report(.badValue, "url: expected a URL like https://example.com/hooks", at: "\(section).url")
+        }
+        if let prefix = secretFile.firstRange(of: Self.secretPrefix), secretFile[prefix.upperBound...].count >= 32 {
+            let detail: String = "secret_file: found a secret (not shown); give a path, or put it in \(secretVariable)"
+            reader.report(.secretMisplaced, detail, at: "\(section).secret_file")
+        }
+    }
+}
+
+extension WebhookSettings: NamedSection {
+    static let fields: [Field<Self>] = [
+        .text("url", \.url, .any, "The receiver's HTTP or HTTPS URL. Empty turns the webhook off.", required: true),
+        .path(
+            "secret_file", \.secretFile,
+            """
+            File with the signing secret, or one per line during a rotation. CARILLON_WEBHOOK_NAME_SECRET can hold \
+            the text instead, and takes precedence.
+            """, optional: true),
+        .list("types", \.types, of: typeForm, "Message types to send."),
+        .list("apps", \.apps, of: .appName, "Apps to report on; \"*\" selects all."),
+        .path("ca_file", \.caFile, "Certificate of a private authority that the receiver uses.", optional: true),
+        .integer("timeout_ms", \.timeoutMilliseconds, 100...120_000, "Timeout of one request."),
+        .integer("retry_for_ms", \.retryMilliseconds, 1_000...86_400_000, "Age at which an unsent message is dropped."),
+        .integer(
+            "queue_size", \.queueSize, 1...10_000_000,
+            "Maximum unsent messages per node. Further messages are dropped."),
+    ]
+
+    private static let typeForm: TextForm = TextForm(
+        description: "message types (\(WebhookType.allCases.map(\.rawValue).joined(separator: ", ")))"
+    ) { WebhookType(rawValue: $0) != nil }
+}

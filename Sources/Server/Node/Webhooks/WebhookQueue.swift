@@ -1,0 +1,100 @@
+internal import Delivery
+
+/// What became of the messages for one webhook receiver.
+struct WebhookCounters: Sendable {
+    fileprivate(set) var sent: Int = 0
+    /// Attempts, not messages.
+    fileprivate(set) var failed: Int = 0
+    fileprivate(set) var overflowed: Int = 0
+    fileprivate(set) var expired: Int = 0
+    /// Messages that wait or are in flight.
+    fileprivate(set) var queued: Int = 0
+}
+
+/// The unsent messages of one webhook receiver, and when to try each. Times are in milliseconds since boot.
+struct WebhookQueue<Message> {
+    struct Entry {
+        let message: Message
+        fileprivate let expiresAt: Int64
+        fileprivate var dueAt: Int64
+        fileprivate var level: Int = 0
+    }
+
+    /// The pause before an attempt, by the number of failures. The last one repeats.
+    private let pauses: [Int64] = [0, 1_000, 5_000, 30_000, 120_000, 600_000]
+    /// After this many server or network errors in a row, the receiver gets one request a second.
+    private let errorsMax: Int = 16
+    private let retryAfterSecondsMax: Int = 600
+
+    private let capacity: Int
+    private let lifetime: Int64
+    /// One queue for each pause, so each is ordered by due time.
+    private var levels: [FIFO<Entry>]
+    private var errorsInARow: Int = 0
+    private var lastAttemptAt: Int64 = 0
+    private var pausedUntil: Int64 = 0
+    private(set) var counters: WebhookCounters = WebhookCounters()
+
+    init(capacity: Int, lifetimeMilliseconds: Int64) {
+        self.capacity = capacity
+        lifetime = lifetimeMilliseconds
+        levels = Array(repeating: FIFO(), count: pauses.count)
+    }
+
+    /// When `take` will return an entry; nil if none waits.
+    var nextAttempt: Int64? { levels.compactMap { $0.first?.dueAt }.min().map { max($0, opensAt) } }
+
+    private var opensAt: Int64 { max(pausedUntil, errorsInARow >= errorsMax ? lastAttemptAt + 1_000 : 0) }
+
+    /// Adds a message, or drops it if the queue is full. Returns whether `nextAttempt` may have changed.
+    mutating func add(_ message: Message, now: Int64) -> Bool {
+        guard counters.queued < capacity else {
+            counters.overflowed += 1
+            return false
+        }
+        counters.queued += 1
+        levels[0].append(Entry(message: message, expiresAt: now + lifetime, dueAt: now))
+        return levels[0].count == 1
+    }
+
+    /// The next entry to send, to be passed to `finish` afterwards. Retries wait for new messages.
+    mutating func take(now: Int64) -> Entry? {
+        dropExpired(now: now)
+        guard now >= opensAt else { return nil }
+        for level in levels.indices {
+            guard let entry = levels[level].first, entry.dueAt <= now, entry.expiresAt > now else { continue }
+            lastAttemptAt = now
+            return levels[level].removeFirst()
+        }
+        return nil
+    }
+
+    /// Records a response, or status 0 for none. Returns whether the message is delivered.
+    mutating func finish(_ entry: Entry, status: Int, retryAfterSeconds: Int, now: Int64) -> Bool {
+        errorsInARow = status == 0 || status == 429 || status >= 500 ? errorsInARow + 1 : 0
+        if (200..<300).contains(status) {
+            counters.sent += 1
+            counters.queued -= 1
+            return true
+        }
+        counters.failed += 1
+        pausedUntil = max(pausedUntil, now + Int64(min(max(retryAfterSeconds, 0), retryAfterSecondsMax)) * 1_000)
+        var retry: Entry = entry
+        retry.level = min(entry.level + 1, pauses.count - 1)
+        retry.dueAt = now + pauses[retry.level]
+        levels[retry.level].append(retry)
+        return false
+    }
+
+    /// The work is bounded, because the core thread may be waiting to add a message.
+    private mutating func dropExpired(now: Int64) {
+        for level in levels.indices {
+            for _ in 0..<1_000 {
+                guard let entry = levels[level].first, entry.expiresAt <= now else { break }
+                levels[level].removeFirst()
+                counters.expired += 1
+                counters.queued -= 1
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+internal import Codes
+internal import Configuration
+internal import HTTPClient
+internal import Loops
+internal import Telemetry
+
+/// Sends one receiver's webhooks. Each receiver has its own thread, because libcurl can block on a DNS lookup.
+///
+/// Threads: any.
+final class WebhookSender: Sendable {
+    private typealias Queue = WebhookQueue<WebhookMessage>
+
+    private static let requestsMax: Int = 16
+    /// How long a stopping node keeps sending to a receiver that responds.
+    static let flushMilliseconds: Int64 = 500
+    private static let logMilliseconds: Int64 = 10_000
+
+    let settings: WebhookSettings
+    private let target: PostTarget
+    private let keys: [[UInt8]]
+    private let log: Logger
+    private let run: String = String(UInt64.random(in: .min ... .max), radix: 36)
+    private let queue: Lock<Queue>
+    private let stoppedAt: Lock<Int64?> = Lock(nil)
+    private let thread: LoopThread = LoopThread(name: "webhook")
+    private let ended: Latch = Latch()
+
+    init(_ settings: WebhookSettings, _ network: NetworkSettings, log: Logger) throws(Fault) {
+        keys = try settings.loadKeys()
+        self.settings = settings
+        self.log = log.with("webhook", ["webhook": .string(settings.name)])
+        var target = PostTarget(
+            url: settings.url, caFile: settings.caFile, timeoutMilliseconds: settings.timeoutMilliseconds)
+        if let proxy = settings.proxy(network) {
+            target.useProxy(host: proxy.host, port: proxy.port, credentials: proxy.credentials?.bytes)
+        }
+        self.target = target
+        queue = Lock(Queue(capacity: settings.queueSize, lifetimeMilliseconds: Int64(settings.retryMilliseconds)))
+    }
+
+    var counters: WebhookCounters { queue.withLock { $0.counters } }
+
+    func start() {
+        thread.start { [self] in
+            sendUntilStopped()
+            ended.open()
+        }
+    }
+
+    func add(_ message: WebhookMessage, now: Int64) {
+        if queue.withLock({ $0.add(message, now: now) }) { thread.wakeup.signal() }
+    }
+
+    func beginStop(now: Int64) {
+        stoppedAt.withLock { $0 = now }
+        thread.wakeup.signal()
+    }
+
+    /// A thread that is still blocked at `deadline` is left to end by itself.
+    func finishStop(by deadline: Int64) {
+        if ended.wait(milliseconds: max(0, deadline - Clock.bootMilliseconds())) { thread.join() }
+        let unsent: Int = counters.queued
+        if unsent > 0 { log.warning("webhook messages dropped at shutdown", ["count": .count(unsent)]) }
+    }
+
+    private func sendUntilStopped() {
+        let posts = ConcurrentPosts<Queue.Entry>(target)
+        var logged: WebhookCounters = counters
+        var (logAt, lastError): (Int64, String) = (0, "")
+        while true {
+            let stop: Int64? = stoppedAt.withLock { $0 }
+            let now: Int64 = Clock.bootMilliseconds()
+            startDue(posts, now: now)
+            var wakeAt: Int64 = now + 1_000
+            if posts.count < Self.requestsMax { wakeAt = min(wakeAt, queue.withLock { $0.nextAttempt } ?? .max) }
+            if let stop {
+                // A request that was already hanging ends the flush at once.
+                guard let oldest = posts.oldestStart, now < min(oldest, stop) + Self.flushMilliseconds else { return }
+                wakeAt = min(wakeAt, min(oldest, stop) + Self.flushMilliseconds)
+            }
+            for (entry, result) in posts.wait(milliseconds: wakeAt - now, wakeup: thread.wakeup) {
+                let time: Int64 = Clock.bootMilliseconds()
+                let isSent: Bool = queue.withLock {
+                    $0.finish(entry, status: result.status, retryAfterSeconds: result.retryAfterSeconds, now: time)
+                }
+                if !isSent { lastError = result.summary }
+            }
+            if now >= logAt, logProblems(since: &logged, lastError) { logAt = now + Self.logMilliseconds }
+        }
+    }
+
+    private func startDue(_ posts: ConcurrentPosts<Queue.Entry>, now: Int64) {
+        while posts.count < Self.requestsMax, let entry = queue.withLock({ $0.take(now: now) }) {
+            let request = entry.message.request(run: run, keys: keys, nowSeconds: Clock.wallMilliseconds() / 1000)
+            posts.start(request.body, headers: request.headers, tag: entry)
+        }
+    }
+
+    /// Returns whether there was anything to log.
+    private func logProblems(since logged: inout WebhookCounters, _ lastError: String) -> Bool {
+        let current: WebhookCounters = counters
+        let failed: Int = current.failed - logged.failed
+        let (full, expired): (Int, Int) = (current.overflowed - logged.overflowed, current.expired - logged.expired)
+        logged = current
+        if failed > 0 {
+            log.warning("webhook requests failed", ["count": .count(failed), "error": .string(lastError)])
+        }
+        if full + expired > 0 {
+            let advice: LogValue = "check the receiver, or raise the webhook's queue_size or retry_for_ms"
+            log.error(
+                "webhook messages dropped", ["queue_full": .count(full), "expired": .count(expired), "text": advice])
+        }
+        return failed + full + expired > 0
+    }
+}

@@ -1,0 +1,50 @@
+internal import Activities
+internal import Codes
+internal import Configuration
+internal import Delivery
+internal import Loops
+internal import Telemetry
+internal import Wire
+
+/// Passes the core's feedback to the configured receivers. Without any, it starts no thread.
+///
+/// Threads: any.
+final class Webhooks: Sendable {
+    private let senders: [WebhookSender]
+    private let lastNumber: Lock<UInt64> = Lock(0)
+
+    init(_ settings: Settings, log: Logger) throws(Fault) {
+        var senders: [WebhookSender] = []
+        for webhook in settings.webhooks { senders.append(try WebhookSender(webhook, settings.network, log: log)) }
+        self.senders = senders
+    }
+
+    var readings: [WebhookReading] { senders.map { WebhookReading(name: $0.settings.name, counters: $0.counters) } }
+
+    func start() { for sender in senders { sender.start() } }
+
+    /// `apps` has the name of each app number.
+    func send(_ feedback: Feedback, apps: [String], now: Moment) {
+        let app: String =
+            switch feedback {
+            case .eventFailed(let receipt): receipt.key.app
+            case .tokenDead(let refused), .tokenQuarantined(let refused): apps[Int(refused.token.app)]
+            case .dismissed(let key, _): key.app
+            }
+        let number: UInt64 = lastNumber.withLock { number in
+            number += 1
+            return number
+        }
+        let message = WebhookMessage(
+            number: number, app: app, feedback: feedback, wallMilliseconds: now.wallMilliseconds)
+        for sender in senders where sender.settings.wants(message.type, app: app) {
+            sender.add(message, now: now.bootMilliseconds)
+        }
+    }
+
+    func stop() {
+        let now: Int64 = Clock.bootMilliseconds()
+        for sender in senders { sender.beginStop(now: now) }
+        for sender in senders { sender.finishStop(by: now + 2 * WebhookSender.flushMilliseconds) }
+    }
+}

@@ -1,0 +1,43 @@
+import Testing
+
+@testable import Node
+
+/// The retry schedule of webhooks, in virtual time.
+@Suite struct WebhookQueueTests {
+    private func queue(messages: Int) -> WebhookQueue<Int> {
+        var queue = WebhookQueue<Int>(capacity: 100, lifetimeMilliseconds: 1_800_000)
+        for message in 0..<messages { _ = queue.add(message, now: 0) }
+        return queue
+    }
+
+    /// Answers the next attempts, and returns their times in seconds.
+    private func answer(_ queue: inout WebhookQueue<Int>, _ statuses: [Int], retryAfter: Int = 0) -> [Int64] {
+        statuses.compactMap { status in
+            guard let now = queue.nextAttempt, let entry = queue.take(now: now) else { return nil }
+            _ = queue.finish(entry, status: status, retryAfterSeconds: retryAfter, now: now)
+            return now / 1000
+        }
+    }
+
+    @Test func backsOffUntilTheMessageExpires() {
+        var queue = queue(messages: 1)
+        let times: [Int64] = answer(&queue, Array(repeating: 500, count: 20))
+        #expect(times == [0, 1, 6, 36, 156, 756, 1356])
+        #expect(queue.counters.expired == 1 && queue.counters.queued == 0)
+    }
+
+    @Test func probesAReceiverThatIsDownAndResumesWhenItRecovers() {
+        var queue = queue(messages: 50)
+        let times: [Int64] = answer(&queue, Array(repeating: 0, count: 18) + [204])
+        #expect(Array(times.suffix(4)) == [0, 1, 2, 3])
+        var ready: Int = 0
+        while queue.take(now: 3_000) != nil { ready += 1 }
+        #expect(ready == 49)
+    }
+
+    @Test func retryAfterPausesAllMessagesForAtMostTenMinutes() {
+        var queue = queue(messages: 2)
+        let times: [Int64] = answer(&queue, [429, 200], retryAfter: .max)
+        #expect(times == [0, 600])
+    }
+}
