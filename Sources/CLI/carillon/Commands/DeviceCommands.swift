@@ -15,6 +15,8 @@ enum DeviceCommands {
     private static let profile: [CommandOption] = [
         .text("os-version", "VERSION", "The iOS version, such as 18.2."),
         .text("language", "TAG", "The language, such as de or pt-BR."),
+        .word("activities-enabled", ["true", "false"], "Whether the user allows Live Activities."),
+        .word("frequent-updates", ["true", "false"], "Whether the user allows frequent updates."),
         .text("topic", "NAME", "A topic to follow.").repeatable(),
         .text("remove-topic", "NAME", "A topic to stop following.").repeatable(),
         .flag("replace-topics", "Stop following all topics that --topic does not name."),
@@ -78,13 +80,15 @@ enum DeviceCommands {
         }
         guard let name = invocation.text("device") else { throw Fault(.argumentMissing, "specify --device or --file") }
         let (topics, replaces) = (invocation.all("topic"), invocation.flag("replace-topics"))
-        let device = DeviceRegistration(
+        var device = DeviceRegistration(
             user: invocation.text("user") ?? "", device: name, osVersion: invocation.text("os-version"),
             language: invocation.text("language"), topics: replaces ? topics : nil, addTopics: replaces ? [] : topics,
             removeTopics: invocation.all("remove-topic"), startToken: try token("start-token", invocation),
             attributesType: invocation.text("attributes-type") ?? "",
             ordinaryToken: try token("ordinary-token", invocation))
-        let result = try program.ask(invocation) { client throws(Refusal) in
+        device.activitiesEnabled = invocation.text("activities-enabled").map { $0 == "true" }
+        device.frequentUpdates = invocation.text("frequent-updates").map { $0 == "true" }
+        let result = try program.ask(invocation) { [device] client throws(Refusal) in
             try await client.register(devices: [device], app: app)
         }
         if let error = result.errors.first { throw error.fault }

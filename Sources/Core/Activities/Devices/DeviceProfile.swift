@@ -10,6 +10,9 @@ struct DeviceProfile: Hashable, Sendable {
     /// In byte order, without repeats.
     var topics: [[UInt8]] = []
     var updatedAtMilliseconds: Int64 = 0
+    /// The user's two switches in iOS Settings; nil until they are reported.
+    var activitiesEnabled: Bool?
+    var frequentUpdates: Bool?
     /// Fields that a later release has appended to the row. They are written back unchanged.
     var laterFields: [UInt8] = []
 
@@ -18,6 +21,8 @@ struct DeviceProfile: Hashable, Sendable {
     mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]]) {
         osVersion = update.osVersion ?? osVersion
         language = update.language ?? language
+        activitiesEnabled = update.activitiesEnabled ?? activitiesEnabled
+        frequentUpdates = update.frequentUpdates ?? frequentUpdates
         guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
         if update.topics != nil { topics.removeAll { topic in topicScope.contains { topic.starts(with: $0) } } }
         let wanted: [[UInt8]] = topics + (update.topics ?? []) + update.addedTopics
@@ -42,8 +47,15 @@ struct DeviceProfile: Hashable, Sendable {
     /// Reads only what a start needs from a valid row.
     static func candidate(inRow bytes: [UInt8]) -> StartCandidate {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
+        let language = bytes.field(at: version.upperBound)
+        // The time follows, and then the topics behind a count that has the form of a field's length.
+        let topics = bytes.field(at: language.upperBound + MemoryLayout<Int64>.size)
+        var end: Int = topics.lowerBound
+        for _ in 0..<topics.count { end += 1 + Int(bytes[end]) }
+        let switches: UInt8 = end < bytes.count ? bytes[end] : 0
         return StartCandidate(
-            osMajor: major(of: bytes[version]), language: Array(bytes[bytes.field(at: version.upperBound)]))
+            osMajor: major(of: bytes[version]), language: Array(bytes[language]),
+            activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2))
     }
 
     private mutating func code(_ coder: inout Coder) {
@@ -52,8 +64,19 @@ struct DeviceProfile: Hashable, Sendable {
         coder.bytes(&language, limit: .max)
         coder.time(&updatedAtMilliseconds)
         coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
-        coder.rest(&laterFields)
+        // The byte with the switches is left out if it is zero and nothing follows.
+        let switches: UInt8 = Self.bits(of: activitiesEnabled) | Self.bits(of: frequentUpdates) << 2
+        var rest: [UInt8] = switches == 0 && laterFields.isEmpty ? [] : [switches] + laterFields
+        coder.rest(&rest)
+        guard coder.isReading, let read = rest.first else { return }
+        (activitiesEnabled, frequentUpdates) = (Self.flag(in: read), Self.flag(in: read >> 2))
+        laterFields = Array(rest.dropFirst())
     }
+
+    /// Bit 1 says that a switch is known, and bit 0 that it is on.
+    private static func bits(of flag: Bool?) -> UInt8 { flag.map { $0 ? 3 : 2 } ?? 0 }
+
+    private static func flag(in bits: UInt8) -> Bool? { bits & 2 == 0 ? nil : bits & 1 == 1 }
 
     private static func major(of version: ArraySlice<UInt8>) -> UInt8? {
         let digits = version.prefix { $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }
@@ -67,4 +90,6 @@ struct StartCandidate {
     var token: DeviceToken?
     var osMajor: UInt8?
     var language: [UInt8] = []
+    var activitiesEnabled: Bool?
+    var frequentUpdates: Bool?
 }

@@ -49,7 +49,7 @@ extension DeviceTable {
                 registeredAtMilliseconds: $0.registeredAtMilliseconds, fault: $0.fault)
         }
         return DeviceSummary(
-            name: name, osVersion: profile.osVersion, language: profile.language, topics: profile.topics, tokens: tokens
-        )
+            name: name, osVersion: profile.osVersion, language: profile.language, topics: profile.topics,
+            tokens: tokens, activitiesEnabled: profile.activitiesEnabled, frequentUpdates: profile.frequentUpdates)
     }
 }

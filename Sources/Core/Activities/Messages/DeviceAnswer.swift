@@ -43,4 +43,6 @@ package struct DeviceSummary: Hashable, Sendable {
     /// In byte order.
     package var topics: [[UInt8]]
     package var tokens: [Token]
+    package var activitiesEnabled: Bool?
+    package var frequentUpdates: Bool?
 }

@@ -54,6 +54,8 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var name: DeviceName
     package var osVersion: [UInt8]?
     package var language: [UInt8]?
+    package var activitiesEnabled: Bool?
+    package var frequentUpdates: Bool?
     /// Replaces the topics. `addedTopics` is applied next, and `removedTopics` last.
     package var topics: [[UInt8]]?
     package var addedTopics: [[UInt8]] = []

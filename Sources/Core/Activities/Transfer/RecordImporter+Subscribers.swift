@@ -131,6 +131,7 @@ extension RecordImporter {
         }
         var update = DeviceUpdate(name: name)
         (update.osVersion, update.language, update.addedTopics) = (device.osVersion, device.language, device.topics)
+        (update.activitiesEnabled, update.frequentUpdates) = (device.activitiesEnabled, device.frequentUpdates)
         update.tokens = tokens.map { DeviceUpdate.Token($0.destination, attributesType: $0.attributesType) }
         try update.validate(appCount: core.context.settings.apps.count)
         for (index, token) in tokens.enumerated() where tokens[..<index].contains(where: token.collides) {

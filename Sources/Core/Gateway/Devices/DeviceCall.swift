@@ -86,6 +86,7 @@ final class DeviceCall {
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
             (update.osVersion, update.language, update.topics) = (line.osVersion, line.language, line.topics)
+            (update.activitiesEnabled, update.frequentUpdates) = (line.activitiesEnabled, line.frequentUpdates)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
             update.tokens = line.tokens.map {
                 let destination = Destination(
@@ -124,6 +125,7 @@ final class DeviceCall {
     }
 
     private func entry(_ device: DeviceSummary) -> JSONValue {
+        func flag(_ value: Bool?) -> JSONValue { value.map(JSONValue.bool) ?? JSONValue.null }
         func text(_ bytes: [UInt8]) -> JSONValue { .string(String(decoding: bytes, as: UTF8.self)) }
         let tokens: [JSONValue] = device.tokens.map { token in
             [
@@ -138,6 +140,7 @@ final class DeviceCall {
             "user": text(device.name.user), "device": text(device.name.device), "os_version": text(device.osVersion),
             "language": text(device.language), "topics": .array(device.topics.filter(rights.covers).map(text)),
             "tokens": .array(tokens),
+            "activities_enabled": flag(device.activitiesEnabled), "frequent_updates": flag(device.frequentUpdates),
         ]
     }
 }

@@ -15,6 +15,8 @@ extension Route {
         user, .text("device", 128, device.meaning, required: true),
         .text("os_version", 32, "The iOS version, such as 18.2. An empty string clears it."),
         .text("language", 64, "A language tag, such as de or pt-BR. An empty string clears it."),
+        .flag("activities_enabled", "Whether the user allows Live Activities."),
+        .flag("frequent_updates", "Whether the user allows frequent updates."),
         Member(name: "topics", kind: .array(.text(128)), meaning: "Replaces the topics that the device follows."),
         Member(name: "add_topics", kind: .array(.text(128)), meaning: "Topics to follow as well."),
         Member(name: "remove_topics", kind: .array(.text(128)), meaning: "Topics to stop following."),

@@ -10,13 +10,15 @@ package struct DeviceLine: Hashable, Sendable {
 
     private static let names: [String] = [
         "user", "device", "os_version", "language", "topics", "add_topics", "remove_topics", "start_token",
-        "attributes_type", "ordinary_token", "tokens",
+        "attributes_type", "ordinary_token", "tokens", "activities_enabled", "frequent_updates",
     ]
 
     package private(set) var user: [UInt8] = []
     package private(set) var device: [UInt8] = []
     package private(set) var osVersion: [UInt8]?
     package private(set) var language: [UInt8]?
+    package private(set) var activitiesEnabled: Bool?
+    package private(set) var frequentUpdates: Bool?
     package private(set) var topics: [[UInt8]]?
     package private(set) var addedTopics: [[UInt8]] = []
     package private(set) var removedTopics: [[UInt8]] = []
@@ -30,6 +32,8 @@ package struct DeviceLine: Hashable, Sendable {
             case "device": device = try field.subject()
             case "os_version": osVersion = try Self.version(field)
             case "language": language = try Self.languageTag(field)
+            case "activities_enabled": activitiesEnabled = try field.flag()
+            case "frequent_updates": frequentUpdates = try field.flag()
             case "topics": topics = try field.list(Self.topic)
             case "start_token": start.digits = try field.token()
             case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)

@@ -30,6 +30,10 @@ public struct DeviceList: Hashable, Sendable {
         public let topics: [String]
         /// The device's tokens, abbreviated.
         public let tokens: [Token]
+        /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
+        public let activitiesEnabled: Bool?
+        /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
+        public let frequentUpdates: Bool?
     }
 
     /// The devices of this page.
@@ -52,7 +56,8 @@ public struct DeviceList: Hashable, Sendable {
             return Entry(
                 user: entry.word("user"), device: entry.word("device"), osVersion: entry.word("os_version"),
                 language: entry.word("language"), topics: (entry["topics"]?.array ?? []).compactMap(\.string),
-                tokens: tokens)
+                tokens: tokens, activitiesEnabled: entry["activities_enabled"]?.bool,
+                frequentUpdates: entry["frequent_updates"]?.bool)
         }
     }
 }

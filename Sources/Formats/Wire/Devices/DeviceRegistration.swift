@@ -8,6 +8,10 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var osVersion: String?
     /// A language tag, such as `de` or `pt-BR`.
     public var language: String?
+    /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
+    public var activitiesEnabled: Bool?
+    /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
+    public var frequentUpdates: Bool?
     /// Replaces the topics that the device follows.
     public var topics: [String]?
     /// Topics to follow as well.
@@ -38,6 +42,8 @@ public struct DeviceRegistration: Hashable, Sendable {
         json.text("device", device)
         if let osVersion { json.string("os_version", osVersion) }
         if let language { json.string("language", language) }
+        if let activitiesEnabled { json.json("activities_enabled", String(activitiesEnabled)) }
+        if let frequentUpdates { json.json("frequent_updates", String(frequentUpdates)) }
         if let topics { json.strings("topics", topics, omitsEmpty: false) }
         json.strings("add_topics", addTopics)
         json.strings("remove_topics", removeTopics)

@@ -49,6 +49,11 @@ struct LineField {
         return value
     }
 
+    func flag() throws(WireFault) -> Bool {
+        guard member.kind == .bool else { throw fault("must be true or false") }
+        return bytes[member.value].elementsEqual("true".utf8)
+    }
+
     func subject() throws(WireFault) -> [UInt8] { try text(1...ProducerProtocol.subjectBytesMax) }
 
     /// The token's digits in lower case.

@@ -98,6 +98,15 @@ struct LineCoder {
         require(isValid, name, "must be true or false")
     }
 
+    /// Unlike `flag`, it writes false.
+    mutating func optionalFlag(_ name: StaticString, _ value: inout Bool?) {
+        if let value { writer?.json(name, String(value)) }
+        guard position(of: name) != nil else { return }
+        var present: Bool = false
+        flag(name, &present)
+        value = present
+    }
+
     mutating func token(_ digits: inout [UInt8]) {
         text("token", &digits, 2...ProducerProtocol.tokenDigitsMax)
         guard isReading else { return }

@@ -77,6 +77,8 @@ extension TransferRecord {
         package var device: [UInt8] = []
         package var osVersion: [UInt8] = []
         package var language: [UInt8] = []
+        package var activitiesEnabled: Bool?
+        package var frequentUpdates: Bool?
         package var topics: [[UInt8]] = []
         /// Nil if the device has only tokens.
         package var updatedAt: Int64?
@@ -90,6 +92,8 @@ extension TransferRecord {
             coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
             coder.text("os_version", &osVersion)
             coder.text("language", &language)
+            coder.optionalFlag("activities_enabled", &activitiesEnabled)
+            coder.optionalFlag("frequent_updates", &frequentUpdates)
             coder.texts("topics", &topics, 1...DeviceRequest.topicBytesMax)
             coder.optional("updated_at_ms", &updatedAt, LineCoder.times)
             coder.objects("tokens", &tokens)

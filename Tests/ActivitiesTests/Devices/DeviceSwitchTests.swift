@@ -1,0 +1,22 @@
+import CoreTypes
+import Testing
+import Wire
+
+@testable import Activities
+
+/// The two authorization switches in a profile's row.
+@Suite struct DeviceSwitchTests {
+    private static let values: [Bool?] = [nil, false, true]
+
+    @Test(arguments: values, values) func bothReadersFindTheSwitches(enabled: Bool?, frequent: Bool?) {
+        for count in [0, 1, 300] {
+            var profile = DeviceProfile(language: [100, 101], activitiesEnabled: enabled, frequentUpdates: frequent)
+            profile.topics = (0..<count).map { Array("topic.\($0)".utf8) }
+            let row = profile.row(of: DeviceName(app: 0, user: [117], device: [100]), app: "shop")
+            #expect(DeviceProfile.decode(row) == profile)
+            let candidate = DeviceProfile.candidate(inRow: row.bytes)
+            #expect(candidate.activitiesEnabled == enabled)
+            #expect(candidate.frequentUpdates == frequent)
+        }
+    }
+}
