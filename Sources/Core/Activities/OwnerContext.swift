@@ -39,6 +39,7 @@ final class OwnerContext {
         }
         settings.apps = new.apps
         settings.startsPerProducerMax = new.startsPerProducerMax
+        settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums
         settings.channelScopes = new.channelScopes
         settings.exclusiveApps = new.exclusiveApps

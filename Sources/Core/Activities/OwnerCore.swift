@@ -148,6 +148,7 @@ package final class OwnerCore {
         registrar.signOuts.endTurn()
         if !buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
         starts.reconciler.followRegistry()
+        if dispatcher.mayRelease { publisher.endIdleInstances() }
         dispatcher.releaseDue()
         if dispatcher.mayRelease { settler.settleExpired() }
         retention.forgetUnused()
@@ -169,6 +170,7 @@ package final class OwnerCore {
         }
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
+            dispatcher.mayRelease ? min(retention.idleEnds.deadline(now: now), starts.eventFallbacks.deadline) : .max,
             buffer.settlementDeadline, registrar.signOuts.ends.deadline,
             dispatcher.mayRelease ? min(starts.reconciler.deadline, starts.channels.deadline) : .max,
             starts.records.flushAt, buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))

@@ -1,4 +1,5 @@
 package import CoreTypes
+package import Wire
 
 /// The fixed settings of a node's core. Each limit says what happens when it is reached.
 package struct OwnerSettings: Hashable, Sendable {
@@ -60,6 +61,8 @@ package struct OwnerSettings: Hashable, Sendable {
     /// How long after its `end` a channel is deleted, in milliseconds, by app. An app without an entry keeps its
     /// channels.
     package var endedChannelMilliseconds: [UInt16: Int64] = [:]
+    /// The lifecycle settings of the apps that have any.
+    package var lifecycles: [UInt16: LifecycleOptions] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
     /// How long outcomes may wait for other rows to be written with, in milliseconds.

@@ -133,9 +133,15 @@ struct EventReview {
         return warnings
     }
 
-    /// The first field that is set and applies only to starts.
+    /// The first field that is set and does not apply to this update or end.
     private var audienceField: String? {
-        !publish.user.isEmpty ? "user" : !publish.device.isEmpty ? "device" : publish.fallback ? "fallback" : nil
+        !publish.user.isEmpty ? "user" : !publish.device.isEmpty ? "device" : ignoresFallback ? "fallback" : nil
+    }
+
+    /// A fallback needs an alert, and an activity, since the devices of a channel are not known.
+    private var ignoresFallback: Bool {
+        publish.fallback
+            && (report.layout?.hasAlert != true || publish.target.name.kind == .channel && publish.activity == nil)
     }
 
     private func badField(_ field: String, _ detail: String) -> Verdict {

@@ -95,6 +95,8 @@ extension Gateway {
         let limits = limits(of: call.user)
         (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
         input.channelsMax = limits.channels
+        input.lifecycle = publish.lifecycle
+        input.wantsFallback = publish.fallback && inspection.event != .start && inspection.layout.hasAlert
         input.setTargets(of: publish, inspection)
         return input
     }

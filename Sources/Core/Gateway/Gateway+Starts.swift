@@ -37,17 +37,20 @@ extension Gateway {
             && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }
     }
 
-    /// Refuses lists and translations while the owner may be a node that would ignore them.
+    /// Refuses lists, translations and lifecycle fields while the owner may be a node that would ignore them.
     func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
-        guard publish.audience != nil || !inspection.alerts.isEmpty, !core.isClusterUpgraded else { return nil }
+        guard publish.audience != nil || !inspection.alerts.isEmpty || !publish.lifecycle.isEmpty,
+            !core.isClusterUpgraded
+        else { return nil }
         // A node that has just started does not know the cluster's version yet.
         if case .nowhere(let fault) = core.route(publish.target.name, now: now) {
             let retry: Int64? = fault.code.retryable ? Self.moveRetryMilliseconds : nil
             return Nack(fault.code, sequence: publish.sequence, detail: fault.detail, retryMilliseconds: retry)
         }
-        let detail: String =
-            "A start with topics, several recipients or localized alerts needs every node to be newer than 0.2. "
-            + "Finish the upgrade"
+        let subject: String =
+            publish.lifecycle.isEmpty
+            ? "A start with topics, several recipients or localized alerts" : "An event with lifecycle fields"
+        let detail: String = "\(subject) needs every node to be newer than 0.2. Finish the upgrade"
         return Nack(.overloaded, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
     }
 }

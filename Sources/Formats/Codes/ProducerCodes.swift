@@ -126,8 +126,8 @@ extension Code {
     /// A warning: an event other than a start has fields that apply only to starts.
     public static let audienceIgnored = Code(
         "CRL-P127", "audience-ignored",
-        "The field applies only to a start and was ignored: the event goes to all subscribers.",
-        "Omit `user`, `device` and `fallback`. To address one user, give that user a separate activity.")
+        "The field does not apply and was ignored: the event goes to all subscribers.",
+        "To address one user, give that user a separate activity. `fallback` needs an activity and an alert.")
 
     /// A warning: a start subscribes phones to a channel that gets no events from this cluster.
     public static let inputPushChannelUnknown = Code(

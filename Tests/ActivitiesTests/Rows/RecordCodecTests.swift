@@ -26,7 +26,8 @@ import Wire
             audience: dice.chance(percent: 50) ? audience.packed : [],
             layout: PayloadLayout(
                 stampOffset: cut, stampLength: UInt16(payload.count) - cut, stampInsertion: .beforeMembers,
-                alertOffset: cut, alertLength: 0), payload: payload)
+                alertOffset: cut, alertLength: 0), payload: payload,
+            lifecycle: dice.chance(percent: 50) ? StoredLifecycle() : nil)
     }
 
     static func recent(_ dice: inout Dice) -> RecentEvents {
@@ -78,7 +79,7 @@ import Wire
     @Test func rowsOfANewerVersionAreRefused() {
         var dice = Dice(seed: 4)
         var row = Self.record(&dice).value(recent: RecentEvents())
-        row[0] += 1
+        row[0] = RecordFields.lifecycleLayoutVersion + 1
         #expect(Record.decode(value: row) == nil)
     }
 

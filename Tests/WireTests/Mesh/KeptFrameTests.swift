@@ -59,6 +59,7 @@ import Wire
         func forward(flags: Bool) -> DataMessage {
             var publish = MeshSamples.publish
             (publish.conflate, publish.noStore) = (flags, flags)
+            if flags { publish.lifecycle = LifecycleOptions(staleAfterSeconds: 60, dismissAfterSeconds: -1) }
             let content = Forward.Content.event(publish, MeshSamples.inspection)
             return .forward(Forward(request: 1, hops: 0, user: [], session: 1, content: content))
         }

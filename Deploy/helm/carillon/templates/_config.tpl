@@ -51,6 +51,9 @@ app:
     team_id: {{ quote $app.teamId }}
     key_id: {{ quote $app.keyId }}
     key_file: /etc/carillon/secrets/{{ $key }}.p8
+    stale_after_s: 3600
+    end_after_idle_s: 28800
+    start_expiration_s: 1800
   {{- end }}
 network:
   {{- with .Values.proxy.url }}

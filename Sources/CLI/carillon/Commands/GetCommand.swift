@@ -78,8 +78,9 @@ enum EventCommand {
                 "destinations": .count(counts.destinations), "reached": .count(counts.reached),
                 "superseded": .count(counts.superseded), "expired": .count(counts.expired),
                 "failed": .count(counts.failed), "gone": .count(counts.gone), "unknown": .count(counts.unknown),
-                "demoted": .bool(report.isDemoted),
+                "demoted": .bool(report.isDemoted), "fallbacks": .count(counts.fallbacks),
             ])
+        if counts.fallbacks > 0 { program.console.say("Fallback notifications accepted by APNs: \(counts.fallbacks).") }
         if report.isDemoted {
             program.console.say("Demoted to priority 5: \(report.key) has used its budget.app.priority_10_per_hour.")
         }

@@ -32,13 +32,17 @@ enum PublishCommand {
                 .repeatable(),
             .text("device", "ID", "For a start: which device of the user; all of them by default.").fallback("")
                 .repeatable(),
-            .flag("fallback", "For a start: send the alert as a notification if no activity can start."),
+            .flag("fallback", "Send the alert as a notification to devices that have no card."),
             .flag("important", "Do not let a later update replace this event. The default priority is 10."),
             .flag("conflate", "Treat an update with an alert as a plain one: priority 5, and replaceable."),
             .word("priority", ["5", "10"], "The apns-priority."),
             .text("revision", "NUMBER", "Refuse the event if a higher revision was already accepted."),
             .duration("expires-in", "Drop the event if it is not delivered within this time."),
             .flag("no-store", "Send apns-expiration 0: APNs does not store the push for an offline phone."),
+            .duration("stale-after", "Set stale-date this far ahead, unless the payload has it; 0s for none."),
+            .duration("dismiss-after", "Remove the card this long after the end, at most 4h; 0s for immediately."),
+            .duration("end-after-idle", "End the instance if no event follows within this time; 0s for never."),
+            .duration("start-expiration", "For a start: how long APNs stores it for an offline phone."),
         ] + Program.askingOptions,
         examples: [
             CommandExample("carillon publish --app cricket --channel match/7 goal.json", "Publishes a file."),
@@ -84,6 +88,7 @@ enum PublishCommand {
             fallback: invocation.flag("fallback"), begin: invocation.flag("begin"),
             conflate: invocation.flag("conflate"), noStore: invocation.flag("no-store"))
         try address(&event, invocation)
+        event.lifecycle = try lifecycle(invocation)
         do throws(Fault) {
             let ack = try program.ask(invocation) { [event] client throws(Refusal) in try await client.publish(event) }
             show(ack, identifier, program)
@@ -95,6 +100,21 @@ enum PublishCommand {
             }
             throw error
         }
+    }
+
+    private static func lifecycle(_ invocation: Invocation) throws(Fault) -> LifecycleOptions {
+        func seconds(_ option: String, _ range: ClosedRange<Int64>) throws(Fault) -> Int32? {
+            guard let milliseconds = invocation.milliseconds(option) else { return nil }
+            guard milliseconds <= range.upperBound * 1000 else {
+                throw Fault(.badOptionValue, "expected at most \(range.upperBound / 3600)h", at: "--\(option)")
+            }
+            return Int32((milliseconds + 999) / 1000)
+        }
+        return try LifecycleOptions(
+            staleAfterSeconds: seconds("stale-after", LifecycleOptions.durations),
+            dismissAfterSeconds: seconds("dismiss-after", LifecycleOptions.dismissals),
+            endAfterIdleSeconds: seconds("end-after-idle", LifecycleOptions.durations),
+            startExpirationSeconds: seconds("start-expiration", LifecycleOptions.durations))
     }
 
     /// Refuses what would let the event reach other devices than those that the caller has in mind.

@@ -62,6 +62,9 @@ struct NewCluster {
             team_id = "\(teamID)"
             key_id = "\(keyID)"
             key_file = "\(keyFile)"
+            stale_after_s = 3600        # a card turns stale an hour after its last event
+            end_after_idle_s = 28800    # and ends after eight hours without one
+            start_expiration_s = 1800   # APNs keeps a start for an offline phone this long
 
             [network]
             proxy_from_environment = true   # reach APNs through HTTPS_PROXY, if it is set

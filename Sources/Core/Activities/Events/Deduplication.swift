@@ -51,6 +51,6 @@ final class Deduplication {
         let record = start.sending.record
         return RecentEvents.Entry(
             sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
-            content: RecentEvents.content(of: Array(record.payload), record.layout))
+            content: record.lifecycle?.payloadHash ?? RecentEvents.content(of: Array(record.payload), record.layout))
     }
 }

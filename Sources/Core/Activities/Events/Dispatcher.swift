@@ -53,11 +53,12 @@ final class Dispatcher {
     func releaseDue() {
         guard mayRelease else { return }
         starts.reconciler.takeTurns()
+        starts.eventFallbacks.takeTurns()
         var due = released
         released = []
         scheduler.takeDue(into: &due)
         for ticket in due {
-            if let name = keys.names[ticket: ticket] { takeTurn(name) } else { starts.reconciler.release(ticket) }
+            if let name = keys.names[ticket: ticket] { takeTurn(name) } else { starts.release(ticket) }
         }
         due.removeAll(keepingCapacity: true)
         released = due
@@ -128,6 +129,8 @@ final class Dispatcher {
         if count > 0 { refreshStamp(sending, of: name) }
         if sending.isEnd, sending === name.newest { starts.noteEnd(of: name) }
         guard !sending.isSettled else { return }
+        let owesFallbacks: Bool = sending.record.flags.contains(.fallback) && !name.hasIntent(for: sending)
+        defer { if owesFallbacks { starts.eventFallbacks.begin(sending, of: name) } }
         let followers = name.release(sending, now: now)
         if !sending.isUnoffered { scheduler.chargePriority(sending, of: name) }
         offer(sending, of: name, to: isBulk ? followers.furthestBehindFirst : followers)

@@ -6,6 +6,8 @@ import Wire
 
 /// Checks an event and makes it the newest record of its key.
 final class Publisher {
+    private static let idleEndsPerTurn: Int = 256
+
     private let context: OwnerContext
     private let outbox: OwnerOutbox
     private let shards: OwnedShards
@@ -56,9 +58,9 @@ final class Publisher {
             guard !buffer.storeIsFailing else { return outbox.refuseNotStored(event.origin) }
             return buffer.afterWrites(of: name, .reply(origin: event.origin, .acknowledged(answer)))
         }
-        switch check(event, key, name) {
+        switch admit(event, key, name) {
         case .failure(let fault): outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
-        case .success(let instance):
+        case .success(let (event, instance)):
             guard let name = name ?? keys.makeName(key, app: event.app) else {
                 return outbox.refuseAtKeyLimit(event.origin)
             }
@@ -82,11 +84,11 @@ final class Publisher {
                 answers.append(answer)
                 continue
             }
-            switch check(event, key, name) {
+            switch admit(event, key, name) {
             case .failure(let fault):
                 let place = fault.place.isEmpty ? key.kind.name : fault.place
                 return outbox.refuse(channel.origin, fault.code, fault.detail, at: place)
-            case .success(let instance): halves.append((event, name, instance))
+            case .success(let (event, instance)): halves.append((event, name, instance))
             }
         }
         guard !buffer.storeIsFailing else { return outbox.refuseNotStored(channel.origin) }
@@ -109,6 +111,46 @@ final class Publisher {
         }
         buffer.afterWrites(
             first.shard, and: second.shard, .reply(origin: channel.origin, reply))
+    }
+
+    /// Ends the instances whose `end_after_idle_s` has passed. One that takes no event now is retried after a second.
+    func endIdleInstances() {
+        for name in retention.idleEnds.takeDue(now: now, atMost: Self.idleEndsPerTurn) {
+            guard shards.releases(name.shard), let end = name.makeIdleEnd(now: now),
+                case .success(let instance) = check(end, end.key, name)
+            else {
+                retention.idleEnds.watch(name, notBefore: now.wallMilliseconds + 1_000)
+                continue
+            }
+            _ = accept(end, name, instance: instance)
+        }
+    }
+
+    /// Checks an event, and returns it with its lifecycle settings applied, and its instance.
+    private func admit(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<(PublishInput, UInt32), Fault> {
+        check(event, key, name).flatMap { instance in
+            let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
+            guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
+            guard context.isClusterUpgraded else {
+                guard !event.lifecycle.isEmpty else { return .success((event, instance)) }
+                return .failure(Fault(.overloaded, "lifecycle fields need all nodes to be upgraded"))
+            }
+            let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds)
+            return policy.apply(to: event).flatMap { dated in
+                // The limits on a start must also hold with its date.
+                if dated.event == .start, let fault = starts.limitFault(for: dated, name) { return .failure(fault) }
+                return .success((dated, instance))
+            }
+        }
+    }
+
+    /// A start that only adds devices does not become the newest record, so it postpones that record's automatic end.
+    private func scheduleIdleEnd(of name: Name, at seconds: Int64) {
+        if let former = name.idleEndMilliseconds, former < seconds * 1000 {
+            name.newest?.record.fields.lifecycle?.idleEndSeconds = seconds
+            buffer.touchRecord(name)
+        }
+        retention.idleEnds.watch(name)
     }
 
     /// Why an event is refused, or which instance takes it.
@@ -152,7 +194,9 @@ final class Publisher {
             return starts.refusal(toAdd: event, to: name).map { .failure($0) } ?? .success(name.instance)
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
-            if instance != name.instance, let plan = starts.records[name], starts.channels.needsEnd(of: plan) {
+            if instance != name.instance, let plan = starts.records[name],
+                starts.channels.needsEnd(of: plan) || starts.eventFallbacks.needs(plan)
+            {
                 return .failure(Fault(.overloaded, "the previous instance is still ending; retry in a second"))
             }
             let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
@@ -173,6 +217,7 @@ final class Publisher {
         if context.mutant != .eventIsNoUse { retention.noteUse(name, notBefore: event.notBeforeMilliseconds) }
         if sending.isPushToStart { starts.add(sending, event, to: name) }
         if sending.isEnd { starts.noteEnd(of: name) }
+        if let lifecycle = event.storedLifecycle { scheduleIdleEnd(of: name, at: lifecycle.idleEndSeconds) }
         var answer = Acknowledgement(
             eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)

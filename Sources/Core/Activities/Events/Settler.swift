@@ -88,6 +88,13 @@ final class Settler {
         if sending.isAnswered { conclude(sending, of: name, sending.outcome) }
     }
 
+    /// Settles an update or end whose last fallback notification has a result, unless subscribers still wait for it.
+    func noteFallbacksDone(of sending: Sending, _ name: Name) {
+        if sending !== name.newest, sending !== name.beside { giveUp(sending, of: name, as: .superseded) }
+        review(name)
+        expiries.watch(name)
+    }
+
     /// Gives up the record beside the newest, and deletes its row.
     func dropBeside(_ name: Name, as outcome: EventOutcome = .superseded) {
         guard let beside = name.beside else { return }

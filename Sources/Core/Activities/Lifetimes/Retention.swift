@@ -8,6 +8,7 @@ final class Retention {
     /// Names forgotten in one turn: some milliseconds' work.
     private static let forgottenPerTurn = 256
 
+    let idleEnds: IdleEnds = IdleEnds()
     /// When names may be old enough to be forgotten.
     private var aging = TimeLine<Name>()
     private var deletions = Deletions()
@@ -63,6 +64,7 @@ final class Retention {
         starts.unload(name)
         scheduler.remove(name)
         monitor.remove(name)
+        idleEnds.remove(name)
         settler.unwatchExpiry(of: name)
         access.endHold(of: name)
         keys.remove(name)
@@ -77,7 +79,12 @@ final class Retention {
 
     /// How long a name is kept after its last use; nil: until its channel is deleted.
     private func keepMilliseconds(_ name: Name) -> Int64? {
-        guard keys.isKnownChannel(name) else { return context.settings.activityKeepMilliseconds }
+        guard keys.isKnownChannel(name) else {
+            // An activity is not forgotten before its automatic end.
+            let lastUse: Int64 = now.wallMilliseconds - name.lifetime.idleMilliseconds(now: now)
+            let untilEnd: Int64 = name.idleEndMilliseconds.map { max(0, $0 - lastUse) } ?? 0
+            return context.settings.activityKeepMilliseconds + untilEnd
+        }
         return name.hasEnded ? context.settings.endedChannelMilliseconds[name.account.app] : nil
     }
 

@@ -45,6 +45,12 @@ package struct PublishInput: Hashable, Sendable {
     package var conflates: Bool = false
     /// The push leaves with `apns-expiration: 0`, so APNs does not store it for a phone that is offline.
     package var isUnstored: Bool = false
+    /// For an update or end: its alert also goes to the devices without a card.
+    package var wantsFallback: Bool = false
+    /// The event's overrides of its app's lifecycle settings.
+    package var lifecycle: LifecycleOptions = LifecycleOptions()
+    /// Set by `LifecyclePolicy`.
+    var storedLifecycle: StoredLifecycle?
     /// Most names that the producer may have begun here.
     package var namesMax = Int.max
     /// Most starts on devices that may be remembered here for the names that the producer has begun.

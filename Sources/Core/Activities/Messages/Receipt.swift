@@ -16,6 +16,8 @@ package struct Tally: Hashable, Sendable {
     package var gone: UInt32 = 0
     /// Sent, answer lost.
     package var unknown: UInt32 = 0
+    /// Fallback notifications that APNs accepted.
+    package var fallbacks: UInt32 = 0
 
     /// Nothing counted.
     package init() {}

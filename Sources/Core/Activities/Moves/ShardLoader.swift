@@ -310,6 +310,7 @@ final class ShardLoader {
         }
         monitor.noteTokensBehind(name)
         monitor.noteChannelBehind(name)
+        retention.idleEnds.watch(loaded: name, now: now)
         scheduler.requestTurn(name)
     }
 
@@ -340,6 +341,7 @@ final class ShardLoader {
     /// usual.
     private func retire(_ name: Name) {
         name.newest?.expire()
+        name.newest?.record.fields.lifecycle?.idleEndSeconds = 0
         buffer.touchRecord(name)
         giveUpLoaded(name)
     }

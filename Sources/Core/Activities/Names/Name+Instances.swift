@@ -43,7 +43,9 @@ extension Name {
         if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
             return .running(newest)
         }
-        if hasEnded { return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended)) }
+        if hasEnded {
+            return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended, endedDetail))
+        }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
         if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {
             return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))

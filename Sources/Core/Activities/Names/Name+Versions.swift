@@ -11,7 +11,7 @@ extension Name {
         self.instance = instance
         newest = sending
         unsettled.append(sending)
-        let content = RecentEvents.content(of: event.payload, event.layout)
+        let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
         recent.append(id: event.eventID, content: content, sequence: sending.sequence, instance: instance)
         if wasOwed { takeOwed(nil, now: now) }
         return sending
@@ -25,6 +25,7 @@ extension Name {
         let version = nextVersion(stamp: stamp, epoch: epoch)
         var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
+        if event.wantsFallback { flags.insert(.fallback) }
         let fields = RecordFields(
             version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
             important: event.important, flags: flags, priority: priority,
@@ -32,7 +33,7 @@ extension Name {
             expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
-            payload: event.payload)
+            payload: event.payload, lifecycle: event.storedLifecycle)
         return Sending(Record(fields), of: event, ticket: tickets.current, now: now)
     }
 

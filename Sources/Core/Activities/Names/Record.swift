@@ -23,7 +23,7 @@ package struct Record: Hashable, Sendable {
     /// The stored form begins at `start`, behind the row's key, and is known to be well-formed.
     private var bytes: [UInt8]
     private var start: UInt16
-    /// How many bytes follow the recent events: none, or the audience behind its count.
+    /// How many bytes follow the recent events: none, or the audience behind its count and perhaps the lifecycle.
     private let tailCount: UInt16
 
     /// The record's version. A fresh stamp makes a new version of the same event.
@@ -61,7 +61,14 @@ package struct Record: Hashable, Sendable {
     /// The packed `StartAudience` of an activity's start; empty for other events.
     var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailPlace.lowerBound)]) }
 
-    var hasAudience: Bool { tailCount > 0 }
+    var hasAudience: Bool { tailCount > 0 && !counted(at: tailPlace.lowerBound).isEmpty }
+    /// Nil if no lifecycle setting applied when the event was accepted.
+    var lifecycle: StoredLifecycle? {
+        guard bytes[Int(start)] == RecordFields.lifecycleLayoutVersion else { return nil }
+        var lifecycle = StoredLifecycle()
+        _ = Coder.decode(part: bytes[counted(at: tailPlace.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
+        return lifecycle
+    }
     /// The positions of the stamp and the alert in the payload.
     package var layout: PayloadLayout {
         var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
@@ -83,7 +90,7 @@ package struct Record: Hashable, Sendable {
                 important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,
-                audience: audience, layout: layout, payload: Array(payload))
+                audience: audience, layout: layout, payload: Array(payload), lifecycle: lifecycle)
         }
         set { self = Record(newValue) }
     }

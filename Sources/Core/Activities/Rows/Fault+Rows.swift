@@ -11,7 +11,7 @@ extension Fault {
 
     private static func newestLayout(of kind: StoredKind) -> UInt8 {
         switch kind {
-        case .record, .beside: RecordFields.startLayoutVersion
+        case .record, .beside: RecordFields.lifecycleLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
         case .behind: UnrungRow.layoutVersion

@@ -10,6 +10,8 @@ struct RecordFields: Hashable {
     static let layoutVersion: UInt8 = 5
     /// The same with the audience of a start at the end.
     static let startLayoutVersion: UInt8 = 6
+    /// The same with a `StoredLifecycle` behind the audience, which may then be empty. 0.2 cannot read it.
+    static let lifecycleLayoutVersion: UInt8 = 7
     /// Longest payload that is read back, in bytes.
     static let payloadBytesMax = 32_768
     /// Longest event ID and producer name that are read back, in bytes.
@@ -23,6 +25,8 @@ struct RecordFields: Hashable {
         static let keepsAlert: Flags = Flags(rawValue: 2)
         /// Sent with `apns-expiration: 0`.
         static let unstored: Flags = Flags(rawValue: 4)
+        /// An update or end whose alert also goes to the devices without a card.
+        static let fallback: Flags = Flags(rawValue: 8)
     }
 
     var version = Version(epoch: 0, sequence: 0)
@@ -42,13 +46,15 @@ struct RecordFields: Hashable {
     var audience: [UInt8] = []
     var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
     var payload: [UInt8] = []
+    var lifecycle: StoredLifecycle?
 
     /// Writes the fields without recent events, or checks a row's value. A reader copies no bytes but the audience's.
     /// Returns where the recent events lie.
     mutating func code(_ coder: inout Coder) -> Range<Int> {
         var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
+        if lifecycle != nil { form = Self.lifecycleLayoutVersion }
         coder.field(&form)
-        coder.require(form == Self.layoutVersion || form == Self.startLayoutVersion)
+        coder.require(form >= Self.layoutVersion && form <= Self.lifecycleLayoutVersion)
         coder.field(&version.epoch)
         coder.field(&version.sequence)
         coder.field(&born)
@@ -72,9 +78,13 @@ struct RecordFields: Hashable {
         coder.require(layout.fits(payloadBytes: place.count))
         if coder.isReading { RecentEvents.check(&coder) } else { coder.write(0 as UInt8) }
         let recent = place.upperBound..<coder.offset
-        guard form == Self.startLayoutVersion else { return recent }
+        guard form != Self.layoutVersion else { return recent }
         coder.bytes(&audience, limit: StartAudience.bytesMax)
-        coder.require(StartAudience(packed: audience) != nil)
+        if form == Self.lifecycleLayoutVersion {
+            lifecycle = lifecycle ?? StoredLifecycle()
+            lifecycle?.code(row: &coder)
+        }
+        coder.require(lifecycle != nil && audience.isEmpty || StartAudience(packed: audience) != nil)
         return recent
     }
 

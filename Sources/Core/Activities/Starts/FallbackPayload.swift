@@ -1,6 +1,6 @@
 import LiveActivity
 
-/// The ordinary notification that stands in for a start.
+/// The ordinary notification that stands in for an event on a device without a card.
 ///
 /// A Live Activity alert holds its sound and nests localized texts. An ordinary notification takes `aps.sound` and flat
 /// keys such as `title-loc-key`. Values are copied byte for byte, so large numbers in custom keys stay exact.
@@ -25,7 +25,7 @@ struct FallbackPayload {
     let layout: PayloadLayout = PayloadLayout(
         stampOffset: UInt16(#"{"aps":{"#.utf8.count), stampLength: 0, stampInsertion: .beforeMembers)
 
-    /// Returns nil if the start has no alert.
+    /// Returns nil if the event has no alert.
     init?(start payload: [UInt8]) {
         let root = Self.fields(of: payload)
         let aps = Self.fields(of: root.first { $0.name == "aps" }?.value ?? [])

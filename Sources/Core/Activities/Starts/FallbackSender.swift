@@ -2,24 +2,30 @@ import Delivery
 import LiveActivity
 
 /// Sends a start's alert as an ordinary notification to devices that cannot be started, once for each instance.
+/// It also sends the notifications that `EventFallbacks` chooses, and counts the results of both.
 final class FallbackSender {
     private(set) var inFlight: Fallbacks = Fallbacks()
     /// The devices whose alert leaves at the end of this turn, grouped by request.
-    private var due: [(request: StartRequest, devices: [(StartCandidate, DeviceToken)])] = []
+    private var due: [(event: FallbackEvent, devices: [(StartCandidate, DeviceToken)])] = []
+    /// The events whose last notification got its result in this turn.
+    private var finished: [FallbackEvent] = []
     private let context: OwnerContext
     private let outbox: OwnerOutbox
     private let buffer: WriteBuffer
     private let registry: DeviceRegistry
     private let records: StartRecords
+    private let settler: Settler
 
     init(
-        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, registry: DeviceRegistry, records: StartRecords
+        context: OwnerContext, outbox: OwnerOutbox, buffer: WriteBuffer, registry: DeviceRegistry,
+        records: StartRecords, settler: Settler
     ) {
         self.context = context
         self.outbox = outbox
         self.buffer = buffer
         self.registry = registry
         self.records = records
+        self.settler = settler
     }
 
     /// Queues the alert for a device's record, if the request asks for that. Returns whether it did.
@@ -35,7 +41,12 @@ final class FallbackSender {
         else { return false }
         status.marks.insert(.hadFallback)
         records.set(status, at: place, in: request.plan)
-        if due.last?.request !== request { due.append((request, [])) }
+        if due.last?.event.request !== request {
+            let event = FallbackEvent(request.sending, of: request.name, request: request)
+            // This holds the start's outcome back until `sendQueued` has counted the alerts.
+            event.open()
+            due.append((event, []))
+        }
         due[due.count - 1].devices.append((candidate, token))
         return true
     }
@@ -43,7 +54,9 @@ final class FallbackSender {
     /// Offers the queued alerts once their records are committed, so that a restart does not repeat them.
     func sendQueued() {
         guard !due.isEmpty else { return }
-        for (request, devices) in due where request.plan.isCurrent {
+        for (event, devices) in due {
+            defer { close(event, as: nil) }
+            guard let request = event.request, request.plan.isCurrent else { continue }
             records.flush(request.plan)
             let composer = StartComposer(
                 request, update: nil, storedSeconds: context.settings.storedSeconds, now: context.now)
@@ -54,12 +67,40 @@ final class FallbackSender {
             for (variant, tokens) in groups.all {
                 guard var item = composer.fallback(variant) else { continue }
                 item.isBulk = request.hasTopics
-                for token in tokens { inFlight.add(item, token, request.name) }
-                outbox.counters.fallbacks += UInt64(tokens.count)
-                buffer.afterWrites(request.name.shard, .offer(item, tokens))
+                offer(item, to: tokens, for: event)
             }
         }
         due = []
+    }
+
+    /// Offers a notification once everything that its shard has written so far is committed.
+    func offer(_ item: PushItem, to tokens: [Destination], for event: FallbackEvent) {
+        var item: PushItem = item
+        item.offer.event = event.sending.born
+        for token in tokens {
+            inFlight.add(item, token, event)
+            event.open()
+        }
+        outbox.counters.fallbacks += UInt64(tokens.count)
+        event.name.queueOffer(after: buffer.batchNumber)
+        buffer.afterWrites(event.name.shard, .offer(item, tokens))
+    }
+
+    func close(_ event: FallbackEvent, as outcome: LaneReport.Outcome?) {
+        event.close(as: outcome)
+        if event.openCount == 0 { finished.append(event) }
+    }
+
+    /// Lets the events settle that waited for their notifications.
+    func reviewFinished(_ reviewStart: (StartRequest) -> Void) {
+        while let event = finished.popLast() {
+            guard event.name.isUsed else { continue }
+            if let request = event.request {
+                reviewStart(request)
+            } else {
+                settler.noteFallbacksDone(of: event.sending, event.name)
+            }
+        }
     }
 
     /// Offers alerts again that their lanes had no room for.
@@ -71,12 +112,17 @@ final class FallbackSender {
 
     func recall(from token: Destination) {
         for fallback in inFlight.remove(token) {
+            close(fallback.event, as: .unknown)
             buffer.afterWrites(
                 fallback.name.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
         }
     }
 
-    func settle(_ report: LaneReport) { inFlight.settle(report) }
+    func settle(_ report: LaneReport) {
+        guard let event = inFlight.settle(report) else { return }
+        guard case .deferred(let reason) = report.outcome else { return close(event, as: report.outcome) }
+        if !event.sending.isSettled { settler.noteDeferred(event.sending, reason, event.name) }
+    }
 
     func dropUnserved() { inFlight.dropUnserved() }
 }

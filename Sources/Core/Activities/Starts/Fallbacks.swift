@@ -4,32 +4,42 @@ import Delivery
 /// not sent and is offered again.
 struct Fallbacks {
     struct Fallback {
-        var name: Name
+        var event: FallbackEvent
         var destination: Destination
         var item: PushItem
+
+        var name: Name { event.name }
+
+        fileprivate func isMeant(by report: LaneReport) -> Bool {
+            item.ticket == report.ticket && item.offer == report.offer
+        }
     }
 
     /// The pause before alerts that found no room are offered again, in milliseconds.
     private static let pauseMilliseconds: Int64 = 1_000
 
-    /// A token has one alert for each ticket, and its hourly limit keeps them few.
+    /// A lane holds two alerts, so a token has few for each ticket.
     private var byToken: [Destination: [Fallback]] = [:]
-    private var waiting: [(token: Destination, ticket: UInt64)] = []
+    private var waiting: [LaneReport] = []
     private var dueAt = Int64.min
 
     var isEmpty: Bool { byToken.isEmpty }
 
-    mutating func add(_ item: PushItem, _ token: Destination, _ name: Name) {
-        remove(token, ticket: item.ticket)
-        byToken[token, default: []].append(Fallback(name: name, destination: token, item: item))
+    mutating func add(_ item: PushItem, _ token: Destination, _ event: FallbackEvent) {
+        byToken[token, default: []].append(Fallback(event: event, destination: token, item: item))
     }
 
-    mutating func settle(_ report: LaneReport) {
-        switch report.outcome {
-        case .deferred: break
-        case .overloaded where !report.mayHaveArrived: waiting.append((report.destination, report.ticket))
-        default: remove(report.destination, ticket: report.ticket)
+    /// Returns the event of the report's alert; nil if the alert is unknown or is to be offered again.
+    mutating func settle(_ report: LaneReport) -> FallbackEvent? {
+        guard var alerts = byToken[report.destination], let index = alerts.firstIndex(where: { $0.isMeant(by: report) })
+        else { return nil }
+        if report.outcome == .overloaded, !report.mayHaveArrived {
+            waiting.append(report)
+            return nil
         }
+        let event: FallbackEvent = alerts.remove(at: index).event
+        if report.isFinal { byToken[report.destination] = alerts.isEmpty ? nil : alerts }
+        return event
     }
 
     /// Whether an alert of the shard is in a lane, or waits for room there.
@@ -40,16 +50,11 @@ struct Fallbacks {
         guard !waiting.isEmpty, now >= dueAt else { return [] }
         dueAt = now + Self.pauseMilliseconds
         defer { waiting = [] }
-        return waiting.compactMap { token, ticket in byToken[token]?.first { $0.item.ticket == ticket } }
+        return waiting.compactMap { report in byToken[report.destination]?.first { $0.isMeant(by: report) } }
     }
 
     /// Drops and returns the alerts for a token.
     mutating func remove(_ token: Destination) -> [Fallback] { byToken.removeValue(forKey: token) ?? [] }
-
-    private mutating func remove(_ token: Destination, ticket: UInt64) {
-        let kept = remove(token).filter { $0.item.ticket != ticket }
-        if !kept.isEmpty { byToken[token] = kept }
-    }
 
     /// Drops the alerts of names that this node no longer serves.
     mutating func dropUnserved() {

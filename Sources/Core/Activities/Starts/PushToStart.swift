@@ -13,6 +13,7 @@ final class PushToStart {
     let records: StartRecords
     let limits: StartLimits
     let fallbacks: FallbackSender
+    let eventFallbacks: EventFallbacks
     let sender: StartSender
     let reconciler: StartReconciler
     let channels: ActivityChannels
@@ -37,7 +38,10 @@ final class PushToStart {
             context: context, shards: shards, buffer: buffer, registry: registry, records: records, index: index)
         overdue = OverdueStarts(context: context, outbox: outbox, tokens: tokens, records: records)
         fallbacks = FallbackSender(
-            context: context, outbox: outbox, buffer: buffer, registry: registry, records: records)
+            context: context, outbox: outbox, buffer: buffer, registry: registry, records: records, settler: settler)
+        eventFallbacks = EventFallbacks(
+            context: context, buffer: buffer, registry: registry, tokens: tokens, records: records,
+            scheduler: scheduler, sender: fallbacks)
         channels = ActivityChannels(context: context, shards: shards, buffer: buffer, keys: keys, settler: settler)
         selector = StartSelector(
             context: context, outbox: outbox, registry: registry, tokens: tokens, records: records, index: index,
@@ -71,6 +75,7 @@ final class PushToStart {
 
     func endTurn(mayRelease: Bool) {
         fallbacks.sendQueued()
+        fallbacks.reviewFinished(reconciler.review)
         if mayRelease {
             fallbacks.retry()
             channels.deleteDue()
@@ -79,6 +84,12 @@ final class PushToStart {
         overdue.reportDue()
         limits.dropOldTimes()
         records.flushIfDue()
+    }
+
+    /// Sends the starts or fallback notifications that the budget has released.
+    func release(_ ticket: UInt64) {
+        reconciler.release(ticket)
+        eventFallbacks.release(ticket)
     }
 
     // MARK: Events

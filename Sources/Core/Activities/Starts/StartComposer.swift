@@ -58,6 +58,10 @@ struct StartComposer {
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
         item.collapseID = SipHash.hash(request.name.key.with(instance: record.instance).bytes[...], seed: (0, 0))
+        if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
+            let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
+            item.expirationSeconds = min(latest, stamp + 1 + Int64(seconds))
+        }
         let state = (merged == nil ? nil : update?.born) ?? record.born
         request.name.lastStamp = max(request.name.lastStamp, stamp)
         for case let event? in [request.name.beside, request.name.newest] where event.record.stampSeconds <= stamp {

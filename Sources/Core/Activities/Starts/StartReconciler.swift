@@ -172,7 +172,7 @@ final class StartReconciler {
     }
 
     /// Gives the request another turn if it can use one, and its outcome once the first pass is over.
-    private func review(_ request: StartRequest) {
+    func review(_ request: StartRequest) {
         if request.walk.hasMore, request.window.room > 0 { queue.wake(request) }
         guard request.sending.inLanes == 0, !request.outcome.isFinal,
             request.closure != nil || !request.walk.isInPass && !queue.holdsFirstPass(of: request)

@@ -21,12 +21,13 @@ struct ImportedEvent {
         else { throw Fault(.badField, "`payload` is not a Live Activity payload; see `carillon lint`", at: "payload") }
         var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
+        if event.fallback, kind != .start { flags.insert(.fallback) }
         fields = RecordFields(
             version: Version(epoch: epoch, sequence: event.version), born: event.version, instance: event.instance,
             stampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
             priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
             expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,
-            producer: event.producer, layout: layout, payload: payload)
+            producer: event.producer, layout: layout, payload: payload, lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
         guard kind == .start else { return }
         let options = StartAudience(
@@ -44,6 +45,7 @@ struct ImportedEvent {
     /// Keeps the event from ever being sent, also to later subscribers and by later owners.
     mutating func retire() {
         fields.expiresAtMilliseconds = fields.acceptedAtMilliseconds
+        fields.lifecycle?.idleEndSeconds = 0
         if !outcome.isFinal { outcome = .unknown }
     }
 }
@@ -70,7 +72,7 @@ extension RecentEvents {
         for event in events {
             let (fields, isNewest) = (event.fields, event.sequence == events.last?.sequence)
             if outcome(ofSequence: event.sequence) == nil, isNewest || list.isEmpty {
-                let content: UInt16 = Self.content(of: fields.payload, fields.layout)
+                let content: UInt16 = fields.lifecycle?.payloadHash ?? Self.content(of: fields.payload, fields.layout)
                 append(id: fields.eventID, content: content, sequence: event.sequence, instance: fields.instance)
             }
             settle(event.sequence, event.outcome)

@@ -64,6 +64,7 @@ extension RecordImporter {
             plan.anchor = request
         }
         if name.newest === known?.sending { name.newest = sending }
+        core.retention.idleEnds.watch(loaded: name, now: now)
         if name.recent.settle(sending.sequence, request.outcome) {
             if !request.outcome.isFinal { name.unsettled.append(sending) }
             core.buffer.touchRecord(name)

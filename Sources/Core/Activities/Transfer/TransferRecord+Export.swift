@@ -98,6 +98,7 @@ extension TransferRecord.Event {
         (producer, priority, important) = (record.producer, record.priority, record.important)
         (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
         (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
+        (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
         guard let options = StartAudience(packed: record.audience) else { return }
         (user, device, fallback) = (options.user, options.device, options.fallback)
     }

@@ -172,5 +172,6 @@ extension EventReport.Counts {
         failed = tally.failed
         gone = tally.gone
         unknown = tally.unknown
+        fallbacks = tally.fallbacks
     }
 }

@@ -1,3 +1,5 @@
+internal import Wire
+
 /// The route table of the HTTP API.
 extension Route {
     private static let app = "/v1/apps/{app}"
@@ -24,7 +26,17 @@ extension Route {
         .text("user", 128, "For a start: the target user. In a query, repeat it for several users."),
         .text("device", 128, "For a start: the target device. In a query, repeat it with one `user`, or one for each."),
         .word("channel_storage", ["none", "newest"], "For a topic start: what its channel keeps for offline devices."),
-        .flag("fallback", "For a start: send the alert as an ordinary notification if no activity can start."),
+        .flag("fallback", "Send the alert as an ordinary notification to devices that have no card."),
+        .integer("stale_after_s", LifecycleOptions.durations, "Seconds until the state is stale; 0 for never."),
+        .integer(
+            "dismiss_after_s", LifecycleOptions.dismissals,
+            "Seconds from the end until the card is removed; 0 for immediately, -1 to let iOS decide."),
+        .integer(
+            "end_after_idle_s", LifecycleOptions.durations,
+            "End the instance if no event follows within these seconds; 0 for never."),
+        .integer(
+            "start_expiration_s", LifecycleOptions.durations,
+            "For a start: the seconds that APNs stores it for an offline phone; 0 for the usual time."),
     ]
 
     /// The members of an NDJSON line. They include what a single publish has in its path and `Idempotency-Key`.

@@ -16,6 +16,8 @@ public struct EventReport: Hashable, Sendable {
         public var gone: UInt32 = 0
         /// For how many the answer was lost.
         public var unknown: UInt32 = 0
+        /// How many fallback notifications APNs accepted.
+        public var fallbacks: UInt32 = 0
 
         /// All zero.
         public init() {}
@@ -73,6 +75,7 @@ public struct EventReport: Hashable, Sendable {
         counts.failed = try header.count("failed")
         counts.gone = try header.count("gone")
         counts.unknown = try header.count("unknown")
+        counts.fallbacks = try header.count("fallbacks")
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -91,5 +94,6 @@ public struct EventReport: Hashable, Sendable {
         header.count("failed", Int64(counts.failed))
         header.count("gone", Int64(counts.gone))
         header.count("unknown", Int64(counts.unknown))
+        header.count("fallbacks", Int64(counts.fallbacks))
     }
 }

@@ -30,7 +30,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var device: String
     /// For a `start`: topics, or several users or devices.
     public var audience: Audience?
-    /// For a `start`: if no activity can be started, the alert is sent to the device's ordinary token.
+    /// Sends the alert as an ordinary notification to the devices of the audience that have no card.
     public var fallback: Bool
     /// Whether receipts are wanted for this event.
     public var receipts: Bool
@@ -40,6 +40,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var conflate: Bool
     /// Sends `apns-expiration: 0`: APNs tries once and does not store the push for a phone that is offline.
     public var noStore: Bool
+    /// Overrides the app's lifecycle settings for this event.
+    public var lifecycle: LifecycleOptions = LifecycleOptions()
     /// The APNs payload.
     public var payload: [UInt8]
 
@@ -49,7 +51,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         important: Bool = false, priority: UInt8? = nil, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
         expiresAtMilliseconds: Int64? = nil, receipts: Bool = false, activity: Target? = nil, user: String = "",
         device: String = "", fallback: Bool = false, begin: Bool = false, conflate: Bool = false, noStore: Bool = false,
-        audience: Audience? = nil
+        audience: Audience? = nil, lifecycle: LifecycleOptions = LifecycleOptions()
     ) {
         self.sequence = sequence
         self.target = target
@@ -69,6 +71,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         self.begin = begin
         self.conflate = conflate
         self.noStore = noStore
+        self.lifecycle = lifecycle
         self.payload = payload
     }
 
@@ -100,6 +103,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         user = event == .start ? try header.subject("user") : try header.text("user", limit: limit)
         device = event == .start ? try header.subject("device") : try header.text("device", limit: limit)
         fallback = try header.flag("fallback")
+        lifecycle = try LifecycleOptions(&header)
         audience = try Audience.read(&header)
         // `user` beside `devices` looks like a filter, but would start all devices of that user.
         if let audience, audience.count > audience.topics.count, !user.isEmpty || !device.isEmpty {
@@ -135,6 +139,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         header.text("user", user)
         header.text("device", device)
         header.flag("fallback", fallback)
+        lifecycle.write(&header)
         audience?.write(&header)
     }
 }

@@ -43,10 +43,11 @@ extension TransferRecord {
         package var reason: String = ""
         /// Whether sending had begun, so that the alert must not be repeated.
         package var mayBeSent: Bool = false
-        /// These three belong to a start. `user` and `device` are set if it is for a single recipient.
+        /// `user` and `device` are set on a start for a single recipient.
         package var user: [UInt8] = []
         package var device: [UInt8] = []
         package var fallback: Bool = false
+        package var lifecycle: StoredLifecycle?
         package var payload: [UInt8] = []
 
         package init() {}
@@ -72,6 +73,7 @@ extension TransferRecord {
             coder.text("user", &user)
             coder.text("device", &device)
             coder.flag("fallback", &fallback)
+            coder.optional("lifecycle", &lifecycle)
             coder.text("payload", &payload, 1...ProducerProtocol.payloadBytesMax)
         }
     }

@@ -10,10 +10,11 @@ extension Settings {
             return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]] + topics))
         }
         return apps.map { app in
-            let said = [
+            var said = [
                 app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)",
                 "\(app.deleteChannelsAfterMilliseconds)",
             ]
+            said += app.lifecycleValues.map { "\($0)" }
             let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
             return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }

@@ -30,6 +30,14 @@ public struct AppSettings: Sendable, Hashable {
     public var schemaFile = ""
     /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
     public var attributesTypes = ["*"]
+    /// Seconds from an event to its default `stale-date`; 0: none.
+    public var staleAfterSeconds: Int = 0
+    /// Seconds from an end to its default `dismissal-date`; 0: immediately; -1: none.
+    public var dismissAfterSeconds: Int = -1
+    /// Seconds without an event after which an instance is ended; 0: never.
+    public var endAfterIdleSeconds: Int = 0
+    /// Seconds for which APNs stores a start; 0: as long as other events.
+    public var startExpirationSeconds: Int = 0
     /// Whether every channel of the app at APNs is this cluster's.
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
@@ -39,6 +47,12 @@ public struct AppSettings: Sendable, Hashable {
 
     /// With every default.
     public init() {}
+
+    /// The four lifecycle settings; empty if all are off.
+    package var lifecycleValues: [Int] {
+        let values: [Int] = [staleAfterSeconds, dismissAfterSeconds, endAfterIdleSeconds, startExpirationSeconds]
+        return values == [0, -1, 0, 0] ? [] : values
+    }
 }
 
 extension AppSettings: NamedSection {
@@ -75,6 +89,21 @@ extension AppSettings: NamedSection {
             those whose name has that prefix. "*" selects the file's only type; if it has several, only start events, \
             which name their type, are checked.
             """),
+        .integer(
+            "stale_after_s", \.staleAfterSeconds, 0...2_592_000,
+            "Starts and updates without a stale-date turn stale this long after they are accepted. 0 turns this off."),
+        .integer(
+            "dismiss_after_s", \.dismissAfterSeconds, -1...14_400,
+            """
+            An end without a dismissal-date removes the card after this time. 0 removes it immediately. With -1, iOS \
+            keeps it for up to 4 hours.
+            """),
+        .integer(
+            "end_after_idle_s", \.endAfterIdleSeconds, 0...2_592_000,
+            "End an activity or channel that has had no event for this long. 0 turns this off."),
+        .integer(
+            "start_expiration_s", \.startExpirationSeconds, 0...2_592_000,
+            "How long APNs stores a start without expires_at_ms for an offline phone. 0 means 8 hours."),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,
             """

@@ -153,7 +153,7 @@ extension Figures {
                 metric: "carillon_starts_overdue_total"
             ) { $0.owner.startsOverdue },
             .counter("starts_dropped", "Starts and dismissals dropped at a limit.") { $0.owner.startsDropped },
-            .counter("fallbacks", "Ordinary notifications sent instead of a start.") { $0.owner.fallbacks },
+            .counter("fallbacks", "Ordinary notifications sent to devices without a card.") { $0.owner.fallbacks },
         ])
 
     static let startsByType = FigureSection<(kind: StartTally.Kind, counts: StartTally.Counts)>(

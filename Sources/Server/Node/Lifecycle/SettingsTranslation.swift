@@ -31,6 +31,12 @@ extension OwnerSettings {
         lateStartMilliseconds = Int64(settings.delivery.lateStartMilliseconds)
         exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
+        for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {
+            lifecycles[UInt16(index)] = LifecycleOptions(
+                staleAfterSeconds: Int32(app.staleAfterSeconds), dismissAfterSeconds: Int32(app.dismissAfterSeconds),
+                endAfterIdleSeconds: Int32(app.endAfterIdleSeconds),
+                startExpirationSeconds: Int32(app.startExpirationSeconds))
+        }
         for (index, app) in settings.apps.enumerated() where app.deleteChannelsAfterMilliseconds > 0 {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)
         }

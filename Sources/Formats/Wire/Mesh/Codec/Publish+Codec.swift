@@ -35,7 +35,11 @@ extension Publish {
         coder.require(inspection.layout.fits(payloadBytes: payload.count))
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
-        coder.field(&noStore)
+        var flags: UInt8 = (noStore ? 1 : 0) | (lifecycle.isEmpty ? 0 : 2)
+        coder.field(&flags)
+        coder.require(flags < 4)
+        noStore = flags & 1 != 0
+        if flags & 2 != 0 { lifecycle.code(&coder) }
         guard inspection.event == .start else { return }
         coder.optional(&audience, blank: Audience()) { $0.code(&$1) }
         let blank = LocalizedStart.Alert(language: "", json: [])

@@ -1,0 +1,33 @@
+import Delivery
+
+/// Counts an event's fallback notifications toward its outcome, which waits for them.
+///
+/// For an update or end they are destinations like any other. The outcome of a start says whether a card was started,
+/// so there they count only in `Tally.fallbacks`.
+final class FallbackEvent {
+    let name: Name
+    let sending: Sending
+    /// Set for a start.
+    let request: StartRequest?
+    /// How many notifications have no result yet.
+    private(set) var openCount: Int = 0
+
+    init(_ sending: Sending, of name: Name, request: StartRequest? = nil) {
+        (self.name, self.sending, self.request) = (name, sending, request)
+    }
+
+    func open() {
+        openCount += 1
+        sending.inLanes += 1
+        if request == nil { sending.tally.offered += 1 }
+    }
+
+    /// Counts a notification's result; nil takes the notification out of the counts.
+    func close(as outcome: LaneReport.Outcome?) {
+        openCount -= 1
+        sending.inLanes -= min(1, sending.inLanes)
+        if outcome == .accepted { sending.tally.fallbacks += 1 }
+        guard request == nil else { return }
+        if let outcome { sending.count(outcome) } else { sending.tally.offered -= min(1, sending.tally.offered) }
+    }
+}

@@ -1,0 +1,30 @@
+/// What a stored event keeps of its lifecycle settings, apart from the date in its payload.
+package struct StoredLifecycle: LineCoded, Hashable, Sendable {
+    private static let times: ClosedRange<Int64> = 0...1 << 40
+
+    /// When the instance ends unless another event arrives, in seconds since 1970; 0 for never.
+    package var idleEndSeconds: Int64 = 0
+    /// `dismiss_after_s` for that end.
+    package var dismissAfterSeconds: Int32 = -1
+    /// `start_expiration_s` of a start; 0 for none.
+    package var startExpirationSeconds: Int32 = 0
+    /// The hash of the payload before its date was added, which identifies a retry.
+    package var payloadHash: UInt16 = 0
+
+    package init() {}
+
+    package mutating func code(row coder: inout Coder) {
+        coder.field(&idleEndSeconds)
+        coder.require(Self.times.contains(idleEndSeconds))
+        coder.field(&dismissAfterSeconds)
+        coder.field(&startExpirationSeconds)
+        coder.field(&payloadHash)
+    }
+
+    mutating func code(_ coder: inout LineCoder) {
+        coder.integer("idle_end_at_s", &idleEndSeconds, Self.times)
+        coder.integer("dismiss_after_s", &dismissAfterSeconds, -1...Int32.max)
+        coder.integer("start_expiration_s", &startExpirationSeconds, 0...Int32.max)
+        coder.integer("payload_hash", &payloadHash, 0...UInt16.max)
+    }
+}
