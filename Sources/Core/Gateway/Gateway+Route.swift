@@ -193,6 +193,7 @@ extension Gateway {
                 destination: Destination(kind: .token, app: app, address: registration.token.digits),
                 user: Array(registration.user.utf8), device: Array(registration.device.utf8))
             (input.producer, input.namesMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
+            input.generation = registration.generation
             return .request(
                 isNew ? .register(input) : .unregister(input, end: registration.reason.map(ActivityEnd.init)))
         }

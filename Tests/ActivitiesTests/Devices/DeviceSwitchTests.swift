@@ -12,6 +12,7 @@ import Wire
         for count in [0, 1, 300] {
             var profile = DeviceProfile(language: [100, 101], activitiesEnabled: enabled, frequentUpdates: frequent)
             profile.topics = (0..<count).map { Array("topic.\($0)".utf8) }
+            if count == 1 { (profile.cards, profile.cardsReportedAt) = ([ReportedCard(activity: [97])], 5) }
             let row = profile.row(of: DeviceName(app: 0, user: [117], device: [100]), app: "shop")
             #expect(DeviceProfile.decode(row) == profile)
             let candidate = DeviceProfile.candidate(inRow: row.bytes)

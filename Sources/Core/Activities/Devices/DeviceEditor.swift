@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Wire
 
 /// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.
 final class DeviceEditor {
@@ -41,6 +42,7 @@ final class DeviceEditor {
         let stored = slot.flatMap { table.profile(at: $0) }
         var profile = stored ?? DeviceProfile()
         profile.apply(update, topicScope: caller.topicScope)
+        if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wallMilliseconds) }
         let moving: [(token: Destination, holder: DeviceName)] = wanted.compactMap { token in
             table.owner(of: token.destination).flatMap { $0 == name ? nil : (token.destination, $0) }
         }

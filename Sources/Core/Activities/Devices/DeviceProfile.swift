@@ -4,6 +4,8 @@ import Wire
 /// What is known of a device apart from its tokens.
 struct DeviceProfile: Hashable, Sendable {
     static let layoutVersion: UInt8 = 1
+    /// Set in the byte of the switches if a report of cards follows.
+    private static let cardsBit: UInt8 = 0x10
 
     var osVersion: [UInt8] = []
     var language: [UInt8] = []
@@ -13,6 +15,9 @@ struct DeviceProfile: Hashable, Sendable {
     /// The user's two switches in iOS Settings; nil until they are reported.
     var activitiesEnabled: Bool?
     var frequentUpdates: Bool?
+    var cards: [ReportedCard] = []
+    /// In milliseconds since 1970; 0 if the device has never reported its cards.
+    var cardsReportedAt: Int64 = 0
     /// Fields that a later release has appended to the row. They are written back unchanged.
     var laterFields: [UInt8] = []
 
@@ -24,7 +29,12 @@ struct DeviceProfile: Hashable, Sendable {
         activitiesEnabled = update.activitiesEnabled ?? activitiesEnabled
         frequentUpdates = update.frequentUpdates ?? frequentUpdates
         guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
-        if update.topics != nil { topics.removeAll { topic in topicScope.contains { topic.starts(with: $0) } } }
+        if update.topics != nil {
+            topics.removeAll { topic in
+                topicScope.contains { topic.starts(with: $0) }
+                    && update.topicPrefixes?.contains { topic.starts(with: $0) } != false
+            }
+        }
         let wanted: [[UInt8]] = topics + (update.topics ?? []) + update.addedTopics
         let removed = Set(update.removedTopics)
         topics = []
@@ -32,6 +42,11 @@ struct DeviceProfile: Hashable, Sendable {
         for topic in wanted.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             if topic != topics.last, !removed.contains(topic) { topics.append(topic) }
         }
+    }
+
+    /// Whether the device has reported its cards, or switched Live Activities back on.
+    func mayNeedStart(since old: DeviceProfile) -> Bool {
+        cardsReportedAt > old.cardsReportedAt || old.activitiesEnabled == false && activitiesEnabled == true
     }
 
     func row(of name: DeviceName, app: String) -> RowContent {
@@ -65,12 +80,20 @@ struct DeviceProfile: Hashable, Sendable {
         coder.time(&updatedAtMilliseconds)
         coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
         // The byte with the switches is left out if it is zero and nothing follows.
-        let switches: UInt8 = Self.bits(of: activitiesEnabled) | Self.bits(of: frequentUpdates) << 2
-        var rest: [UInt8] = switches == 0 && laterFields.isEmpty ? [] : [switches] + laterFields
-        coder.rest(&rest)
-        guard coder.isReading, let read = rest.first else { return }
-        (activitiesEnabled, frequentUpdates) = (Self.flag(in: read), Self.flag(in: read >> 2))
-        laterFields = Array(rest.dropFirst())
+        var switches: UInt8 = Self.bits(of: activitiesEnabled) | Self.bits(of: frequentUpdates) << 2
+        if cardsReportedAt != 0 { switches |= Self.cardsBit }
+        guard coder.isReading ? coder.remaining > 0 : switches != 0 || !laterFields.isEmpty else { return }
+        coder.field(&switches)
+        (activitiesEnabled, frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))
+        if switches & Self.cardsBit != 0 {
+            coder.time(&cardsReportedAt)
+            coder.list(&cards, limit: .max, smallest: 8, blank: ReportedCard()) { card, coder in
+                coder.bytes(&card.activity, limit: .max)
+                coder.field(&card.instance)
+                coder.field(&card.generation)
+            }
+        }
+        coder.rest(&laterFields)
     }
 
     /// Bit 1 says that a switch is known, and bit 0 that it is on.

@@ -59,7 +59,7 @@ final class DeviceRegistry {
     /// Grows when the table is replaced whole. `takeChangedDevices` lists nothing for that.
     var generation: Int { table.generation }
 
-    /// The devices that have got a usable start token or a topic since the last call.
+    /// The devices that have got a usable start token or a topic, or may need a start again, since the last call.
     func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
 
     /// Forgets a device's token and its row; nothing when it is not known.
@@ -87,14 +87,14 @@ final class DeviceRegistry {
 
     func setProfile(_ profile: DeviceProfile, of name: DeviceName, producer: [UInt8]) {
         let row = profile.row(of: name, app: app(of: name))
-        table.put(profile: row, topics: profile.topics, app: name.app, producer: producer)
+        table.put(profile: row, profile, app: name.app, producer: producer)
         store(row)
     }
 
     func removeProfile(of name: DeviceName) {
         guard table.profile(of: name) != nil else { return }
         let row = DeviceProfile().row(of: name, app: app(of: name)).tombstone
-        table.put(profile: row, topics: [], app: name.app)
+        table.put(profile: row, DeviceProfile(), app: name.app)
         store(row)
     }
 
@@ -352,8 +352,8 @@ final class DeviceRegistry {
     private func apply(_ row: RowContent, _ kind: StoredKind, app: UInt16) -> Bool {
         switch kind {
         case .deviceProfile:
-            guard let topics = row.hasValue ? DeviceProfile.decode(row)?.topics : [] else { return false }
-            table.put(profile: row, topics: topics, app: app)
+            guard let profile = row.hasValue ? DeviceProfile.decode(row) : DeviceProfile() else { return false }
+            table.put(profile: row, profile, app: app)
         case .signOut, .erasure:
             let signOut = SignOut.decode(row)
             guard signOut != nil || !row.hasValue else { return false }

@@ -196,12 +196,14 @@ final class DeviceTable {
         return candidate
     }
 
-    /// Applies a profile's row, which lists the topics `new`, or its tombstone.
-    func put(profile row: RowContent, topics new: [[UInt8]], app: UInt16, producer: [UInt8] = []) {
+    /// Applies a profile's row, which decodes to `new`, or its tombstone.
+    func put(profile row: RowContent, _ new: DeviceProfile, app: UInt16, producer: [UInt8] = []) {
         let key = RegistryKey(row.bytes)
         guard let device = row.hasValue ? claimSlot(key, app: app) : slot(of: key, app: app) else { return }
-        let old = profile(at: device)?.topics ?? []
-        if topics.move(device, app: app, from: old, to: new) { noteChange(of: device) }
+        let old = profile(at: device) ?? DeviceProfile()
+        if topics.move(device, app: app, from: old.topics, to: new.topics) || new.mayNeedStart(since: old) {
+            noteChange(of: device)
+        }
         countIfTokenless(device, -1)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
         if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }

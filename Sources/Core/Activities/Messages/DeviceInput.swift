@@ -1,4 +1,5 @@
 package import Delivery
+package import Wire
 
 /// A request about devices and topics, for the owner of the registry.
 package struct DeviceInput: Hashable, Sendable {
@@ -56,6 +57,9 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var language: [UInt8]?
     package var activitiesEnabled: Bool?
     package var frequentUpdates: Bool?
+    package var cards: [ReportedCard]?
+    /// If set, `topics` replaces only the topics that begin with one of these.
+    package var topicPrefixes: [[UInt8]]?
     /// Replaces the topics. `addedTopics` is applied next, and `removedTopics` last.
     package var topics: [[UInt8]]?
     package var addedTopics: [[UInt8]] = []

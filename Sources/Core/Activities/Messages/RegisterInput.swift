@@ -10,6 +10,8 @@ package struct RegisterInput: Hashable, Sendable {
     /// The instance the token belongs to; nil means the newest. One above an ended newest instance is allowed, so
     /// that tokens can be there before the first event.
     package var instance: UInt32?
+    /// The generation of the card; nil if the app did not report it.
+    package var generation: UInt16?
     /// The update token.
     package var destination: Destination
     /// The caller's name for the user, at most 128 bytes; empty when not told.

@@ -61,6 +61,7 @@ final class DeviceCall {
         (input.producer, input.namesMax, input.tokensMax) = (
             Array(rights.caller.utf8), limits.names, limits.updateTokens
         )
+        input.generation = request.generation
         return input
     }
 
@@ -70,6 +71,7 @@ final class DeviceCall {
         parse(lines) { number, bytes throws(WireFault) in
             let line = try TokenLine(bytes)
             var input = template
+            input.generation = line.generation
             (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
             input.destination = Destination(kind: .token, app: app, address: line.digits)
             inputs.append(input)
@@ -87,6 +89,7 @@ final class DeviceCall {
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
             (update.osVersion, update.language, update.topics) = (line.osVersion, line.language, line.topics)
             (update.activitiesEnabled, update.frequentUpdates) = (line.activitiesEnabled, line.frequentUpdates)
+            (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
             update.tokens = line.tokens.map {
                 let destination = Destination(

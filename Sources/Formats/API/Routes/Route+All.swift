@@ -48,7 +48,7 @@ extension Route {
         ] + eventMembers + AudienceQuery.lineMembers
 
     private static let tokenMembers: [Member] = [
-        .text("token", 512, "The token, in hexadecimal digits.", required: true), instance,
+        .text("token", 512, "The token, in hexadecimal digits.", required: true), instance, generation,
         .text("user", 128, "Your ID for the user."),
         .text("device", 128, "Your ID for the device."),
     ]

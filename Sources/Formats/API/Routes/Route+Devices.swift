@@ -11,12 +11,21 @@ extension Route {
         .text("token", 512, "The token, in hexadecimal digits.", required: true), type,
     ]
 
+    static let generation: Member = .integer("generation", 0...65_535, "The `generation` in the card's attributes.")
+
+    private static let cardEntry: [Member] = [
+        .text("activity", 200, "The activity.", required: true),
+        .integer("instance", 1...Int64(UInt32.max), "The instance number. Default: 1."), generation,
+    ]
+
     private static let profile: [Member] = [
         user, .text("device", 128, device.meaning, required: true),
         .text("os_version", 32, "The iOS version, such as 18.2. An empty string clears it."),
         .text("language", 64, "A language tag, such as de or pt-BR. An empty string clears it."),
         .flag("activities_enabled", "Whether the user allows Live Activities."),
         .flag("frequent_updates", "Whether the user allows frequent updates."),
+        Member(name: "cards", kind: .array(.object(cardEntry)), meaning: "The cards of the last 24 hours, up to 64."),
+        Member(name: "topic_prefixes", kind: .array(.text(128)), meaning: "Limits which topics `topics` replaces."),
         Member(name: "topics", kind: .array(.text(128)), meaning: "Replaces the topics that the device follows."),
         Member(name: "add_topics", kind: .array(.text(128)), meaning: "Topics to follow as well."),
         Member(name: "remove_topics", kind: .array(.text(128)), meaning: "Topics to stop following."),

@@ -11,6 +11,7 @@ package struct DeviceLine: Hashable, Sendable {
     private static let names: [String] = [
         "user", "device", "os_version", "language", "topics", "add_topics", "remove_topics", "start_token",
         "attributes_type", "ordinary_token", "tokens", "activities_enabled", "frequent_updates",
+        "cards", "topic_prefixes",
     ]
 
     package private(set) var user: [UInt8] = []
@@ -19,6 +20,8 @@ package struct DeviceLine: Hashable, Sendable {
     package private(set) var language: [UInt8]?
     package private(set) var activitiesEnabled: Bool?
     package private(set) var frequentUpdates: Bool?
+    package private(set) var cards: [ReportedCard]?
+    package private(set) var topicPrefixes: [[UInt8]]?
     package private(set) var topics: [[UInt8]]?
     package private(set) var addedTopics: [[UInt8]] = []
     package private(set) var removedTopics: [[UInt8]] = []
@@ -34,6 +37,8 @@ package struct DeviceLine: Hashable, Sendable {
             case "language": language = try Self.languageTag(field)
             case "activities_enabled": activitiesEnabled = try field.flag()
             case "frequent_updates": frequentUpdates = try field.flag()
+            case "cards": cards = try ReportedCard.list(field)
+            case "topic_prefixes": topicPrefixes = try field.list(Self.topicPrefix)
             case "topics": topics = try field.list(Self.topic)
             case "start_token": start.digits = try field.token()
             case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
@@ -51,6 +56,10 @@ package struct DeviceLine: Hashable, Sendable {
 
     private static func topic(_ field: LineField) throws(WireFault) -> [UInt8] {
         try field.text(1...DeviceRequest.topicBytesMax)
+    }
+
+    private static func topicPrefix(_ field: LineField) throws(WireFault) -> [UInt8] {
+        try field.text(0...DeviceRequest.topicBytesMax)
     }
 
     private static func version(_ field: LineField) throws(WireFault) -> [UInt8] {
@@ -95,6 +104,7 @@ package struct TokenLine: Hashable, Sendable {
     package private(set) var user: [UInt8] = []
     package private(set) var device: [UInt8] = []
     package private(set) var instance: UInt32?
+    package private(set) var generation: UInt16?
 
     package init(_ line: [UInt8]) throws(WireFault) {
         try LineField.each(in: line) { field throws(WireFault) in
@@ -102,10 +112,11 @@ package struct TokenLine: Hashable, Sendable {
             case "token": digits = try field.token()
             case "user": user = try field.subject()
             case "device": device = try field.subject()
+            case "generation": generation = try field.integer(0...UInt16.max)
             case "instance":
                 instance = (try? field.subject()).flatMap { UInt32(String(decoding: $0, as: UTF8.self)) }
                 if instance ?? 0 == 0 { throw field.fault("must be an integer from 1 to \(UInt32.max)") }
-            default: throw field.unknown(among: ["token", "user", "device", "instance"])
+            default: throw field.unknown(among: ["token", "user", "device", "instance", "generation"])
             }
         }
         guard !digits.isEmpty else { throw WireFault(.badField, "`token` is required", field: "token") }

@@ -28,6 +28,8 @@ public struct DeviceRequest: Hashable, Sendable {
     package var isFromAdmin: Bool = false
     /// Whether an update skips lines with a token that another device has.
     package var keepsOwners: Bool = false
+    /// The generation of the card whose update tokens are removed.
+    package var generation: UInt16?
 
     package init(sequence: Int64 = 0, app: String, _ action: Action, user: String = "", device: String = "") {
         (self.sequence, self.app, self.action, self.user, self.device) = (sequence, app, action, user, device)
@@ -110,6 +112,7 @@ extension DeviceRequest {
             let reason =
                 try header.text("reason").isEmpty ? nil : header.requireWord("reason", Registration.Reason.self)
             action = .removeUpdateTokens(try Self.activity(&header), reason)
+            generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
         } else {
             let type = try header.text("attributes_type", limit: ProducerProtocol.attributesTypeBytesMax)
             action = .removeDeviceTokens(kind, attributesType: kind == .start ? type : "")
@@ -131,6 +134,7 @@ extension DeviceRequest {
         header.text("device", device)
         header.flag("from_admin", isFromAdmin)
         header.flag("keep_owners", keepsOwners)
+        header.integer("generation", generation.map { Int64($0) })
         switch action {
         case .update, .tokens, .erase: break
         case .remove(let ends): header.flag("end", ends)

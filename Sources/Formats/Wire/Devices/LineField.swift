@@ -54,6 +54,13 @@ struct LineField {
         return bytes[member.value].elementsEqual("true".utf8)
     }
 
+    func integer<Number: FixedWidthInteger>(_ range: ClosedRange<Number>) throws(WireFault) -> Number {
+        guard let value = Number(String(decoding: bytes[member.value], as: UTF8.self)), range.contains(value) else {
+            throw fault("must be an integer from \(range.lowerBound) to \(range.upperBound)")
+        }
+        return value
+    }
+
     func subject() throws(WireFault) -> [UInt8] { try text(1...ProducerProtocol.subjectBytesMax) }
 
     /// The token's digits in lower case.

@@ -24,6 +24,8 @@ public struct Registration: Hashable, Sendable {
     public var app: String
     /// The activity that an update token follows; nil for the other kinds, which belong to a device.
     public var target: Target?
+    /// For an update token: the `generation` in its card's attributes; nil if unknown.
+    public var generation: UInt16?
     /// The token.
     public var token: PushToken
     /// Which kind it is.
@@ -107,6 +109,7 @@ public struct Registration: Hashable, Sendable {
             throw header.fault("channel", "tokens are registered for activities, not channels")
         }
         self.target = target
+        generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
         let word = try header.text("reason", limit: 32)
         guard word.isEmpty || Reason(rawValue: word) != nil else {
             throw header.fault("reason", "must be dismissed or ended")
@@ -124,6 +127,7 @@ public struct Registration: Hashable, Sendable {
     func write(_ header: inout HeaderWriter) {
         header.integer("seq", sequence)
         if let target { target.write(&header) } else { header.string("app", app) }
+        header.integer("generation", generation.map { Int64($0) })
         header.string("token", token.digits)
         if kind != .update { header.string("kind", kind.rawValue) }
         header.text("attributes_type", attributesType)
