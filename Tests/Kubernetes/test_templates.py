@@ -65,6 +65,12 @@ class TemplateTests(unittest.TestCase):
 
         self.assertEqual(subset(settings(), expected), expected)
 
+    def test_a_second_key_is_mounted(self) -> None:
+        apps = {"ride": RIDE | {"otherEnvironmentKeyId": "DEF456GHIJ"}}
+        file = Path(settings(apps=apps)["app"]["ride"]["other_environment_key_file"])
+        item = {"key": "AuthKey_DEF456GHIJ.p8", "path": file.name}
+        self.assertIn(json.dumps(item), json.dumps(render(apps=apps)["StatefulSet/carillon"]))
+
     def test_values_reach_the_configuration_unchanged(self) -> None:
         actual = settings(**EVERYTHING)
         self.assertEqual(repr(actual["limits"]["device_tokens"]), "20000000")

@@ -25,6 +25,7 @@ apps: {}
 #    keyId: ABC123DEFG
 #    existingSecret: apns              # holds the .p8
 #    secretKey: AuthKey_ABC123DEFG.p8  # the default
+#    otherEnvironmentKeyId: DEF456GHIJ  # optional: AuthKey_DEF456GHIJ.p8 in the same Secret, for the other environment
 #    environment: production           # the default; or sandbox, or simulator, which needs only bundleId
 
 # Sections of cluster.toml, merged over what the chart writes. A change restarts the pods one at a time.

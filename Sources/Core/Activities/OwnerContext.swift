@@ -41,6 +41,7 @@ final class OwnerContext {
         settings.startsPerProducerMax = new.startsPerProducerMax
         settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums
+        settings.appEnvironments = new.appEnvironments
         settings.channelScopes = new.channelScopes
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds

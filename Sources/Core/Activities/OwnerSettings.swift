@@ -80,6 +80,8 @@ package struct OwnerSettings: Hashable, Sendable {
     /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
     package var appChecksums: [UInt16: UInt32] = [:]
+    /// The apps that can send to a second APNs environment.
+    package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// Where each app's channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]
     /// Whether `stage` effects are wanted.

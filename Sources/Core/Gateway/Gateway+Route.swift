@@ -177,6 +177,14 @@ extension Gateway {
         _ request: ProducerMessage, _ registration: Registration, isNew: Bool, _ app: UInt16,
         _ call: Call, _ core: NodeCore, now: Moment
     ) {
+        if let environment = Destination.Environment(registration.environment), !core.isClusterUpgraded {
+            if isNew, let fault = settings.environments(ofApp: app).upgradeRefusal(for: environment) {
+                return refuse(pending(request.sequence, .register(instance: nil), call), fault)
+            }
+            var plain: Registration = registration
+            plain.environment = nil
+            return carry(isNew ? .register(plain) : .unregister(plain), plain, isNew: isNew, app, call, core, now: now)
+        }
         let limits = limits(of: call.user)
         guard let target = registration.target else {
             return direct(request, .register(instance: nil), call, core.routeRegistry(now: now), core, now: now) {
@@ -192,6 +200,7 @@ extension Gateway {
                 origin: origin, key: target.name, instance: target.instance,
                 destination: Destination(kind: .token, app: app, address: registration.token.digits),
                 user: Array(registration.user.utf8), device: Array(registration.device.utf8))
+            input.destination.environment = Destination.Environment(registration.environment)
             (input.producer, input.namesMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
             input.generation = registration.generation
             return .request(
@@ -205,6 +214,9 @@ extension Gateway {
     ) {
         let sequence = channel.sequence
         let kind = PendingRequest.Kind.channel(channel)
+        if let fault = settings.environments(ofApp: app).channelRefusal(for: channel.environment) {
+            return refuse(pending(sequence, kind, call), fault)
+        }
         if channel.action == .list {
             // One more than a page tells whether another page follows.
             let limit = min(channel.limit ?? .max, ProducerProtocol.channelsPerAnswerMax) + 1
@@ -331,6 +343,7 @@ extension DeviceTokenInput {
             name: DeviceName(app: app, user: Array(registration.user.utf8), device: Array(registration.device.utf8)),
             destination: Destination(kind: kind, app: app, address: registration.token.digits),
             attributesType: Array(registration.attributesType.utf8))
+        destination.environment = Destination.Environment(registration.environment)
     }
 }
 

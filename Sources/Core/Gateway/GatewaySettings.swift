@@ -1,3 +1,4 @@
+package import Activities
 package import Codes
 package import CoreTypes
 package import LiveActivity
@@ -13,6 +14,8 @@ package struct GatewaySettings: Sendable {
     package var cluster: String
     /// The names of the apps, by index.
     package var apps: [String]
+    /// The apps that can send to a second APNs environment.
+    package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// Who may use which app and name.
     package var access: AccessControl
     /// The limits of each caller, by name.
@@ -53,6 +56,8 @@ package struct GatewaySettings: Sendable {
         }
         return .success(linters.linter(app: UInt16(app), name: name.ownNameBytes))
     }
+
+    package func environments(ofApp app: UInt16) -> AppEnvironments { appEnvironments[app] ?? AppEnvironments() }
 
     /// A user's limits. Without authentication the name is empty and there are no limits.
     func limits(of user: String) -> CallerLimits { user.isEmpty ? .unlimited : limits[user] ?? otherLimits }

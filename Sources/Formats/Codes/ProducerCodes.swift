@@ -135,12 +135,17 @@ extension Code {
         "This node knows no channel of the app with this ID, so the activity may not start or get updates.",
         "Use a channel ID from carillon channel list --app APP.")
 
+    /// A channel was requested for a device that cannot subscribe to it.
+    public static let channelOtherEnvironment: Code = Code(
+        "CRL-P135", "channel-other-environment", "The app's channels do not exist in the device's APNs environment.",
+        "Start the activity with a push token on this device, and register the token with its `environment`.")
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
         superseded, ended, unknownKey, unknownCommand, badField, draining, notStored, channelFailed,
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
-        inputPushChannelUnknown,
+        inputPushChannelUnknown, channelOtherEnvironment,
     ]
 }

@@ -220,6 +220,12 @@ extension Code {
         "Check that bundle_id and environment in [app.NAME] match the build that registers the tokens. They are "
             + "retried when you correct the settings.")
 
+    /// Tokens of the app's own environment are not affected.
+    public static let otherEnvironmentFailing: Code = trouble(
+        176, "other-environment-failing", "Pushes to tokens of an app's other APNs environment are failing.",
+        "If the key is valid in one environment only, set other_environment_key_id and other_environment_key_file in "
+            + "[app.NAME]. Otherwise check the connection to that environment's host.", isWarning: true)
+
     /// The refusals are doubted, because thousands of people do not delete an app within a minute.
     public static let tokensDied = trouble(
         139, "tokens-died", "APNs suddenly rejected most of an app's previously valid push tokens.",
@@ -451,7 +457,7 @@ extension Code {
         appUnserved, appMissing, eventsWithheld,
         shardsLost, copiesMissing, copiesFew, zoneShared,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
-        tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent,
+        tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent, otherEnvironmentFailing,
         channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,

@@ -90,9 +90,12 @@ public final class APNsService: Sendable {
     /// Reads the provider keys again, for the apps that the service has, in their order, and for new apps behind them;
     /// nothing changes yet. Fails with the first one that cannot work. The apps at the positions `keeping` go on with
     /// the keys that they have, whatever their files hold now.
-    public func readKeys(_ apps: [APNsApp], keeping: Set<Int> = []) throws(Fault) -> Keys {
+    public func readKeys(_ apps: [APNsApp], otherEnvironments: [Int: APNsApp] = [:], keeping: Set<Int> = [])
+        throws(Fault) -> Keys
+    {
         var settings = settings
         settings.apps = apps
+        settings.otherEnvironments = otherEnvironments
         return Keys(contexts: try AppContext.make(settings, reporter, former: contexts, keeping: keeping))
     }
 
@@ -100,7 +103,10 @@ public final class APNsService: Sendable {
     /// ID are replaced. Call it after `start`.
     public func use(_ keys: Keys) {
         known.withLock { (all: inout [AppContext]) in
-            for (context, read) in zip(all, keys.contexts) { context.use(read.tokens, bundleID: read.bundleID) }
+            for (context, read) in zip(all, keys.contexts) {
+                context.use(read.tokens, bundleID: read.bundleID)
+                if let other = read.other { context.other?.use(other.tokens, bundleID: other.bundleID) }
+            }
             let added = Array(keys.contexts.dropFirst(all.count))
             all += added
             management.add(added)
@@ -197,6 +203,12 @@ public final class APNsService: Sendable {
             app.connects += part.pool.connects
             app.failedConnects += part.pool.failedConnects
             app.goAways += part.pool.goAways
+            if let watch = part.otherEnvironment {
+                if let failure = watch.failure, boot - failure.at < otherFailureMilliseconds {
+                    app.otherEnvironmentFailure = part.connectFault?.description ?? failure.reason
+                }
+                continue
+            }
             if part.connections.isEmpty { app.connectFault = app.connectFault ?? part.connectFault }
             if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
                 app.lastReplaced = last
@@ -228,6 +240,9 @@ public final class APNsService: Sendable {
         app.tokensSigned = token.signings
         return app
     }
+
+    /// How long a failure in the other environment is reported if nothing more is sent there.
+    private static let otherFailureMilliseconds: Int64 = 300_000
 
     /// Older refusals are no longer reported. This exceeds a lane's longest back-off of 15 minutes.
     private static let refusalMilliseconds: Int64 = 1_000_000

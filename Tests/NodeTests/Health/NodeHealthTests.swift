@@ -61,6 +61,7 @@ import Wire
         (.rowsSpoilt, "n1", facts { $0.spoiltRows = 2 }),
         (.coordinatorMissing, "", facts { $0.hasCoordinator = false }),
         (.votersMissing, "n3", facts { $0.unsettledVoters = ["n3"] }),
+        (.otherEnvironmentFailing, "cricket", app { $0.otherEnvironmentFailure = "InvalidProviderToken" }),
         (.zoneShared, "voters", facts { $0.sharedZones = [("voters", "3 of 3 voters share zone a")] }),
         (.voterAlone, "n1", facts { $0.loneVoter = "n1" }),
         (.leaseMissing, "n1", facts { $0.hasLease = false }),

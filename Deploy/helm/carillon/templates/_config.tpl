@@ -54,6 +54,10 @@ app:
     stale_after_s: 3600
     end_after_idle_s: 28800
     start_expiration_s: 1800
+    {{- with $app.otherEnvironmentKeyId }}
+    other_environment_key_id: {{ quote . }}
+    other_environment_key_file: /etc/carillon/secrets/{{ $key }}.other.p8
+    {{- end }}
   {{- end }}
 network:
   {{- with .Values.proxy.url }}

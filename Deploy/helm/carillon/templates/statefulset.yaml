@@ -115,6 +115,11 @@ spec:
               - secret:
                   name: {{ quote $app.existingSecret }}
                   items: [{key: {{ quote $app.secretKey }}, path: {{ $key }}.p8}]
+              {{- with $app.otherEnvironmentKeyId }}
+              - secret:
+                  name: {{ quote $app.existingSecret }}
+                  items: [{key: AuthKey_{{ . }}.p8, path: {{ $key }}.other.p8}]
+              {{- end }}
               {{- end }}
               {{- if include "carillon.simulated" . }}
               - secret:

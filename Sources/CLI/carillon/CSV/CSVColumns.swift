@@ -3,7 +3,7 @@ internal import Codes
 /// Which column of a CSV file holds which field of a device.
 struct CSVColumns {
     enum Field: String, CaseIterable {
-        case user, device, token, kind, language, topics, platform
+        case user, device, token, kind, language, topics, platform, environment
         case startToken = "start_token", ordinaryToken = "ordinary_token"
         case attributesType = "attributes_type", osVersion = "os_version"
 
@@ -15,6 +15,7 @@ struct CSVColumns {
             case .token: ["devicetoken", "pushtoken", "apnstoken", "apnsdevicetoken", "pushaddress", "identifier"]
             case .kind: ["tokenkind", "tokentype"]
             case .language: ["lang", "locale", "localeidentifier"]
+            case .environment: ["apnsenvironment", "apsenvironment"]
             case .topics: ["topic"]
             case .platform: ["devicetype", "os"]
             case .startToken: ["pushtostarttoken", "pushtostart", "liveactivitypushtostarttoken"]

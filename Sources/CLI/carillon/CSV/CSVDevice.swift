@@ -32,7 +32,15 @@ struct CSVDevice {
             device: try identifier(.device) ?? "csv-" + String(EventID.mark(of: token.digits), radix: 16),
             osVersion: try text(.osVersion).map(Self.version), language: try text(.language),
             addTopics: Self.list(try text(.topics) ?? ""), startToken: start,
-            attributesType: try text(.attributesType) ?? "", ordinaryToken: ordinary)
+            attributesType: try text(.attributesType) ?? "", ordinaryToken: ordinary, environment: try environment())
+    }
+
+    private func environment() throws(Fault) -> TokenEnvironment? {
+        guard let word = try text(.environment) else { return nil }
+        guard let environment = TokenEnvironment(word: word.lowercased()) else {
+            throw fault(.environment, TokenEnvironment.rule + "; to ignore the column, add --column environment=")
+        }
+        return environment
     }
 
     private func text(_ field: CSVColumns.Field) throws(Fault) -> String? {

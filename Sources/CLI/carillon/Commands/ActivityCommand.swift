@@ -55,7 +55,8 @@ enum ActivityCommand {
         }
         rows += report.tokens.map { token in
             let state = token.quarantine.isEmpty ? token.isBehind ? "behind" : "in use" : "quarantined"
-            let details = [token.token, token.attributesType, token.quarantine].filter { !$0.isEmpty }
+            let details = [token.token, token.attributesType, token.environment?.rawValue ?? "", token.quarantine]
+                .filter { !$0.isEmpty }
             return [
                 .init("\(token.kind.rawValue) token"), .init(token.user), .init(token.device), .init(state),
                 .init(age(token.registeredAtMilliseconds)), .init(details.joined(separator: ", ")),
@@ -96,6 +97,7 @@ enum ActivityCommand {
                         "attributes_type": .string($0.attributesType), "user": .string($0.user),
                         "device": .string($0.device), "registered_at_ms": .integer($0.registeredAtMilliseconds),
                         "behind": .bool($0.isBehind), "quarantine": .string($0.quarantine),
+                        "environment": .string($0.environment?.rawValue ?? ""),
                     ]
                 }),
         ]

@@ -23,6 +23,7 @@ enum DeviceCommands {
         .text("start-token", "TOKEN", "The push-to-start token, hexadecimal."),
         .text("attributes-type", "NAME", "The type that the push-to-start token starts. Defaults to all types."),
         .text("ordinary-token", "TOKEN", "The token for ordinary notifications, hexadecimal."),
+        RegisterCommands.environment,
     ]
     private static let file: CommandOption = .path(
         "file", "FILE", "NDJSON with one device per line; - is standard input.")
@@ -85,7 +86,8 @@ enum DeviceCommands {
             language: invocation.text("language"), topics: replaces ? topics : nil, addTopics: replaces ? [] : topics,
             removeTopics: invocation.all("remove-topic"), startToken: try token("start-token", invocation),
             attributesType: invocation.text("attributes-type") ?? "",
-            ordinaryToken: try token("ordinary-token", invocation))
+            ordinaryToken: try token("ordinary-token", invocation),
+            environment: invocation.text("environment").flatMap(TokenEnvironment.init(word:)))
         device.activitiesEnabled = invocation.text("activities-enabled").map { $0 == "true" }
         device.frequentUpdates = invocation.text("frequent-updates").map { $0 == "true" }
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
@@ -121,8 +123,9 @@ enum DeviceCommands {
         }
         var table = Table(["USER", "DEVICE", "IOS", "LANGUAGE", "TOPICS", "TOKENS"].map { Table.Column.text($0) })
         for device in pages.flatMap(\.devices) {
-            let tokens = device.tokens.map {
-                "\($0.kind) \($0.token)" + ($0.quarantine.isEmpty ? "" : " (\($0.quarantine))")
+            let tokens = device.tokens.map { token -> String in
+                let notes: [String] = [token.environment?.rawValue ?? "", token.quarantine].filter { !$0.isEmpty }
+                return "\(token.kind) \(token.token)" + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
             }
             let lists: [String] = [device.topics, tokens].map { $0.joined(separator: ", ") }
             let texts: [String] = [device.user, device.device, device.osVersion, device.language] + lists

@@ -20,6 +20,9 @@ enum RegisterCommands {
             .text("device", "ID", "Your ID for the device; start and ordinary tokens need one.").fallback(""),
         ]
 
+    static let environment: CommandOption = .word(
+        "environment", TokenEnvironment.words, "The APNs environment of the build. Defaults to the app's.")
+
     static let register = Command(
         "register", "Register an update token, a push-to-start token or a notification token.",
         details: """
@@ -28,7 +31,8 @@ enum RegisterCommands {
             """,
         arguments: [token],
         options: options + [
-            .path("file", "FILE", "Instead of TOKEN: NDJSON with an update token, user and device per line.")
+            environment,
+            .path("file", "FILE", "Instead of TOKEN: NDJSON with an update token, user and device per line."),
         ] + Program.askingOptions,
         examples: [
             CommandExample(
@@ -62,12 +66,14 @@ enum RegisterCommands {
             guard invocation.argument("TOKEN") == nil, try kind(invocation) == .update else {
                 throw Fault(.badOptionValue, "only for update tokens, and not with TOKEN", at: "--file")
             }
-            try invocation.refuse(["user", "device"], because: "cannot be used with --file")
+            try invocation.refuse(["user", "device", "environment"], because: "cannot be used with --file")
             let target = try activity(invocation)
             return try FileUpload(path: path, app: target.name.app) { .tokens(target, $0) }.run(program, invocation)
         }
         guard invocation.argument("TOKEN") != nil else { throw Fault(.argumentMissing, "specify TOKEN or --file") }
-        let registration = try registration(invocation)
+        var asked: Registration = try registration(invocation)
+        asked.environment = invocation.text("environment").flatMap(TokenEnvironment.init(word:))
+        let registration: Registration = asked
         show(try program.ask(invocation) { client throws(Refusal) in try await client.register(registration) }, program)
         return .success
     }

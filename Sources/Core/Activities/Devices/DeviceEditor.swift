@@ -38,7 +38,7 @@ final class DeviceEditor {
         try update.validate(appCount: context.settings.apps.count)
         let (name, slot) = (update.name, table.slot(of: update.name))
         let held = slot.map { table.tokens(at: $0) } ?? []
-        let wanted = update.tokens(replacing: held)
+        let wanted = update.tokens(replacing: held).map { withEnvironment($0, after: update) }
         let stored = slot.flatMap { table.profile(at: $0) }
         var profile = stored ?? DeviceProfile()
         profile.apply(update, topicScope: caller.topicScope)
@@ -123,8 +123,10 @@ final class DeviceEditor {
         for token in held {
             let isNamed = update.tokens.contains { $0.destination == token.destination }
             let place = missing.firstIndex(of: .init(token.destination, attributesType: token.attributesType))
-            guard let place, token.fault == nil || !isNamed else {
-                if !isNamed { outbox.counters.tokensReplaced += 1 }
+            guard let place, token.fault == nil || !isNamed,
+                missing[place].destination.environment == token.destination.environment
+            else {
+                if !isNamed, place == nil { outbox.counters.tokensReplaced += 1 }
                 registry.removeDeviceToken(token.destination)
                 hasRemoved = true
                 continue
@@ -135,6 +137,15 @@ final class DeviceEditor {
         }
         for token in missing { registry.add(token, to: update.name, producer: caller.producer) }
         return hasRemoved || !missing.isEmpty
+    }
+
+    /// A known token keeps its environment unless the update gives one, also when it moves to another device.
+    private func withEnvironment(_ token: DeviceUpdate.Token, after update: DeviceUpdate) -> DeviceUpdate.Token {
+        guard update.tokens.isEmpty || update.tokens.contains(where: { $0.destination == token.destination }) else {
+            return token
+        }
+        let environment = update.environment ?? table.token(token.destination)?.destination.environment
+        return DeviceUpdate.Token(token.destination.with(environment), attributesType: token.attributesType)
     }
 
     private func isOld(_ milliseconds: Int64, _ caller: Caller) -> Bool {

@@ -155,6 +155,7 @@ final class DeviceRequests {
         }
         var update = DeviceUpdate(name: input.name)
         update.tokens = [DeviceUpdate.Token(input.destination, attributesType: input.attributesType)]
+        update.environment = input.destination.environment
         let caller = DeviceEditor.Caller(
             producer: input.producer, tokensMax: input.tokensMax, renewsAfterMilliseconds: 0)
         let isNew = try editor.apply(update, by: caller).changesTokens

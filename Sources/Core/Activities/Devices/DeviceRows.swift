@@ -61,13 +61,14 @@ enum DeviceRows {
         var address = token.destination.address
         coder.bytes(&address, limit: TokenRow.addressBytesMax)
         token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
+            .with(token.destination.environment)
         codeState(&token, &coder)
     }
 
     /// The fields that follow the address.
     static func codeState(_ token: inout DeviceToken, _ coder: inout Coder) {
         coder.time(&token.registeredAtMilliseconds)
-        coder.fault(&token.fault)
+        coder.fault(&token.fault, environment: &token.destination.environment)
         coder.field(&token.registrant)
     }
 

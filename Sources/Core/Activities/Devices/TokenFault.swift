@@ -8,6 +8,8 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     case wrongTopic = 2
     /// 410: dead. Kept only as long as it may be one of many that died at once.
     case dead = 3
+    /// The token is of the app's other environment, which is unreachable or refuses the key.
+    case environmentUnavailable = 4
 
     /// The fault that an answer means; nil when the token is dead instead.
     init?(status: UInt16, reason: String) {
@@ -20,7 +22,7 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
         switch self {
         case .wrongEnvironment: "BadDeviceToken"
         case .wrongTopic: "DeviceTokenNotForTopic"
-        case .dead: nil
+        case .dead, .environmentUnavailable: nil
         }
     }
 
@@ -30,6 +32,7 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
         case .wrongEnvironment: "wrong-environment"
         case .wrongTopic: "wrong-topic"
         case .dead: "dead"
+        case .environmentUnavailable: "environment-unavailable"
         }
     }
 }

@@ -65,6 +65,8 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var addedTopics: [[UInt8]] = []
     package var removedTopics: [[UInt8]] = []
     package var tokens: [Token] = []
+    /// The environment of `tokens` or, if that is empty, of the tokens that the device has.
+    package var environment: Destination.Environment?
 
     package init(name: DeviceName) { self.name = name }
 }

@@ -9,12 +9,15 @@ extension Coder {
         if isReading { milliseconds = Moment.bounded(milliseconds: milliseconds) }
     }
 
-    /// Why a token is in quarantine; 0 if it is not.
-    mutating func fault(_ fault: inout TokenFault?) {
-        var byte = fault?.rawValue ?? 0
+    /// Why a token is in quarantine, in the low four bits, and its environment above them. 0 stands for nil.
+    mutating func fault(_ fault: inout TokenFault?, environment: inout Destination.Environment?) {
+        var byte: UInt8 = fault?.rawValue ?? 0
+        byte |= (environment?.rawValue ?? 0) << 4
         field(&byte)
-        fault = TokenFault(rawValue: byte)
-        require(byte == 0 || fault != nil)
+        fault = TokenFault(rawValue: byte & 0xF)
+        environment = Destination.Environment(rawValue: byte >> 4)
+        require(byte & 0xF == 0 || fault != nil)
+        require(byte >> 4 == 0 || environment != nil)
     }
 
     /// Bytes behind their count, of which there are mostly none. Writing nil for those spares the work with an array.

@@ -17,6 +17,7 @@ struct TokenRow: Hashable {
     var device: [UInt8]
     /// Why it is in quarantine; nil when it is in use.
     var fault: TokenFault?
+    var environment: Destination.Environment?
     /// The producer that registered the token on this node; not stored.
     var producer: [UInt8] = []
 
@@ -72,7 +73,7 @@ struct TokenRow: Hashable {
         coder.time(&registeredAtMilliseconds)
         coder.bytes(&user, limit: 255)
         coder.bytes(&device, limit: DeviceName.bytesMax)
-        coder.fault(&fault)
+        coder.fault(&fault, environment: &environment)
     }
 
     init(
@@ -90,5 +91,6 @@ extension Destination {
     /// The same token with its address in its row, whose key ends with it.
     func moved(into row: RowContent) -> Destination {
         Destination(kind: kind, app: app, address: row.keyCount - place.count..<row.keyCount, in: row.bytes)
+            .with(environment)
     }
 }

@@ -42,11 +42,13 @@ struct StartComposer {
         return max(now.wallSeconds, lowestFree) - 1
     }
 
-    func variant(for device: StartCandidate, token: DeviceToken) -> Variant {
+    /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
+    func variant(for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true) -> Variant {
         let alert = languages.isEmpty ? nil : StartPayload.bestLanguage(for: device.language, among: languages)
         var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
+        if !hasChannels, request.options.followsChannel { variant.subscription = .token }
         guard !request.choosesSubscription, device.osMajor ?? .max >= Self.channelsSince else { return variant }
-        variant.subscription = if let channel, device.osMajor != nil { .channel(channel) } else { .token }
+        variant.subscription = if let channel, hasChannels, device.osMajor != nil { .channel(channel) } else { .token }
         return variant
     }
 
@@ -69,6 +71,7 @@ struct StartComposer {
                 event.isTooOld = true
             }
         }
+        if variant.subscription == .token { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)
     }

@@ -55,7 +55,9 @@ final class StartSender {
                 records.set(.unknown, at: choice.place, in: plan)
                 continue
             }
-            groups.change(composer.variant(for: choice.device, token: choice.token), from: []) { $0.append(choice) }
+            let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
+            let variant = composer.variant(for: choice.device, token: choice.token, hasChannels: hasChannels)
+            groups.change(variant, from: []) { $0.append(choice) }
         }
         name.offerCount += 1
         var offers: [OwnerEffect] = []

@@ -5,6 +5,7 @@ struct QuarantinedToken {
     var name: Name
     var row: TokenRow
     var doubt: TokenDoubt
+    fileprivate var isInOtherEnvironment: Bool
     /// The token's index in its name's list in `Quarantine.byName`.
     fileprivate var position: Int
 
@@ -20,7 +21,7 @@ struct Quarantine {
     /// The tokens whose registration named a device.
     private var byOwner = LargeMap<TokenOwner, [Destination]>()
     private(set) var countsByProducer = Holdings()
-    /// How many of each app's tokens APNs calls dead, and how many it refuses for another reason.
+    /// How many of each app's tokens APNs calls dead, and how many it refuses in the app's own environment.
     private(set) var deadCounts: [UInt16: Int] = [:]
     private(set) var refusedCounts: [UInt16: Int] = [:]
 
@@ -31,8 +32,12 @@ struct Quarantine {
     func destinations(of name: Name) -> [Destination] { byName[name] ?? [] }
     func destinations(of owner: TokenOwner) -> [Destination] { byOwner[owner] ?? [] }
 
-    mutating func add(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
-        let token = QuarantinedToken(name: name, row: row, doubt: doubt, position: byName[name]?.count ?? 0)
+    mutating func add(
+        _ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt, isInOtherEnvironment: Bool = false
+    ) {
+        let token = QuarantinedToken(
+            name: name, row: row, doubt: doubt, isInOtherEnvironment: isInOtherEnvironment,
+            position: byName[name]?.count ?? 0)
         tokens.updateValue(token, forKey: destination)
         byName.change(name, from: []) { $0.append(destination) }
         if !row.device.isEmpty { byOwner.change(token.owner, from: []) { $0.append(destination) } }
@@ -63,7 +68,7 @@ struct Quarantine {
         countsByProducer.add(token.row.producer, change)
         if token.doubt.fault == .dead {
             deadCounts[app, default: 0] += change
-        } else {
+        } else if !token.isInOtherEnvironment {
             refusedCounts[app, default: 0] += change
         }
     }

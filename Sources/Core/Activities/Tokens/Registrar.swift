@@ -127,6 +127,7 @@ final class Registrar {
     }
 
     private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
+        let input: RegisterInput = try withStorableEnvironment(input)
         let key = input.key.base
         let destination = input.destination
         guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
@@ -165,8 +166,19 @@ final class Registrar {
         return registered(true, name, instance)
     }
 
+    private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
+        guard !context.isClusterUpgraded else { return input }
+        var input: RegisterInput = input
+        let environments: AppEnvironments = context.settings.environments(ofApp: input.destination.app)
+        if let fault = environments.upgradeRefusal(for: input.destination.environment.take()) {
+            throw Refusal(fault.code, fault.detail, at: fault.place)
+        }
+        return input
+    }
+
     private func add(_ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool) {
         let destination = input.destination
+        let environment: Destination.Environment? = destination.environment ?? tokens.environment(of: destination)
         signOuts.ends.cancel(for: destination)
         tokens.leaveQuarantine(destination)
         starts.noteCreator(name, input.producer)
@@ -180,6 +192,7 @@ final class Registrar {
             registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         row.producer = input.producer
+        row.environment = environment
         let token = tokens.addToken(destination, name, row)
         retention.noteUse(name)
         starts.joinStart(token, of: instance, input)
@@ -203,14 +216,17 @@ final class Registrar {
     /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput) {
         let name = known.name
-        known.renew(now: now)
+        let former: Destination = known.destination
+        known.renew(now: now, environment: input.destination.environment)
+        let changesHost: Bool =
+            context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(name)
         let last = known.instance == name.instance ? name.newest : name.beside
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.
         let gainsUser = row.user.isEmpty && !input.user.isEmpty
-        guard lacksEnd || gainsUser else { return buffer.write(name.shard, known.stored) }
+        guard lacksEnd || gainsUser || changesHost else { return buffer.write(name.shard, known.stored) }
         if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         tokens.remove(known.destination)
         let token = tokens.addToken(known.destination, name, row)

@@ -12,6 +12,8 @@ final class SignOutEnds {
         let adoption: UInt64
         var item: PushItem
         var isInLane: Bool = false
+        /// In milliseconds since boot.
+        var notBefore: Int64 = .min
 
         init(token: TokenEntry, adoption: UInt64, item: PushItem) {
             (self.token, self.adoption, self.item) = (token, adoption, item)
@@ -80,7 +82,9 @@ final class SignOutEnds {
         guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
             end.item.offer == report.offer
         else { return true }
-        if report.isGivenBack { end.isInLane = false } else { finish(end) }
+        let isSuspended: Bool = report.outcome == .environmentUnavailable
+        if isSuspended { end.notBefore = now.bootMilliseconds + SuspendedTokens.pauseMilliseconds }
+        if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
         return true
     }
 
@@ -98,7 +102,9 @@ final class SignOutEnds {
         let name = end.token.name
         guard name.isUsed else { return finish(end) }
         checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
-        guard !end.isInLane, context.maySend, shards.releases(name.shard) else { return }
+        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend, shards.releases(name.shard) else {
+            return
+        }
         name.offerCount += 1
         end.item.offer = Offer(event: Self.event, number: name.offerCount)
         end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)

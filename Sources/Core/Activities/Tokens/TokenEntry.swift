@@ -65,11 +65,12 @@ final class TokenEntry: Follower {
     func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
 
     /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
-    func renew(now: Moment) {
+    func renew(now: Moment, environment: Destination.Environment? = nil) {
         var row = row
         note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
-        destination = destination.moved(into: row.stored(key: stored.key))
+        row.environment = environment ?? row.environment
+        destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
     }
 
     // MARK: What few tokens have

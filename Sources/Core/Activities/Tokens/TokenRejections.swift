@@ -12,6 +12,7 @@ final class TokenRejections {
 
     /// The retry schedule of refused tokens, by app.
     private(set) var trials: [UInt16: TokenTrials] = [:]
+    private var suspended: SuspendedTokens = SuspendedTokens()
 
     private let context: OwnerContext
     private let outbox: OwnerOutbox
@@ -64,7 +65,7 @@ final class TokenRejections {
         switch fault {
         case .wrongEnvironment: outbox.counters.tokensWrongEnvironment += 1
         case .wrongTopic: outbox.counters.tokensWrongTopic += 1
-        case .dead: break
+        case .dead, .environmentUnavailable: break
         }
         outbox.emit(.notice(.tokenQuarantined(app: destination.app, fault: fault, reason: reason)))
     }
@@ -79,7 +80,7 @@ final class TokenRejections {
         var doubt = TokenDoubt(
             fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
         doubt.wasServed = entry.wasServed
-        if let former = entry.doubt {
+        if let former = entry.doubt, former.fault != .environmentUnavailable {
             _ = trials[destination.app]?.tried(isTaken: false, now: now.bootMilliseconds)
             doubt.tries = min(former.tries, .max - 1) + 1
             if fault == .dead, former.fault == .dead { doubt.sinceMilliseconds = former.sinceMilliseconds }
@@ -101,6 +102,7 @@ final class TokenRejections {
     /// Notes when a token in quarantine is to be tried again.
     private func wait(for destination: Destination, _ doubt: TokenDoubt) {
         let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
+        guard doubt.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
         // A producer that registers one bad token again and again must not fill the queues. There are five of them.
         if trials[destination.app]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
@@ -146,7 +148,11 @@ final class TokenRejections {
 
     /// Tries refused tokens whose turn it is, and forgets dead ones.
     func tryTokens() {
-        guard !trials.isEmpty, context.maySend, !buffer.storeIsFailing else { return }
+        guard context.maySend, !buffer.storeIsFailing else { return }
+        for destination in suspended.takeDue(now: now.bootMilliseconds) {
+            if tokens.quarantine[destination]?.doubt.fault == .environmentUnavailable { putOnTrial(destination) }
+        }
+        guard !trials.isEmpty else { return }
         for app in trials.keys.sorted() where trials[app]!.isDue(now: now.bootMilliseconds) {
             if trials[app]!.judgeDeaths(now: now.bootMilliseconds) {
                 registry.forgetDoubts(app: app)
@@ -184,7 +190,7 @@ final class TokenRejections {
     /// Records that APNs accepted a push. `entry` is that of an update token.
     func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
         guard destination.kind != .channel else { return }
-        if !trials.isEmpty {
+        if !trials.isEmpty, !context.settings.isInOtherEnvironment(destination) {
             trials[destination.app]?.noteServed(now: now.bootMilliseconds)
             registry.noteServed(app: destination.app)
         }
@@ -192,8 +198,9 @@ final class TokenRejections {
         if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
         guard let entry, !entry.wasServed || entry.doubt != nil else { return }
         entry.setServed(true)
-        guard entry.doubt != nil else { return }
+        guard let doubt = entry.doubt else { return }
         entry.doubt = nil
+        guard doubt.fault != .environmentUnavailable else { return }
         outbox.counters.tokensRevived += 1
         if trials[destination.app]?.tried(isTaken: true, now: now.bootMilliseconds) == true {
             outbox.emit(.notice(.tokensRevived(app: destination.app)))
@@ -255,6 +262,12 @@ final class TokenRejections {
         outbox.emit(.notice(.feedback(fault == .dead ? .tokenDead(refused) : .tokenQuarantined(refused))))
     }
 
+    /// False if the token's environment was corrected while the push was under way.
+    private func isFromCurrentHost(_ sent: Destination) -> Bool {
+        let current: Destination = tokens.active[sent]?.destination ?? registry.table.token(sent)?.destination ?? sent
+        return context.settings.isInOtherEnvironment(sent) == context.settings.isInOtherEnvironment(current)
+    }
+
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
     func noteDeath(_ report: LaneReport, _ name: Name) {
@@ -264,7 +277,12 @@ final class TokenRejections {
             report.destination.kind == .token
             ? tokens.active[report.destination]?.registeredAtMilliseconds
             : registry.table.token(report.destination)?.registeredAtMilliseconds
-        guard let registeredAt else { return }
+        guard let registeredAt, isFromCurrentHost(report.destination) else { return }
+        guard report.outcome != .environmentUnavailable else {
+            // A device token stays in use, because only the next start or fallback can test it.
+            if let doubt = takeOut(report.destination, .environmentUnavailable) { wait(for: report.destination, doubt) }
+            return
+        }
         // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
         // the present clock may be the wrong one, and the time also decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }

@@ -95,6 +95,7 @@ struct TokenTable {
 
     /// Makes a token that lacks everything, and adds it here and to its name. `destination` must lie in its row.
     mutating func add(_ destination: Destination, _ row: TokenRow, to name: Name) -> TokenEntry {
+        let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
         entry.setServed(false)
         name.catchUp(entry, hasSettled: false)

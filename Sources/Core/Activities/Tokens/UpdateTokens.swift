@@ -69,6 +69,10 @@ final class UpdateTokens {
         return known.row.instance
     }
 
+    func environment(of destination: Destination) -> Destination.Environment? {
+        active[destination]?.destination.environment ?? quarantine[destination]?.row.environment
+    }
+
     func hasRoom(for destination: Destination, _ name: Name?, _ instance: UInt32) -> Bool {
         let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
         guard others < context.settings.tokensMax else { return false }
@@ -146,7 +150,9 @@ final class UpdateTokens {
     }
 
     func addQuarantined(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
-        quarantine.add(destination, of: name, row: row, doubt: doubt)
+        let token: Destination = destination.with(row.environment)
+        let isOther: Bool = context.settings.isInOtherEnvironment(token)
+        quarantine.add(token, of: name, row: row, doubt: doubt, isInOtherEnvironment: isOther)
     }
 
     /// Detaches the quarantined tokens from a forgotten key, and returns them for deletion.

@@ -132,6 +132,7 @@ struct Exporter {
         (record.key, record.instance, record.digits) = (key, row.instance, token.address)
         (record.user, record.device, record.registeredAt) = (row.user, row.device, row.registeredAtMilliseconds)
         (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
+        record.environment = TokenEnvironment(row.environment)
         return .token(record)
     }
 }

@@ -11,6 +11,7 @@ extension RecordImporter {
             activity: Array(token.key.nameBytes), instance: token.instance,
             registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
         row.fault = try fault(named: token.quarantine)
+        row.environment = Destination.Environment(token.environment)
         let (tokens, known) = (core.tokens, core.keys.names[token.key])
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
             !core.registry.hasSignedOut(row.deviceName(app: destination.app), since: token.registeredAt)
@@ -125,7 +126,8 @@ extension RecordImporter {
         let tokens: [DeviceToken] = try device.tokens.map { entry throws(Fault) in
             DeviceToken(
                 destination: Destination(
-                    kind: entry.isStart ? .startToken : .ordinaryToken, app: name.app, address: entry.digits),
+                    kind: entry.isStart ? .startToken : .ordinaryToken, app: name.app, address: entry.digits
+                ).with(Destination.Environment(entry.environment)),
                 attributesType: entry.attributesType, registeredAtMilliseconds: entry.registeredAt,
                 fault: try fault(named: entry.quarantine))
         }

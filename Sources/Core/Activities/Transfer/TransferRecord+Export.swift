@@ -36,6 +36,7 @@ extension TransferRecord {
             (entry.isStart, entry.digits) = (token.destination.kind == .startToken, token.destination.address)
             (entry.attributesType, entry.registeredAt) = (token.attributesType, token.registeredAtMilliseconds)
             entry.quarantine = token.fault?.name ?? ""
+            entry.environment = TokenEnvironment(token.destination.environment)
             return entry
         }
         self = .device(record)

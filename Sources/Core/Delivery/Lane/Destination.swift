@@ -12,6 +12,12 @@ public struct Destination: Hashable, Sendable {
         case ordinaryToken = 4
     }
 
+    /// The APNs environment that a token was registered with. The raw values are stored.
+    package enum Environment: UInt8, Sendable {
+        case sandbox = 1
+        case production = 2
+    }
+
     /// The array that the address is a part of. For a registered token that is its stored row.
     public let storage: [UInt8]
     /// How many bytes of `storage` come before and after the address.
@@ -19,8 +25,31 @@ public struct Destination: Hashable, Sendable {
     private let after: UInt16
     /// Index of the app in the node's configuration; chooses credentials, hosts and pool.
     public let app: UInt16
+    /// The kind in the low four bits and the environment above them. A second byte would enlarge every token.
+    @usableFromInline var tag: UInt8
+
     /// The kind of request.
-    public let kind: Kind
+    @inlinable public var kind: Kind {
+        switch tag & 0xF {
+        case 1: .channel
+        case 2: .token
+        case 3: .startToken
+        default: .ordinaryToken
+        }
+    }
+
+    /// Nil for the app's own. It selects the host, and is not part of the token's identity.
+    package var environment: Environment? {
+        get { Environment(rawValue: tag >> 4) }
+        set { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 }
+    }
+
+    /// The same token in another environment.
+    package func with(_ environment: Environment?) -> Destination {
+        var copy: Destination = self
+        copy.environment = environment
+        return copy
+    }
 
     /// Makes a destination; `address` is ASCII.
     public init(kind: Kind, app: UInt16, address: [UInt8]) {
@@ -29,7 +58,7 @@ public struct Destination: Hashable, Sendable {
 
     /// Makes a destination whose address stays where it is, within 64 KiB of both ends of `storage`.
     public init(kind: Kind, app: UInt16, address: Range<Int>, in storage: [UInt8]) {
-        self.kind = kind
+        tag = kind.rawValue
         self.app = app
         self.storage = storage
         (before, after) = (UInt16(address.lowerBound), UInt16(storage.count - address.upperBound))

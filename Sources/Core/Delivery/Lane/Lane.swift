@@ -7,12 +7,15 @@ final class Lane {
     /// would lose one, so each has its own lane.
     struct Key: Equatable, Sendable {
         let destination: Destination
+        /// A token whose environment is corrected gets a new lane.
+        let isInOtherEnvironment: Bool
         let startTicket: UInt64
         /// A hash of the destination, kept because a lane is looked up several times for each request.
         let mark: Int
 
-        init(_ destination: Destination, ticket: UInt64) {
+        init(_ destination: Destination, ticket: UInt64, isInOtherEnvironment: Bool = false) {
             self.destination = destination
+            self.isInOtherEnvironment = isInOtherEnvironment
             startTicket = destination.kind == .channel || destination.kind == .token ? 0 : ticket
             mark = destination.hashValue
         }

@@ -21,6 +21,8 @@ public struct Outlet: Hashable, Sendable {
         case doubtful
         /// Connections repeatedly fell silent while the lane's request was open, so the request may be the cause.
         case stuck
+        /// The token belongs to the app's other APNs environment, which has a host of its own.
+        case otherEnvironment
     }
 
     /// Index of the app in the node's configuration.
@@ -43,8 +45,9 @@ public struct Outlet: Hashable, Sendable {
     }
 
     var index: Int {
+        if trust == .otherEnvironment { return Int(app) * 7 + 6 }
         let place = trust == .stuck ? (broadcast ? 5 : 4) : broadcast ? 3 : Int(trust.rawValue)
-        return Int(app) * 6 + place
+        return Int(app) * 7 + place
     }
 }
 

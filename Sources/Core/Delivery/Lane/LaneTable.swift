@@ -50,6 +50,7 @@ public final class LaneTable {
     private var reports: [LaneReport] = []
     private var latest = Int64.min
     private var trust: TokenTrust
+    private var otherEnvironments: [UInt16: Destination.Environment] = [:]
 
     private static let slotBits: UInt64 = 24
     private static let slotsKept = 16_384
@@ -90,6 +91,19 @@ public final class LaneTable {
 
     /// Gives an app a share of the table. Apps are numbered from 0 without gaps.
     func addApp(_ app: UInt16) { appCount = max(appCount, Int(app) + 1) }
+
+    /// Gives the app's tokens of this environment an outlet of their own.
+    func addOtherEnvironment(_ environment: Destination.Environment, app: UInt16) {
+        otherEnvironments[app] = environment
+    }
+
+    /// Reports everything that waits for the outlet as `environmentUnavailable`.
+    func abandon(_ outlet: Outlet, now: Moment) {
+        while readyCount(outlet) > 0, let lane = nextReady(outlet.index) {
+            abandon(lane)
+            finishRequest(lane, now)
+        }
+    }
 
     /// Takes an item for a destination. It is sent by a later `dispatch`, or reported.
     public func offer(_ item: PushItem, to destination: Destination, now: Moment) {
@@ -139,10 +153,11 @@ public final class LaneTable {
         lane.noteAnswer()
         trust.learn(verdict, from: lane, now)
         switch verdict.reaction {
+        case _ where lane.key.isInOtherEnvironment && verdict.blamesEnvironment: abandon(lane)
         case _ where lane.isWithdrawn: endWithdrawn(lane, verdict, now)
         case .accepted:
             conclude(lane, .accepted)
-            outlets[Outlet(lane.destination).index].refusals.accept(now)
+            if !lane.key.isInOtherEnvironment { outlets[Outlet(lane.destination).index].refusals.accept(now) }
             if troubledCount > 0 { noteSuccess(outlet, now) }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.answer)
         case .fix, .channelLimit: refuse(lane, verdict.answer, now)
@@ -189,7 +204,7 @@ public final class LaneTable {
     }
 
     private func recall(_ item: PushItem, from destination: Destination, _ now: Moment) {
-        guard let lane = lane(Lane.Key(destination, ticket: item.ticket)) else { return }
+        guard let lane = lane(key(of: destination, ticket: item.ticket)) else { return }
         lane.recall(item, &reports)
         giveBackRecalled(lane, now)
         flush()
@@ -269,6 +284,12 @@ public final class LaneTable {
         conclude(lane, outcome)
     }
 
+    private func abandon(_ lane: Lane) {
+        lane.finish(.environmentUnavailable, &reports)
+        lane.finishWaiting(.environmentUnavailable, &reports)
+        goOn(lane, again: false)
+    }
+
     private func refuse(_ lane: Lane, _ answer: Answer, _ now: Moment) {
         noteRefused(lane, answer, now)
         conclude(lane, .failed(status: answer.status, reason: answer.text))
@@ -316,6 +337,7 @@ public final class LaneTable {
         let attempts = (lane.current?.unprocessed ?? 0) + 1
         lane.current?.unprocessed = attempts
         guard attempts > settings.immediateRetriesMax else { return goOn(lane, again: true) }
+        guard !lane.key.isInOtherEnvironment else { return abandon(lane) }
         let wait = settings.unprocessed.delay(
             failures: attempts - settings.immediateRetriesMax, random: &random)
         deferCurrent(lane, "unprocessed")
@@ -325,6 +347,7 @@ public final class LaneTable {
     private func replay(_ lane: Lane, _ now: Moment) {
         lane.current?.mayHaveArrived = true
         guard !lane.isSentOnce else { return conclude(lane, .unknown) }
+        guard !lane.key.isInOtherEnvironment else { return abandon(lane) }
         lane.failures = min(lane.failures + 1, 64)
         let further = lane.failures - settings.replaysMax
         if lane.hasWaiting {
@@ -481,7 +504,7 @@ public final class LaneTable {
     }
 
     private func noteRefused(_ lane: Lane, _ answer: Answer, _ now: Moment) {
-        guard let item = lane.current?.item else { return }
+        guard let item = lane.current?.item, !lane.key.isInOtherEnvironment else { return }
         let destination = lane.destination
         // The outlet exists, because the lane has sent a request.
         outlets[Outlet(destination).index].refusals.refuse(item, destination, answer, now)
@@ -510,13 +533,18 @@ public final class LaneTable {
 
     // MARK: Making and forgetting lanes
 
+    private func key(of destination: Destination, ticket: UInt64) -> Lane.Key {
+        let isOther: Bool = destination.environment.map { $0 == otherEnvironments[destination.app] } ?? false
+        return Lane.Key(destination, ticket: ticket, isInOtherEnvironment: isOther)
+    }
+
     private func lane(_ key: Lane.Key) -> Lane? {
         index.position(hash: key.indexHash) { slots[$0]?.key == key }.flatMap { slots[$0] }
     }
 
     /// The destination's lane, new if need be; nil if the table has no room for its app.
     private func lane(for destination: Destination, ticket: UInt64) -> Lane? {
-        let key = Lane.Key(destination, ticket: ticket)
+        let key = key(of: destination, ticket: ticket)
         if let known = self.lane(key) { return known }
         let app = Int(destination.app)
         while countByApp.count <= app { countByApp.append(0) }

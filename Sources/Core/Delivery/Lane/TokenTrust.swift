@@ -45,6 +45,9 @@ struct TokenTrust: Sendable {
 
     /// The index of the outlet that a lane should use.
     func outlet(of lane: Lane) -> Int {
+        if lane.key.isInOtherEnvironment {
+            return Outlet(app: lane.destination.app, broadcast: false, trust: .otherEnvironment).index
+        }
         // One silence hits every lane on the connection, but a lane that is hit repeatedly may be the cause.
         if lane.silences > 1 {
             let isChannel = lane.destination.kind == .channel
@@ -65,7 +68,7 @@ struct TokenTrust: Sendable {
 
     /// Takes note of what APNs said to a request of a lane.
     mutating func learn(_ verdict: Verdict, from lane: Lane, _ now: Moment) {
-        guard isUsed, lane.destination.kind != .channel else { return }
+        guard isUsed, lane.destination.kind != .channel, !lane.key.isInOtherEnvironment else { return }
         advance(now)
         if verdict.isAccepted {
             // The core remembers the tokens for which it names no registrant.

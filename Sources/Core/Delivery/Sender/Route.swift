@@ -18,6 +18,8 @@ public final class Route {
     var turn = 0
     /// When to ask the budget again, in milliseconds since boot; nil unless lanes wait for it.
     var budgetRetryAt: Int64?
+    /// Set if the route leads to the app's other environment.
+    package internal(set) var watch: EnvironmentWatch?
     /// Whether the pool was last told that lanes wait. If not, it opens no connection for them.
     private(set) var knowsOfNeed = false
 
@@ -29,6 +31,7 @@ public final class Route {
         self.isBroadcastHost = isBroadcastHost
         app = outlets[0].app
         trust = outlets[0].trust
+        if trust == .otherEnvironment { watch = EnvironmentWatch() }
         var settings = settings
         settings.narrow(for: trust)
         pool = ConnectionPool(settings: settings, seed: seed, now: now)

@@ -75,6 +75,17 @@ public final class Sender {
         return first..<routes.count
     }
 
+    /// Adds a route for the app's tokens of another environment. It connects on demand.
+    package func addOtherEnvironment(
+        _ environment: Destination.Environment, app: UInt16, pool: PoolSettings, now: Moment
+    ) -> Route {
+        lanes.addOtherEnvironment(environment, app: app)
+        let outlet = Outlet(app: app, broadcast: false, trust: .otherEnvironment)
+        let route = Route([outlet], isBroadcastHost: false, settings: pool, seed: random.next(), now: now)
+        routes.append(route)
+        return route
+    }
+
     // MARK: Outputs
 
     /// Returns what is to be done, in order, and forgets it.
@@ -121,6 +132,7 @@ public final class Sender {
         var next = lanes.nextDeadline.map { max($0, laneTickedAt + Self.laneTickMilliseconds) } ?? .max
         if let departure = flights.oldestDeparture { next = min(next, departure + timeoutMilliseconds) }
         for route in routes { next = min(next, route.pool.nextDeadline ?? .max, route.budgetRetryAt ?? .max) }
+        for route in routes { next = min(next, route.watch?.deadline ?? .max) }
         return next < .max ? next : nil
     }
 
@@ -142,9 +154,10 @@ public final class Sender {
     /// A route's trouble, if it concerns the app. That of doubtful and stuck routes never does, and that of the route
     /// for new tokens does not if its host has accepted a request of the app since.
     public func trouble(of route: Route) -> PoolTrouble? {
+        guard route.trust != .otherEnvironment else { return nil }
         guard let trouble = route.pool.trouble, route.trust != .proven else { return route.pool.trouble }
         let isServed = routes.contains { other in
-            other.app == route.app && other.isBroadcastHost == route.isBroadcastHost
+            other.app == route.app && other.isBroadcastHost == route.isBroadcastHost && other.trust != .otherEnvironment
                 && other.acceptedAt > trouble.lastBootMilliseconds
         }
         return isServed || route.isDoubtful ? nil : trouble
@@ -160,6 +173,11 @@ public final class Sender {
         }
         for route in routes where route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
         for route in routes where route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
+        for route in routes where route.watch?.deadline ?? .max <= now.bootMilliseconds {
+            route.watch?.noteFailure(route.pool.trouble?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
+            route.watch?.note(isWaiting: false, now: now.bootMilliseconds)
+            lanes.abandon(route.outlets[0], now: now)
+        }
         while let (id, flight) = flights.expire(departedBy: now.bootMilliseconds - timeoutMilliseconds) {
             effects.append(.cancel(id, flight.link))
         }
@@ -179,6 +197,7 @@ public final class Sender {
         offeredAtDispatch = lanes.counters.offered
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
+            defer { if route.trust == .otherEnvironment { watchBacklog(of: route, now) } }
             guard waiting(for: route) > 0, let departure = prepare(index) else {
                 route.need(waiting: 0, now: now)
                 continue
@@ -198,6 +217,11 @@ public final class Sender {
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
         }
+    }
+
+    private func watchBacklog(of route: Route, _ now: Moment) {
+        let isWaiting: Bool = route.budgetRetryAt == nil && waiting(for: route) > 0
+        route.watch?.note(isWaiting: isWaiting, now: now.bootMilliseconds)
     }
 
     /// The backlog that more connections would help with: at most one second of the budget.
@@ -261,7 +285,11 @@ public final class Sender {
         }
         let verdict = answer.status == 200 ? Self.accepted : AnswerClassifier.classify(flight.operation, answer)
         if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
-        if answer.status == 429, answer.reason?.text != "TooManyProviderTokenUpdates", let subject = flight.subject {
+        if route.trust == .otherEnvironment {
+            route.watch?.note(verdict, now: now.bootMilliseconds)
+        } else if answer.status == 429, answer.reason?.text != "TooManyProviderTokenUpdates",
+            let subject = flight.subject
+        {
             let boot = now.bootMilliseconds
             budget?.withBudget { $0[route.app, boot].noteThrottled(subject.destination, now: boot) }
         }
@@ -280,6 +308,7 @@ public final class Sender {
         let route = routes[flight.link.route]
         let end: RequestEnd = flight.isCancelled ? .timedOut : isCutOff ? .cutOff : .reset
         route.pool.requestFinished(flight.link.connection, end, now: now)
+        if mayHaveArrived { route.watch?.noteFailure("APNs does not respond", now: now.bootMilliseconds) }
         let failure: SendFailure =
             !mayHaveArrived ? .unprocessed : silenced.contains(flight.link) ? .silenced : .unknown
         // A stuck request is alone on its connection, so its size may be why the connection fell silent.

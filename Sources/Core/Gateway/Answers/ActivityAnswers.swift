@@ -35,6 +35,7 @@ extension TokenView {
             device: String(decoding: token.name.device, as: UTF8.self),
             registeredAtMilliseconds: token.registeredAtMilliseconds, isBehind: token.isBehind,
             quarantine: token.fault?.name ?? "")
+        environment = TokenEnvironment(token.destination.environment)
     }
 }
 

@@ -74,6 +74,7 @@ final class DeviceCall {
             input.generation = line.generation
             (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
             input.destination = Destination(kind: .token, app: app, address: line.digits)
+            input.destination.environment = Destination.Environment(line.environment)
             inputs.append(input)
             lineNumbers.append(number)
         }
@@ -91,6 +92,7 @@ final class DeviceCall {
             (update.activitiesEnabled, update.frequentUpdates) = (line.activitiesEnabled, line.frequentUpdates)
             (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
+            update.environment = Destination.Environment(line.environment)
             update.tokens = line.tokens.map {
                 let destination = Destination(
                     kind: $0.isStart ? .startToken : .ordinaryToken, app: app, address: $0.digits)
@@ -137,6 +139,7 @@ final class DeviceCall {
                 "attributes_type": text(token.attributesType),
                 "registered_at_ms": .integer(token.registeredAtMilliseconds),
                 "quarantine": .string(token.fault?.name ?? ""),
+                "environment": .string(TokenEnvironment(token.destination.environment)?.rawValue ?? ""),
             ]
         }
         return [

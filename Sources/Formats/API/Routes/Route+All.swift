@@ -47,8 +47,12 @@ extension Route {
             .text("id", 64, "The event ID, like `Idempotency-Key` for a single event.", required: true),
         ] + eventMembers + AudienceQuery.lineMembers
 
+    static let tokenEnvironment: Member = .word(
+        "environment", TokenEnvironment.words, "The APNs environment of the build. Default: the app's.")
+
     private static let tokenMembers: [Member] = [
         .text("token", 512, "The token, in hexadecimal digits.", required: true), instance, generation,
+        tokenEnvironment,
         .text("user", 128, "Your ID for the user."),
         .text("device", 128, "Your ID for the device."),
     ]
@@ -61,7 +65,7 @@ extension Route {
             isRequired: true),
         .text("attributes_type", 128, "The type that a push-to-start token starts, as in `aps.attributes-type`."),
         .text("user", 128, "Your ID for the user."),
-        .text("device", 128, "Your ID for the device.", required: true),
+        .text("device", 128, "Your ID for the device.", required: true), tokenEnvironment,
     ]
 
     /// All routes, in the order of the OpenAPI document.
@@ -98,8 +102,9 @@ extension Route {
             query: [
                 .word("storage", ["none", "newest"], "What APNs keeps for devices that are offline."),
                 .text("channel_id", 256, "Admins only: the ID of an existing APNs channel to adopt, URL-encoded."),
+                tokenEnvironment,
             ]),
-        Route(.get, channel, "Show a channel", .command("channel", ["action": "show"])),
+        Route(.get, channel, "Show a channel", .command("channel", ["action": "show"]), query: [tokenEnvironment]),
         Route(.delete, channel, "Delete a channel", .command("channel", ["action": "delete"])),
         Route(.get, channel + "/state", "Get the latest state of a channel", .command("get"), query: [instance]),
         Route(.get, channel + "/changes", "Stream the latest state of a channel", .changes),

@@ -32,6 +32,7 @@ extension Route {
         .text("start_token", 512, "The push-to-start token, in hexadecimal digits."), type,
         .text("ordinary_token", 512, "The token for ordinary notifications, in hexadecimal digits."),
         Member(name: "tokens", kind: .array(.object(tokenEntry)), meaning: "Several tokens to register."),
+        tokenEnvironment,
     ]
 
     static let devices: [Route] = [

@@ -76,6 +76,8 @@ public struct TokenView: Hashable, Sendable {
     public var isBehind: Bool
     /// Why nothing is sent to it: `wrong-environment` or `wrong-topic`; empty when it is in use.
     public var quarantine: String
+    /// The APNs environment that the token was registered with, if any.
+    public var environment: TokenEnvironment?
 
     /// Makes a view.
     public init(
@@ -101,6 +103,7 @@ public struct TokenView: Hashable, Sendable {
         registeredAtMilliseconds = try header.time("registered_at_ms")
         isBehind = try header.flag("behind")
         quarantine = try header.text("quarantine", limit: 64)
+        environment = try header.environment()
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -112,6 +115,7 @@ public struct TokenView: Hashable, Sendable {
         header.count("registered_at_ms", registeredAtMilliseconds)
         header.flag("behind", isBehind)
         header.text("quarantine", quarantine)
+        header.text("environment", environment?.rawValue ?? "")
     }
 }
 

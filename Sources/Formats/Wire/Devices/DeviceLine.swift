@@ -11,7 +11,7 @@ package struct DeviceLine: Hashable, Sendable {
     private static let names: [String] = [
         "user", "device", "os_version", "language", "topics", "add_topics", "remove_topics", "start_token",
         "attributes_type", "ordinary_token", "tokens", "activities_enabled", "frequent_updates",
-        "cards", "topic_prefixes",
+        "cards", "topic_prefixes", "environment",
     ]
 
     package private(set) var user: [UInt8] = []
@@ -26,6 +26,7 @@ package struct DeviceLine: Hashable, Sendable {
     package private(set) var addedTopics: [[UInt8]] = []
     package private(set) var removedTopics: [[UInt8]] = []
     package private(set) var tokens: [Token] = []
+    package private(set) var environment: TokenEnvironment?
 
     package init(_ line: [UInt8]) throws(WireFault) {
         var start = Token(isStart: true, digits: [])
@@ -43,6 +44,7 @@ package struct DeviceLine: Hashable, Sendable {
             case "start_token": start.digits = try field.token()
             case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
             case "ordinary_token": tokens.append(Token(isStart: false, digits: try field.token()))
+            case "environment": environment = try field.environment()
             case "add_topics": addedTopics = try field.list(Self.topic)
             case "remove_topics": removedTopics = try field.list(Self.topic)
             case "tokens": tokens += try field.list(Self.token)
@@ -101,6 +103,7 @@ package struct DeviceLine: Hashable, Sendable {
 /// A parsed line of a batch of update tokens.
 package struct TokenLine: Hashable, Sendable {
     package private(set) var digits: [UInt8] = []
+    package private(set) var environment: TokenEnvironment?
     package private(set) var user: [UInt8] = []
     package private(set) var device: [UInt8] = []
     package private(set) var instance: UInt32?
@@ -110,13 +113,14 @@ package struct TokenLine: Hashable, Sendable {
         try LineField.each(in: line) { field throws(WireFault) in
             switch field {
             case "token": digits = try field.token()
+            case "environment": environment = try field.environment()
             case "user": user = try field.subject()
             case "device": device = try field.subject()
             case "generation": generation = try field.integer(0...UInt16.max)
             case "instance":
                 instance = (try? field.subject()).flatMap { UInt32(String(decoding: $0, as: UTF8.self)) }
                 if instance ?? 0 == 0 { throw field.fault("must be an integer from 1 to \(UInt32.max)") }
-            default: throw field.unknown(among: ["token", "user", "device", "instance", "generation"])
+            default: throw field.unknown(among: ["token", "user", "device", "instance", "generation", "environment"])
             }
         }
         guard !digits.isEmpty else { throw WireFault(.badField, "`token` is required", field: "token") }

@@ -14,6 +14,8 @@ public struct DeviceList: Hashable, Sendable {
         public let registeredAtMilliseconds: Int64
         /// Why APNs refuses the token; empty if it does not.
         public let quarantine: String
+        /// The APNs environment that the token was registered with, if any.
+        public let environment: TokenEnvironment?
     }
 
     /// A registered device. Unknown values are empty.
@@ -51,7 +53,8 @@ public struct DeviceList: Hashable, Sendable {
             let tokens: [Token] = (entry["tokens"]?.array ?? []).map {
                 Token(
                     kind: $0.word("kind"), token: $0.word("token"), attributesType: $0.word("attributes_type"),
-                    registeredAtMilliseconds: $0["registered_at_ms"]?.integer ?? 0, quarantine: $0.word("quarantine"))
+                    registeredAtMilliseconds: $0["registered_at_ms"]?.integer ?? 0, quarantine: $0.word("quarantine"),
+                    environment: TokenEnvironment(word: $0.word("environment")))
             }
             return Entry(
                 user: entry.word("user"), device: entry.word("device"), osVersion: entry.word("os_version"),

@@ -24,16 +24,19 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var attributesType: String
     /// The token for ordinary notifications.
     public var ordinaryToken: PushToken?
+    /// The APNs environment of the tokens given here or, without any, of those that the device has.
+    public var environment: TokenEnvironment?
 
     /// Describes the changes to one device.
     public init(
         user: String = "", device: String, osVersion: String? = nil, language: String? = nil, topics: [String]? = nil,
         addTopics: [String] = [], removeTopics: [String] = [], startToken: PushToken? = nil,
-        attributesType: String = "", ordinaryToken: PushToken? = nil
+        attributesType: String = "", ordinaryToken: PushToken? = nil, environment: TokenEnvironment? = nil
     ) {
         (self.user, self.device, self.osVersion, self.language) = (user, device, osVersion, language)
         (self.topics, self.addTopics, self.removeTopics) = (topics, addTopics, removeTopics)
         (self.startToken, self.attributesType, self.ordinaryToken) = (startToken, attributesType, ordinaryToken)
+        self.environment = environment
     }
 
     package var line: [UInt8] {
@@ -50,6 +53,7 @@ public struct DeviceRegistration: Hashable, Sendable {
         if let startToken { json.string("start_token", startToken.digits) }
         json.text("attributes_type", attributesType)
         if let ordinaryToken { json.string("ordinary_token", ordinaryToken.digits) }
+        json.text("environment", environment?.rawValue ?? "")
         json.finish()
         return json.bytes
     }
@@ -59,19 +63,22 @@ public struct DeviceRegistration: Hashable, Sendable {
 public struct TokenRegistration: Hashable, Sendable {
     /// The update token.
     public var token: PushToken
+    /// The token's APNs environment. With nil, a known token keeps its own and a new one uses the app's.
+    public var environment: TokenEnvironment?
     /// Your ID for the user. Sign-out finds the token by its user and device.
     public var user: String
     /// Your ID for the device.
     public var device: String
 
     /// Describes one token.
-    public init(_ token: PushToken, user: String = "", device: String = "") {
-        (self.token, self.user, self.device) = (token, user, device)
+    public init(_ token: PushToken, user: String = "", device: String = "", environment: TokenEnvironment? = nil) {
+        (self.token, self.user, self.device, self.environment) = (token, user, device, environment)
     }
 
     package var line: [UInt8] {
         var json = HeaderWriter(capacity: 256)
         json.string("token", token.digits)
+        json.text("environment", environment?.rawValue ?? "")
         json.text("user", user)
         json.text("device", device)
         json.finish()

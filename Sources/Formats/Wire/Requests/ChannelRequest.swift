@@ -47,6 +47,8 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
     public var after: String
     /// For `list` and `reconcile`: at most so many, 1…500; nil: 500.
     public var limit: Int?
+    /// The environment of the device that is to subscribe. The request is refused if the app's channels are not there.
+    public var environment: TokenEnvironment?
 
     /// Whether it adopts an existing APNs channel instead of creating one.
     package var isAdoption: Bool { action == .create && !channelID.isEmpty }
@@ -87,6 +89,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         after = try header.text(
             "after", limit: action == .reconcile ? ProducerProtocol.channelIDBytesMax : Key.nameBytesMax)
         limit = try header.integer("limit", in: 1...Int64(ProducerProtocol.channelsPerAnswerMax)).map { Int($0) }
+        environment = try header.environment()
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -97,6 +100,7 @@ public struct ChannelRequest: Hashable, Sendable, HeaderCoded {
         header.text("channel_id", channelID)
         if let storage { header.string("storage", storage.word) }
         header.text("after", after)
+        header.text("environment", environment?.rawValue ?? "")
         header.integer("limit", limit.map { Int64($0) })
     }
 }

@@ -28,6 +28,8 @@ public struct Registration: Hashable, Sendable {
     public var generation: UInt16?
     /// The token.
     public var token: PushToken
+    /// The token's APNs environment. With nil, a known token keeps its own and a new one uses the app's.
+    public var environment: TokenEnvironment?
     /// Which kind it is.
     public var kind: TokenKind
     /// The attributes type that a push-to-start token starts; empty for the other kinds.
@@ -97,6 +99,7 @@ public struct Registration: Hashable, Sendable {
             throw header.fault("token", "must be an even number of hexadecimal digits")
         }
         self.token = token
+        environment = try header.environment()
         switch known {
         case .update: try readActivity(&header)
         case .start, .ordinary: try readDevice(&header)
@@ -129,6 +132,7 @@ public struct Registration: Hashable, Sendable {
         if let target { target.write(&header) } else { header.string("app", app) }
         header.integer("generation", generation.map { Int64($0) })
         header.string("token", token.digits)
+        header.text("environment", environment?.rawValue ?? "")
         if kind != .update { header.string("kind", kind.rawValue) }
         header.text("attributes_type", attributesType)
         header.text("user", user)

@@ -49,6 +49,7 @@ extension TransferRecord {
         package var key: Key = LineCoder.blankKey
         package var instance: UInt32 = 1
         package var digits: [UInt8] = []
+        package var environment: TokenEnvironment?
         package var user: [UInt8] = []
         package var device: [UInt8] = []
         package var registeredAt: Int64 = 0
@@ -63,6 +64,7 @@ extension TransferRecord {
             coder.key(&key, .activity)
             coder.integer("instance", &instance, 1...UInt32.max)
             coder.token(&digits)
+            coder.environment(&environment)
             coder.text("user", &user)
             coder.text("device", &device)
             coder.time("registered_at_ms", &registeredAt)
@@ -104,6 +106,7 @@ extension TransferRecord {
     package struct DeviceToken: LineCoded, Hashable, Sendable {
         package var isStart: Bool = true
         package var digits: [UInt8] = []
+        package var environment: TokenEnvironment?
         package var attributesType: [UInt8] = []
         package var registeredAt: Int64 = 0
         package var quarantine: String = ""
@@ -116,6 +119,7 @@ extension TransferRecord {
             isStart = kind == "start"
             coder.require(isStart || kind == "ordinary", "kind", "must be start or ordinary")
             coder.token(&digits)
+            coder.environment(&environment)
             coder.text("attributes_type", &attributesType)
             coder.time("registered_at_ms", &registeredAt)
             coder.text("quarantine", &quarantine)

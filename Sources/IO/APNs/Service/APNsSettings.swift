@@ -119,6 +119,8 @@ public struct APNsApp: Sendable, Hashable {
 public struct APNsSettings: Sendable, Hashable {
     /// The apps; a `Destination.app` is an index into this list.
     public var apps: [APNsApp]
+    /// By index into `apps`: how to reach the app's tokens of the other environment.
+    package var otherEnvironments: [Int: APNsApp] = [:]
     /// Threads for sending. 1 to 64.
     public var loops: Int = 1
     /// How long an answer may take before the stream is cancelled, in milliseconds. 100 to 600,000.

@@ -71,6 +71,8 @@ public struct APNsStatistics: Sendable {
         public var trouble: Trouble?
         /// Why a loop has no connection to APNs: its last failed attempt, or else the reconnect rate limit.
         public var connectFault: Fault?
+        /// Why the latest push to the app's other environment failed; nil if it did not, or long ago.
+        package var otherEnvironmentFailure: String?
         /// Set while APNs refuses everything; nil after a success or when nothing is sent.
         public var refusals: Refusals?
         /// Set while channel operations fail; nil after a success or when none was tried recently.

@@ -11,8 +11,17 @@ final class AppContext: Sendable {
     let tls: TLSClientContext
     let reporter: Reporter
     let management = ManagementWatch()
+    /// The same app in its other environment.
+    let other: AppContext?
+    /// Why no connection may be opened.
+    let setupFault: Fault?
 
-    init(index: UInt16, app: APNsApp, tokens: ProviderTokenSource, tls: TLSClientContext, reporter: Reporter) {
+    init(
+        index: UInt16, app: APNsApp, tokens: ProviderTokenSource, tls: TLSClientContext, reporter: Reporter,
+        other: AppContext? = nil, setupFault: Fault? = nil
+    ) {
+        self.other = other
+        self.setupFault = setupFault
         self.index = index
         current = Lock(app)
         source = Lock(tokens)
@@ -72,6 +81,7 @@ final class AppContext: Sendable {
         var trusts: [String?: TLSClientContext] = [:]
         for context in former { trusts[context.app.caFile] = context.tls }
         var contexts: [AppContext] = []
+        var others = OtherEnvironments(settings, reporter, former: former)
         for (index, app) in settings.apps.enumerated() {
             let number = UInt16(index)
             if trusts[app.caFile] == nil {
@@ -79,7 +89,10 @@ final class AppContext: Sendable {
                     TLSClientSettings(authorities: app.caFile.map { .file($0) }))
             }
             guard let tls = trusts[app.caFile] else { continue }
-            contexts.append(AppContext(index: number, app: app, tokens: sources[index], tls: tls, reporter: reporter))
+            let isKept: Bool = keeping.contains(index) && index < former.count
+            let other: AppContext? = isKept ? former[index].other : try others.context(ofApp: index, tls: tls)
+            contexts.append(
+                AppContext(index: number, app: app, tokens: sources[index], tls: tls, reporter: reporter, other: other))
         }
         return contexts
     }
@@ -95,18 +108,23 @@ final class AppContext: Sendable {
                 sources.append(former[index])
                 continue
             }
-            let number = UInt16(index)
-            let key = try ProviderKey.load(for: app)
-            if let exposure = key.exposure { reporter.raise(.keyFile, .warning, exposure, app: number) }
-            let signer = ProviderTokenSigner(key: key, keyID: app.keyID, teamID: app.teamID)
-            let source =
-                (sources + former).first { $0.signer.isSame(as: signer) }
-                ?? ProviderTokenSource(
-                    signer: signer, keyFile: app.keyPlace, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
-                    after: former.map(\.generation).max() ?? 0
-                ) { reporter.raise(.token, .error, $0, app: number) }
-            sources.append(source)
+            sources.append(try source(for: app, index: UInt16(index), settings, reporter, known: sources + former))
         }
         return sources
+    }
+
+    /// Reads an app's key, and returns the known source with that key or a new one.
+    static func source(
+        for app: APNsApp, index: UInt16, _ settings: APNsSettings, _ reporter: Reporter, known: [ProviderTokenSource],
+        checksExposure: Bool = true
+    ) throws(Fault) -> ProviderTokenSource {
+        let key = try ProviderKey.load(for: app)
+        if checksExposure, let exposure = key.exposure { reporter.raise(.keyFile, .warning, exposure, app: index) }
+        let signer = ProviderTokenSigner(key: key, keyID: app.keyID, teamID: app.teamID)
+        return known.first { $0.signer.isSame(as: signer) }
+            ?? ProviderTokenSource(
+                signer: signer, keyFile: app.keyPlace, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
+                after: known.map(\.generation).max() ?? 0
+            ) { reporter.raise(.token, .error, $0, app: index) }
     }
 }

@@ -57,6 +57,7 @@ struct LoopFigures: Sendable {
         var broadcasts = RefusalRecord()
         var pushes = RefusalRecord()
         var connectFault: Fault?
+        var otherEnvironment: EnvironmentWatch?
     }
 
     var apps: [App] = []

@@ -48,6 +48,12 @@ final class Reporter: Sendable {
         self.sink = sink
     }
 
+    /// A reporter with its own state, whose errors are only warnings.
+    func forOtherEnvironments() -> Reporter {
+        Reporter(clock: clock) { [sink] in sink(APNsNotice($0.level == .info ? .info : .warning, $0.fault, app: $0.app))
+        }
+    }
+
     /// Reports `fault`, unless its code is already raised for this topic and app.
     func raise(_ topic: Topic, _ level: APNsNotice.Level, _ fault: Fault, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)

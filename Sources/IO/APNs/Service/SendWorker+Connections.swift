@@ -26,6 +26,10 @@ extension SendWorker {
         let added = sender.addApp(
             context.index, pool: pool, broadcastsApart: app.broadcastEndpoint != app.send, now: now)
         origins += sender.routes[added].map { Origin(context: context, route: $0) }
+        guard let other = context.other else { return }
+        let route: Route = sender.addOtherEnvironment(
+            other.app.environment == .sandbox ? .sandbox : .production, app: context.index, pool: pool, now: now)
+        origins.append(Origin(context: other, route: route))
     }
 
     func carryOut(_ effect: SenderEffect) {

@@ -14,6 +14,10 @@ extension SendWorker {
     func connect(_ id: LinkID) {
         lastTag += 1
         let (tag, context, endpoint) = (lastTag, origins[id.route].context, origins[id.route].endpoint)
+        if let fault = context.setupFault {
+            say(fault, origins[id.route])
+            return sender.closed(id, .transient, now: now)
+        }
         let isStuck = origins[id.route].route.trust == .stuck
         let opening = Opening(tag: tag, endpoint: endpoint, memory: resolver.memory, poller: poller) {
             address throws(Fault) in

@@ -295,7 +295,8 @@ final class SendWorker {
                         streamsAllowed: origin.pool.allowed($0.id.connection) ?? 0)
                 }, trouble: sender.trouble(of: origin.route), lastReplaced: origin.lastReplaced,
                 broadcasts: record(of: origin, broadcast: true), pushes: record(of: origin, broadcast: false),
-                connectFault: origin.route.trust == .proven ? origin.connectFault : nil)
+                connectFault: origin.route.trust == .proven || origin.route.watch != nil ? origin.connectFault : nil,
+                otherEnvironment: origin.route.watch)
         }
         loop.figures.withLock { $0 = figures }
     }

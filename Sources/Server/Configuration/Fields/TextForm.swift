@@ -74,6 +74,10 @@ struct TextForm: Sendable {
             && text.utf8.allSatisfy { isAlphanumeric($0) && !(UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }
     }
 
+    static let optionalTenCharacters: TextForm = TextForm(description: "ten capital letters and digits, or empty") {
+        $0.isEmpty || tenCharacters.accepts($0)
+    }
+
     /// A node without a section of its own may have a name as long as a pod's.
     static func isNodeName(_ text: String) -> Bool { isName(text, bytesMax: 63) }
 

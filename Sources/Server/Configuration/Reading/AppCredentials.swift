@@ -12,6 +12,7 @@ enum AppCredentials {
             reader.report(
                 .settingMissing, "key 'key_file' is missing in [\(section)], and \(variable) is not set", at: section)
         }
+        readOtherKey(&app, &reader)
         var mistake: String?
         if let suffix = app.bundleID.lowercased().firstRange(of: ".push-type.") {
             let bundleID: Substring = app.bundleID[..<suffix.lowerBound]
@@ -21,5 +22,16 @@ enum AppCredentials {
         }
         guard let mistake else { return }
         reader.report(.badValue, "bundle_id: '\(app.bundleID)' \(mistake)", at: "\(section).bundle_id")
+    }
+
+    private static func readOtherKey(_ app: inout AppSettings, _ reader: inout SettingsReader) {
+        let section: String = "app.\(app.name)"
+        app.otherKey = reader.secret("\(section).other_environment_key")
+        if app.otherKey != nil { app.otherKeyFile = "" }
+        let hasKey: Bool = app.otherKey != nil || !app.otherKeyFile.isEmpty
+        let missing: String = hasKey ? "other_environment_key_id" : "other_environment_key_file"
+        guard hasKey == app.otherKeyID.isEmpty, !reader.hasRejected("\(section).\(missing)") else { return }
+        let detail: String = "key '\(missing)' is missing in [\(section)]; a second APNs key needs an ID and a file"
+        reader.report(.settingMissing, detail, at: section)
     }
 }

@@ -23,6 +23,7 @@ public struct SettingsChange: Sendable, Hashable {
             // A bundle ID or a key that is meant for another environment must not be used in the present one.
             (read.environment, read.bundleID) = (app.environment, app.bundleID)
             (read.teamID, read.keyID, read.keyFile) = (app.teamID, app.keyID, app.keyFile)
+            (read.otherKeyID, read.otherKeyFile) = (app.otherKeyID, app.otherKeyFile)
             return read
         }
         // An app's position is its number in every part of the node, so new apps go to the end.

@@ -20,7 +20,8 @@ public struct StartFiles: Sendable {
     /// Remembers what the files hold now, by their hashes.
     public init(_ settings: Settings, node name: String) {
         var wanted: [(key: String, paths: [String])] = []
-        let environments = Set(settings.apps.map(\.environment))
+        let environments = Set(
+            (settings.apps + settings.apps.compactMap(settings.inOtherEnvironment)).map(\.environment))
         for environment in PushEnvironment.allCases where environments.contains(environment) {
             let file = settings.environments[environment].caFile
             if !file.isEmpty { wanted.append(("environment.\(environment.rawValue).ca_file", [file])) }
@@ -41,7 +42,11 @@ public struct StartFiles: Sendable {
     public init(appsOf settings: Settings) {
         var found: [File] = []
         for app in settings.apps {
-            for (key, path) in [("key_file", app.keyFile), ("schema_file", app.schemaFile)] where !path.isEmpty {
+            let paths: [(String, String)] = [
+                ("key_file", app.keyFile), ("other_environment_key_file", app.otherKeyFile),
+                ("schema_file", app.schemaFile),
+            ]
+            for (key, path) in paths where !path.isEmpty {
                 found.append(File(key: "app.\(app.name).\(key)", paths: [path], hash: File.hash([path])))
             }
         }

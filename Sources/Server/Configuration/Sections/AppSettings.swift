@@ -26,6 +26,10 @@ public struct AppSettings: Sendable, Hashable {
     public var keyFile = ""
     /// The key itself, from `CARILLON_APP_NAME_KEY`.
     public var key: Secret?
+    /// The ID, file and variable of the key for the other environment; empty if one key serves both.
+    package var otherKeyID: String = ""
+    package var otherKeyFile: String = ""
+    package var otherKey: Secret?
     /// The schema of its types; empty: events are not compared with types.
     public var schemaFile = ""
     /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
@@ -64,8 +68,8 @@ extension AppSettings: NamedSection {
         .word(
             "environment", \.environment,
             """
-            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Tokens and \
-            channels are valid in one environment only.
+            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Channels exist \
+            only here. Tokens are sent here unless they are registered with the other `environment`.
             """, required: true),
         .text("team_id", \.teamID, .tenCharacters, "Your Apple Developer team ID.", required: true),
         .text("key_id", \.keyID, .tenCharacters, "The ID of the APNs key, as in AuthKey_ID.p8.", required: true),
@@ -76,6 +80,12 @@ extension AppSettings: NamedSection {
             precedence. Both accept PEM, PEM on one line or with escaped line breaks, and base64. The simulator \
             creates its key at its first start.
             """, optional: true),
+        .text(
+            "other_environment_key_id", \.otherKeyID, .optionalTenCharacters,
+            "The ID of a second APNs key, for tokens of the other environment. Empty uses key_id for both."),
+        .path(
+            "other_environment_key_file", \.otherKeyFile,
+            "Path of that key, unless CARILLON_APP_NAME_OTHER_ENVIRONMENT_KEY holds the key itself.", optional: true),
         .path(
             "schema_file", \.schemaFile,
             """

@@ -175,6 +175,7 @@ final class HealthMonitor {
         core.owner.noteBudgetExhausted(apps: Set(exhausted.map { UInt16($0) }))
         return zip(settings.apps, sending).enumerated().map { index, app in
             var fact = NodeFacts.AppFact(name: app.0.name, keys: keys)
+            fact.otherEnvironmentFailure = app.1.otherEnvironmentFailure
             if let trouble = app.1.trouble { fact.failing = (trouble.milliseconds, trouble.reason) }
             (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {

@@ -33,6 +33,8 @@ struct NodeFacts {
         var failing: (milliseconds: Int64, reason: String)?
         /// Why the node cannot open a connection to APNs; nil if it has one or no attempt has failed yet.
         var connectFault: Fault?
+        /// Why pushes to the app's other environment fail.
+        var otherEnvironmentFailure: String?
         /// Whether a connection to APNs is open.
         var isConnected: Bool = false
         /// A connection that was replaced lately: its number, and why.

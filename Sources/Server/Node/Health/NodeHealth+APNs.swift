@@ -16,6 +16,12 @@ extension NodeHealth {
         }
     }
 
+    static let otherEnvironment: Rule = Rule(.otherEnvironmentFailing) { facts in
+        facts.apps.compactMap { app in
+            app.otherEnvironmentFailure.map { (app.name, "pushes to the other environment of \(app.name) fail: \($0)") }
+        }
+    }
+
     /// For how long and why all requests of an app have failed; nil if that is not yet worth reporting.
     static func outage(of app: NodeFacts.AppFact) -> (milliseconds: Int64, reason: String)? {
         guard var failing = app.failing else { return nil }

@@ -43,7 +43,9 @@ struct ConfigurationReader: Sendable {
             report.warnings = loaded.warnings
             report.faults = AppSchemas.faults(loaded.settings)
             let change = SettingsChange(from: running, to: loaded.settings, node: nodeName)
-            let heldKeys = change.moving.map { "app.\($0.name).key_file" }
+            let heldKeys = change.moving.flatMap {
+                ["app.\($0.name).key_file", "app.\($0.name).other_environment_key_file"]
+            }
             let filesNow = StartFiles(appsOf: change.settings).keeping(heldKeys, of: filesBefore)
             let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
             let files = startFiles.changed() + replaced.filter(heldKeys.contains)
@@ -67,8 +69,11 @@ struct ConfigurationReader: Sendable {
     /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
     private func readKeys(_ change: SettingsChange) throws(Fault) -> APNsService.Keys {
         // The keys that wait are checked all the same, because the node could not restart without them.
-        for app in change.moving { _ = try ProviderKey.load(for: APNsApp(app, change.settings)) }
+        for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
+            _ = try ProviderKey.load(for: APNsApp(app, change.settings))
+        }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
-        return try apns.readKeys(APNsSettings(change.settings).apps, keeping: Set(kept))
+        let read: APNsSettings = APNsSettings(change.settings)
+        return try apns.readKeys(read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
     }
 }

@@ -47,6 +47,9 @@ extension OwnerSettings {
             channelScopes[UInt16(index)] = ChannelScope(
                 environment: app.environment.rawValue, bundleID: app.bundleID,
                 isSimulator: app.environment == .simulator)
+            appEnvironments[UInt16(index)] = settings.inOtherEnvironment(app).map {
+                AppEnvironments(other: $0.environment == .sandbox ? .sandbox : .production)
+            }
         }
         traces = true
         emitsFeedback = !settings.webhooks.isEmpty
@@ -146,6 +149,7 @@ extension GatewaySettings {
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
         otherLimits = CallerLimits(ProducerLimits.operators)
         credit = settings.limits.credit
+        appEnvironments = OwnerSettings(settings).appEnvironments
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
         waitingMax = OwnerSettings(settings).pendingRepliesMax
@@ -202,6 +206,9 @@ extension Standing {
 extension APNsSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map { APNsApp($0, settings) })
+        for (index, app) in settings.apps.enumerated() {
+            otherEnvironments[index] = settings.inOtherEnvironment(app).map { APNsApp($0, settings) }
+        }
         loops = settings.delivery.loops
         requestTimeoutMilliseconds = Int64(settings.delivery.streamTimeoutMilliseconds)
         connectTimeoutMilliseconds = Int64(settings.delivery.connectTimeoutMilliseconds)

@@ -78,8 +78,13 @@ extension Finding {
                 advice: """
                     The token may be incomplete or from the other environment. \
                     Xcode debug builds use sandbox tokens; TestFlight and App Store builds use production tokens. \
-                    Check `environment` in `[app.\(app)]`. The token is retried when the app's settings change.
+                    Register the token with its `environment`, or check `environment` in `[app.\(app)]`. \
+                    The token is retried when the app's settings change.
                     """)
+        case "environment-unavailable":
+            Finding(
+                fact: "A token is in the app's other APNs environment, where pushes are failing.",
+                advice: "Run `carillon status` for the reason. The token is retried every 10 s.")
         case "wrong-topic":
             Finding(
                 fact: "APNs rejected a token that belongs to another app (DeviceTokenNotForTopic).",

@@ -58,6 +58,7 @@ enum Words {
         switch reason {
         case "BadDeviceToken":
             "The token is incomplete or not valid in the app's `environment`. Xcode debug builds use sandbox tokens."
+        case "environment-unavailable": "Pushes to the app's other environment are failing. See `carillon status`."
         case "DeviceTokenNotForTopic": "The token belongs to another app. Check `bundle_id`."
         case "Unregistered": "The activity has ended or the app was removed. The token is no longer used."
         case "ExpiredToken": "The token has expired. The app must register a new one."

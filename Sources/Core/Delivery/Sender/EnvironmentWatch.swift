@@ -1,0 +1,42 @@
+/// Limits how long pushes wait for an app's other environment, and remembers why it failed. Events and start windows
+/// are shared with the app's own environment, so they must not wait out an outage. Times are milliseconds since boot.
+package struct EnvironmentWatch: Sendable {
+    /// Enough for DNS, TLS and the first response.
+    private static let patienceMilliseconds: Int64 = 4_000
+    /// Enough to notice a recovery. A connection that takes longer to open serves the next attempt.
+    private static let failingPatienceMilliseconds: Int64 = 1_000
+
+    /// When to give up the waiting pushes; nil if none waits.
+    private(set) var deadline: Int64?
+    /// The latest failure, unless APNs has served a request since.
+    package private(set) var failure: (reason: String, at: Int64)?
+
+    mutating func note(isWaiting: Bool, now: Int64) {
+        let patience: Int64 = failure == nil ? Self.patienceMilliseconds : Self.failingPatienceMilliseconds
+        deadline = isWaiting ? deadline ?? now + patience : nil
+    }
+
+    mutating func note(_ verdict: Verdict, now: Int64) {
+        if verdict.blamesEnvironment {
+            noteFailure(verdict.answer.text, now: now)
+        } else if verdict.isServed {
+            (failure, deadline) = (nil, nil)
+        }
+    }
+
+    mutating func noteFailure(_ reason: String, now: Int64) {
+        failure = (reason, now)
+        deadline = deadline.map { min($0, now + Self.failingPatienceMilliseconds) }
+    }
+}
+
+extension Verdict {
+    /// Whether neither the token nor the payload is at fault, and an immediate retry would not help.
+    var blamesEnvironment: Bool {
+        switch reaction {
+        case .accepted, .dropToken, .channelGone, .fix, .channelLimit: false
+        case .unclear, .configuration, .later: true
+        case .signAgain, .reconnect: pace != .immediately
+        }
+    }
+}

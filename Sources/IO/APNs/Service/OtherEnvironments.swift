@@ -1,0 +1,40 @@
+internal import Codes
+internal import HTTP2
+
+/// Prepares the apps' other environments. They share no provider token and no notice state with the apps' own, so that
+/// a refusal in one cannot stop the other.
+struct OtherEnvironments {
+    private let settings: APNsSettings
+    private let reporter: Reporter
+    private var sources: [ProviderTokenSource]
+    private var trusts: [String?: TLSClientContext] = [:]
+
+    init(_ settings: APNsSettings, _ reporter: Reporter, former: [AppContext]) {
+        let others: [AppContext] = former.compactMap(\.other)
+        self.settings = settings
+        self.reporter = others.first?.reporter ?? reporter.forOtherEnvironments()
+        sources = others.map(\.tokens)
+        for other in others where other.setupFault == nil { trusts[other.app.caFile] = other.tls }
+    }
+
+    /// Nil if the app has no other environment. `tls` is that of the app's own.
+    mutating func context(ofApp index: Int, tls: TLSClientContext) throws(Fault) -> AppContext? {
+        guard let app = settings.otherEnvironments[index] else { return nil }
+        let own: APNsApp = settings.apps[index]
+        let source: ProviderTokenSource = try AppContext.source(
+            for: app, index: UInt16(index), settings, reporter, known: sources,
+            checksExposure: app.keyPlace != own.keyPlace)
+        sources.append(source)
+        trusts[own.caFile] = tls
+        var fault: Fault?
+        if trusts[app.caFile] == nil {
+            // No token may ever need this section, so a missing CA file must not stop the node.
+            do throws(Fault) {
+                trusts[app.caFile] = try TLSClientContext(TLSClientSettings(authorities: app.caFile.map { .file($0) }))
+            } catch { fault = error }
+        }
+        return AppContext(
+            index: UInt16(index), app: app, tokens: source, tls: trusts[app.caFile] ?? tls, reporter: reporter,
+            setupFault: fault)
+    }
+}
