@@ -12,7 +12,7 @@ build_packages=(libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplus
 # what the tests talk to besides: a Python producer and independent HTTP/2 programs
 test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin)
 # producers and APNs clients of others, for the tests
-python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5' 'standardwebhooks>=1,<2')
+python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5' 'standardwebhooks>=1,<2' 'pyjwt[crypto]>=2.8,<3')
 # what the benchmarks compare with
 bench_packages=(nghttp2-client rapidjson-dev)
 # Redis and a worker in Go, which `carillon-bench goals` compares with; it skips those comparisons without them
@@ -54,7 +54,7 @@ need_packages() { # NAME...: installs the Debian packages that are missing
 
 need_python() { # a private environment under .build, so that nothing of the machine's Python changes
     local home=.build/python
-    if ! "$home/bin/python" -c 'import zmq, aioapns, h2, standardwebhooks' 2>/dev/null; then
+    if ! "$home/bin/python" -c 'import zmq, aioapns, h2, jwt, cryptography, standardwebhooks' 2>/dev/null; then
         echo "Python packages to install into $home: ${python_packages[*]}"
         /usr/bin/python3 -m venv "$home"
         "$home/bin/pip" install --quiet --disable-pip-version-check "${python_packages[@]}"

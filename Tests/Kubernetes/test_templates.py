@@ -71,6 +71,19 @@ class TemplateTests(unittest.TestCase):
         item = {"key": "AuthKey_DEF456GHIJ.p8", "path": file.name}
         self.assertIn(json.dumps(item), json.dumps(render(apps=apps)["StatefulSet/carillon"]))
 
+    def test_phones_have_their_own_service_and_keys(self) -> None:
+        self.assertNotIn("phones", settings()["this_node"])
+        key = {"algorithm": "ES256", "existingSecret": "jwt", "secretKey": "public"}
+        phones = {"enabled": True, "keys": {"ride": [key]}, "ingress": {"enabled": True, "host": "phones.example"}}
+        objects, actual = render(**EVERYTHING, phones=phones), settings(**EVERYTHING, phones=phones)
+        self.assertEqual(actual["this_node"]["phones"], "tcp://*:7771")
+        self.assertEqual(actual["app"]["ride"]["phone_keys"], ["ES256=/etc/carillon/secrets/ride.phone-0"])
+        self.assertIn('{"key": "public", "path": "ride.phone-0"}', json.dumps(objects["StatefulSet/carillon"]))
+        self.assertEqual([port["port"] for port in objects["Service/carillon-phones"]["spec"]["ports"]], [7771])
+        for name, port in (("carillon", "http"), ("carillon-phones", "phones")):
+            backend = objects[f"Ingress/{name}"]["spec"]["rules"][0]["http"]["paths"][0]["backend"]
+            self.assertEqual(backend["service"], {"name": name, "port": {"name": port}})
+
     def test_values_reach_the_configuration_unchanged(self) -> None:
         actual = settings(**EVERYTHING)
         self.assertEqual(repr(actual["limits"]["device_tokens"]), "20000000")

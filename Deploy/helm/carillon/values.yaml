@@ -112,6 +112,26 @@ ingress:
   host: ""
   tlsSecret: ""
 
+# The listener at which phones register directly (Docs/Protocol/Phones.md). Terminate TLS in front of it.
+phones:
+  enabled: false
+  # The keys that verify JWTs, by app. List two during a rotation.
+  keys: {}
+  #  ride:
+  #    - {algorithm: HS256, existingSecret: phone-keys, secretKey: current}
+  service:
+    type: ClusterIP
+    annotations: {}
+  ingress:
+    enabled: false
+    className: ""
+    annotations: {}
+    host: ""
+    tlsSecret: ""
+  # NetworkPolicy peers that may connect.
+  clients:
+    - namespaceSelector: {}
+
 networkPolicy:
   enabled: false
   # NetworkPolicy peers that may use HTTP and ZeroMQ. Include your ingress controller.

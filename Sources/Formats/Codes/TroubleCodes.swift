@@ -335,7 +335,8 @@ extension Code {
     )
 
     private static let certificateAdvice =
-        "Renew the files in http_certificate_file and http_key_file. The node reloads them automatically."
+        "Renew the files in http_certificate_file and http_key_file, or their phones_ counterparts. The node reloads "
+        + "them automatically."
 
     /// Whatever renews the certificate should have done so by now.
     public static let certificateEnds = trouble(

@@ -38,10 +38,26 @@ extension Code {
     public static let unsupportedEncoding = Code(
         "CRL-W108", "unsupported-encoding", "The Content-Encoding is not supported.",
         "Send the body uncompressed, or use gzip or deflate.")
+    /// A missing, invalid or expired JWT on the phone listener.
+    public static let phoneTokenInvalid: Code = Code(
+        "CRL-W120", "phone-token-invalid", "The phone's JWT is missing, invalid or expired.",
+        "Get a new JWT from your backend (Docs/Protocol/Phones.md).", exit: .permission)
+    /// A request outside the claims of a phone's JWT.
+    public static let phoneNotAllowed: Code = Code(
+        "CRL-W121", "phone-not-allowed", "The phone's JWT does not permit this request.",
+        "Check the claims that your backend signs (Docs/Protocol/Phones.md).", exit: .permission)
+    /// A device has reached a limit of the phone listener.
+    public static let phoneLimit: Code = Code(
+        "CRL-W122", "phone-limit", "The device has reached one of its limits.", "Retry after the time in Retry-After.",
+        retryable: true, exit: .temporary)
+    /// A file in `phone_keys` that cannot verify JWTs.
+    public static let phoneKeyUnusable: Code = Code(
+        "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",
+        "Create a secret with openssl rand -hex 32, or a public key with openssl pkey -pubout.", exit: .config)
 
     /// Area W: what HTTP may say that the producer protocol cannot.
     static let webCodes: [Code] = [
         tokenMissing, tokenUnknown, tokenExpired, unknownPath, unknownMethod, bodyTooLong, tokenMalformed, tokenExists,
-        unsupportedEncoding,
+        unsupportedEncoding, phoneTokenInvalid, phoneNotAllowed, phoneLimit, phoneKeyUnusable,
     ]
 }

@@ -5,7 +5,7 @@ internal import Loops
 internal import Wire
 
 /// The thread that serves the HTTP API and the probes, each on its own listener. It reaches the core through a mailbox,
-/// so slow clients cannot block the core.
+/// so slow clients cannot block the core. Phones get a loop of their own, so that they cannot block producers.
 actor WebLoop {
     private enum Tag: UInt64 {
         case woken
@@ -29,7 +29,7 @@ actor WebLoop {
     /// How long answers may still leave when the node stops, in milliseconds.
     private static let endMilliseconds: Int64 = 500
 
-    nonisolated let thread = LoopThread(name: "web")
+    nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
     /// Closed when the loop is to end.
     nonisolated let answers: Mailbox<DoorAnswer>
@@ -38,12 +38,14 @@ actor WebLoop {
     nonisolated let finished: Wakeup = Wakeup()
     nonisolated let apiPort: UInt16?
     nonisolated let probePort: UInt16?
+    nonisolated let phoneCertificate: Lock<WebService.CertificateState> = Lock((nil, nil))
 
     private let settings: WebSettings
     private let node: DoorNode
     private let poller = Poller()
     private let api: APISite?
     private let probes: ProbeSite?
+    private let phones: PhoneSite?
     private let apiServer: HTTPServer?
     private let probeServer: HTTPServer?
     private var batch: [DoorAnswer] = []
@@ -58,19 +60,27 @@ actor WebLoop {
     /// What the core was last told about the certificate in use.
     private var validity: ClosedRange<Int64>?
 
-    init(_ settings: WebSettings, _ node: DoorNode) throws(Fault) {
+    /// With `phones`, the listener `settings.api` serves phones instead of the API.
+    init(
+        _ settings: WebSettings, _ node: DoorNode, phones: (settings: WebSettings.Phones, keys: Lock<PhoneKeys>)? = nil
+    ) throws(Fault) {
+        thread = LoopThread(name: phones == nil ? "web" : "phones")
+        let phoneSite: PhoneSite? = phones.map { PhoneSite(node, $0.settings, keys: $0.keys) }
+        self.phones = phoneSite
         self.settings = settings
         self.node = node
         // The answers to all that `BatchLoad` lets in must fit, with room to spare for receipts.
         answers = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
         if let place = settings.api {
-            let site = APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: thread.wakeup)
+            let wakeup: Wakeup = thread.wakeup
+            let site: any HTTPHandler =
+                phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
             let listener = try place.listen()
             apiServer = try HTTPServer(
                 listener, settings.limits, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
                 handler: site)
-            (api, apiPort) = (site, listener.port)
+            (api, apiPort) = (site as? APISite, listener.port)
         } else {
             (api, apiServer, apiPort) = (nil, nil, nil)
         }
@@ -167,7 +177,9 @@ actor WebLoop {
             switch answer {
             case .frames(let frames, let name):
                 // An undecodable answer from another node is dropped, and the request times out.
-                if case .success(let message) = GatewayMessage.decode(frames) { api?.take(message, for: name) }
+                guard case .success(let message) = GatewayMessage.decode(frames) else { continue }
+                api?.take(message, for: name)
+                phones?.take(response: message)
             case .pulse(let number, let isReady, let isLive): probes?.take(number, isReady: isReady, isLive: isLive)
             case .status(let number, let document): probes?.take(number, document)
             }
@@ -179,6 +191,7 @@ actor WebLoop {
         lookAt = now + Self.lookMilliseconds
         api?.look(now: now)
         probes?.look(now: now)
+        phones?.look(now: now)
         apiServer?.look(now: now)
         probeServer?.look(now: now)
         renewIdentity()
@@ -193,10 +206,13 @@ actor WebLoop {
         } catch {
             fault = error
         }
-        if apiServer.validity != validity, node.asked.post([.certificateValidity(apiServer.validity)]) {
+        if phones != nil {
+            let state: WebService.CertificateState = (apiServer.validity, fault)
+            phoneCertificate.withLock { $0 = state }
+        } else if apiServer.validity != validity, node.asked.post([.certificateValidity(apiServer.validity)]) {
             validity = apiServer.validity
         }
-        guard fault != identityFault, node.asked.post([.identityFault(fault)]) else { return }
+        guard fault != identityFault, phones != nil || node.asked.post([.identityFault(fault)]) else { return }
         identityFault = fault
         if let fault { node.warn(fault) }
     }

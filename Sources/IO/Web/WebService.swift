@@ -5,7 +5,12 @@ public import Loops
 ///
 /// Threads: any; `start` and `stop` once.
 public final class WebService: Sendable {
+    /// When the certificate in use is valid, in milliseconds since 1970, and why the one on disk is unusable.
+    package typealias CertificateState = (validity: ClosedRange<Int64>?, fault: Fault?)
+
     private let loop: WebLoop
+    private let phoneLoop: WebLoop?
+    private let phoneKeys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
     /// What callers and probes ask of the core.
     public let asked: Mailbox<DoorRequest>
 
@@ -13,7 +18,21 @@ public final class WebService: Sendable {
     public init(_ settings: WebSettings, _ node: DoorNode) throws(Fault) {
         asked = node.asked
         loop = try WebLoop(settings, node)
+        if let phones = settings.phones, let own = settings.ofPhoneListener {
+            phoneLoop = try WebLoop(own, node, phones: (phones, phoneKeys))
+        } else {
+            phoneLoop = nil
+        }
     }
+
+    private var loops: [WebLoop] { [loop, phoneLoop].compactMap { $0 } }
+
+    /// The mailbox for the core's responses to phones.
+    package var phoneAnswers: Mailbox<DoorAnswer>? { phoneLoop?.answers }
+    package var phoneCertificate: CertificateState? { phoneLoop?.phoneCertificate.withLock { $0 } }
+
+    /// Replaces the keys that verify the JWTs of phones.
+    package func use(_ keys: PhoneKeys) { phoneKeys.withLock { $0 = keys } }
 
     /// Checks that the ports can be opened and the TLS certificate can be used.
     public static func check(_ settings: WebSettings) throws(Fault) {
@@ -22,9 +41,10 @@ public final class WebService: Sendable {
             workRefused: { _ in },
             linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in }, warn: { _ in }
         )
-        if settings.api != nil, let files = settings.identityFiles {
+        for case var trial? in [settings, settings.ofPhoneListener] {
+            guard trial.api != nil, let files = trial.identityFiles else { continue }
             // A running node holds the real port, and only a server that starts shows whether the files fit.
-            var trial = settings
+            trial.phones = nil
             (trial.api, trial.probes) = (WebSettings.Place(host: "127.0.0.1", port: 0), nil)
             do throws(Fault) { _ = try WebService(trial, nobody) } catch {
                 let namesFile = error.place == files.certificate || error.place == files.key
@@ -48,25 +68,31 @@ public final class WebService: Sendable {
     public var probePort: UInt16? { loop.probePort }
 
     /// Begins to answer.
-    public func start() { loop.start() }
+    public func start() { for loop in loops { loop.start() } }
 
     /// Sends clients to other nodes: `/ready` fails and each response closes its connection. Requests are still served.
-    package func beginStop() {
-        loop.stage.withLock { $0 = .leaving }
-        loop.thread.wakeup.signal()
+    package func beginStop() { enter(.leaving) }
+
+    private func enter(_ stage: WebLoop.Stage) {
+        for loop in loops {
+            loop.stage.withLock { $0 = stage }
+            loop.thread.wakeup.signal()
+        }
     }
 
     /// Refuses new connections, and waits for the requests on open ones.
     package func finishRequests(withinMilliseconds milliseconds: Int64) {
-        loop.stage.withLock { $0 = .finishing }
-        loop.thread.wakeup.signal()
-        loop.finished.wait(milliseconds: milliseconds)
+        enter(.finishing)
+        let deadline: Int64 = Clock.bootMilliseconds() + milliseconds
+        for loop in loops { loop.finished.wait(milliseconds: max(0, deadline - Clock.bootMilliseconds())) }
     }
 
     /// Sends the pending answers and closes every connection.
     public func stop() {
-        loop.answers.close()
-        loop.thread.wakeup.signal()
-        loop.thread.join()
+        for loop in loops {
+            loop.answers.close()
+            loop.thread.wakeup.signal()
+            loop.thread.join()
+        }
     }
 }

@@ -11,6 +11,19 @@ public struct WebSettings: Sendable {
         public init(host: String, port: UInt16) { (self.host, self.port) = (host, port) }
     }
 
+    /// The listener for phones, with the limits of each device.
+    package struct Phones: Sendable {
+        let place: Place
+        let requestsPerMinute: Int
+        let tokensPerDay: Int
+        package var identityFiles: (certificate: String, key: String)?
+
+        package init(_ place: Place, requestsPerMinute: Int, tokensPerDay: Int) {
+            (self.place, self.requestsPerMinute, self.tokensPerDay) = (place, requestsPerMinute, tokensPerDay)
+        }
+    }
+
+    package var phones: Phones?
     /// Where the interface listens; nil: nowhere.
     public var api: Place?
     /// Where the probes listen; nil: nowhere.
@@ -24,4 +37,12 @@ public struct WebSettings: Sendable {
 
     /// Creates settings with no listeners.
     public init() {}
+
+    /// Settings in which the phone listener takes the place of the API; nil if there is none.
+    package var ofPhoneListener: WebSettings? {
+        guard let phones else { return nil }
+        var own = WebSettings()
+        (own.api, own.identityFiles, own.limits, own.tokens) = (phones.place, phones.identityFiles, limits, [])
+        return own
+    }
 }

@@ -243,6 +243,7 @@ actor CoreLoop {
             let (settings, rules) = (reloader.settings, reloader.gatewaySettings)
             handle.didReload(settings)
             gateway.use(rules)
+            if let reading { web?.use(reading.phoneKeys) }
             core.use(rules.access, now: Moment.now())
             producers.use(settings)
             mesh.use(settings)

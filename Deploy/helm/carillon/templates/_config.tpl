@@ -41,6 +41,10 @@ this_node:
   http: tcp://*:7781
   http_unencrypted_for_everyone: true
   probes: tcp://*:7791
+  {{- if .Values.phones.enabled }}
+  phones: tcp://*:7771
+  phones_unencrypted_for_everyone: true
+  {{- end }}
   data_dir: /data/node
   shutdown_delay_ms: {{ mul .Values.shutdownDelaySeconds 1000 }}
 app:
@@ -48,6 +52,12 @@ app:
   {{ quote $key }}:
     bundle_id: {{ quote $app.bundleId }}
     environment: {{ $app.environment }}
+    {{- with get $.Values.phones.keys $key }}
+    phone_keys:
+      {{- range $index, $entry := . }}
+      - {{ $entry.algorithm }}=/etc/carillon/secrets/{{ $key }}.phone-{{ $index }}
+      {{- end }}
+    {{- end }}
     team_id: {{ quote $app.teamId }}
     key_id: {{ quote $app.keyId }}
     key_file: /etc/carillon/secrets/{{ $key }}.p8

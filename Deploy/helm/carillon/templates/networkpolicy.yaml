@@ -17,6 +17,10 @@ spec:
         - podSelector:
             matchLabels: {{- include "carillon.selector" (list . "admin") | nindent 14 }}
         {{- with .Values.networkPolicy.clients }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- if and .Values.phones.enabled .Values.phones.clients }}
+    - ports: [{port: 7771}]
+      from: {{- toYaml .Values.phones.clients | nindent 8 }}
+    {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - ports: [{port: 7791}]
       from: {{- toYaml . | nindent 8 }}

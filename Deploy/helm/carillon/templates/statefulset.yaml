@@ -71,6 +71,9 @@ spec:
             - {name: data, containerPort: 7721}
             - {name: http, containerPort: 7781}
             - {name: probes, containerPort: 7791}
+            {{- if .Values.phones.enabled }}
+            - {name: phones, containerPort: 7771}
+            {{- end }}
           # A large database gets 15 minutes to load.
           startupProbe:
             httpGet: {path: /live, port: probes}
@@ -119,6 +122,13 @@ spec:
               - secret:
                   name: {{ quote $app.existingSecret }}
                   items: [{key: AuthKey_{{ . }}.p8, path: {{ $key }}.other.p8}]
+              {{- end }}
+              {{- end }}
+              {{- range $app, $entries := .Values.phones.keys }}
+              {{- range $index, $entry := $entries }}
+              - secret:
+                  name: {{ quote $entry.existingSecret }}
+                  items: [{key: {{ quote $entry.secretKey }}, path: {{ $app }}.phone-{{ $index }}}]
               {{- end }}
               {{- end }}
               {{- if include "carillon.simulated" . }}

@@ -68,6 +68,21 @@ final class Registrar {
             name, registrant: tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
+    /// Whether a phone names an update token that is registered for another user or device.
+    private func belongsToOtherPhone(_ input: RegisterInput) -> Bool {
+        guard input.isFromPhone,
+            let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
+        else { return false }
+        return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
+    }
+
+    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
+        if belongsToOtherPhone(input) { throw Refusal(.phoneNotAllowed, "another device has the token", at: "token") }
+        // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
+        guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
+        throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
+    }
+
     /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
     /// table. Unusable rows are reported as notices.
     func observe(registry rows: [RowContent], isWhole: Bool = false) {
@@ -139,6 +154,7 @@ final class Registrar {
         }
         if let detail = confusion(of: destination) { throw Refusal(.badField, detail, at: "token") }
         if signOuts.hasWork, let known = tokens.active[destination] { signOuts.stopIfSignedOut(known) }
+        if input.isFromPhone { try checkPhone(input, instance: instance, keys.names[key]) }
         if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
             registerAgain(known, as: input)
             return registered(false, known.name, instance)
@@ -282,6 +298,9 @@ final class Registrar {
 
     func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard let shard = writableShard(of: input.key, input.origin) else { return }
+        guard !belongsToOtherPhone(input) else {
+            return outbox.refuse(input.origin, .phoneNotAllowed, "another device has the token", at: "token")
+        }
         let hasToken = !input.destination.place.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
@@ -343,6 +362,8 @@ final class Registrar {
 }
 
 extension RegisterInput {
+    fileprivate var isFromPhone: Bool { producer.elementsEqual(ProducerProtocol.phoneCaller.utf8) }
+
     /// The device that the token is on.
     var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
 }

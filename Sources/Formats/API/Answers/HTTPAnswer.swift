@@ -93,6 +93,7 @@ extension Code {
     public var httpStatus: Int { Self.httpStatuses[self] ?? (retryable ? 503 : 400) }
 
     private static let httpStatuses: [Code: Int] = [
+        .phoneTokenInvalid: 401, .phoneNotAllowed: 403, .phoneLimit: 429,
         .tokenMissing: 401, .tokenUnknown: 401, .tokenExpired: 401, .notAllowed: 403, .unknownApp: 404,
         .unknownChannel: 404, .unknownKey: 404, .unknownCommand: 404, .unknownPath: 404, .unknownMethod: 405,
         .superseded: 409, .ended: 409, .dismissed: 409, .tooLarge: 413, .bodyTooLong: 413, .lintFailed: 422,

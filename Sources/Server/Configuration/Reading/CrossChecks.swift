@@ -7,6 +7,7 @@ struct CrossChecks {
     func run(_ reader: inout SettingsReader) {
         checkPresence(&reader)
         checkNames(&reader)
+        PhoneKeyFile.check(settings, &reader)
         NodeChecks(settings: settings).run(&reader)
         checkBudgets(&reader)
         checkSimulator(&reader)

@@ -11,7 +11,12 @@ struct NodeChecks {
         for (index, node) in settings.nodes.enumerated() {
             checkMesh(node, &reader)
             checkInsecure(node, &reader)
-            checkHTTP(node, &reader)
+            checkTLS(
+                "http", node.http, files: (node.httpCertificateFile, node.httpKeyFile),
+                allowsPlain: node.httpUnencryptedForEveryone, of: node, &reader)
+            checkTLS(
+                "phones", node.phones, files: (node.phonesCertificateFile, node.phonesKeyFile),
+                allowsPlain: node.phonesUnencryptedForEveryone, of: node, &reader)
             checkPorts(node, &reader)
             for earlier in settings.nodes.prefix(index) { check(node, against: earlier, &reader) }
         }
@@ -64,22 +69,21 @@ struct NodeChecks {
     }
 
     /// Requires TLS outside loopback by default, so that access tokens are not sent in the clear.
-    private func checkHTTP(_ node: NodeSettings, _ reader: inout SettingsReader) {
+    private func checkTLS(
+        _ name: String, _ bound: String, files paths: (certificate: String, key: String), allowsPlain: Bool,
+        of node: NodeSettings, _ reader: inout SettingsReader
+    ) {
         let section = settings.section(of: node)
-        let files = [
-            ("http_certificate_file", node.httpCertificateFile), ("http_key_file", node.httpKeyFile),
-        ]
+        let files = [("\(name)_certificate_file", paths.certificate), ("\(name)_key_file", paths.key)]
         if let missing = files.first(where: \.1.isEmpty), let other = files.first(where: { !$0.1.isEmpty }) {
             reader.report(
                 .settingMissing, "\(missing.0): is required with \(other.0)", at: "\(section).\(other.0)")
         }
-        guard node.httpCertificateFile.isEmpty, !node.httpUnencryptedForEveryone, let http = Endpoint(node.http),
-            !http.isLoopback
-        else { return }
+        guard paths.certificate.isEmpty, !allowsPlain, Endpoint(bound)?.isLoopback == false else { return }
         reader.report(
             .conflictingSettings,
-            "http: \(node.http) is not on loopback, so tokens would travel unencrypted; set http_certificate_file "
-                + "and http_key_file, or set http_unencrypted_for_everyone = true", at: "\(section).http")
+            "\(name): \(bound) is not on loopback, so tokens would travel unencrypted; set \(name)_certificate_file "
+                + "and \(name)_key_file, or set \(name)_unencrypted_for_everyone = true", at: "\(section).\(name)")
     }
 
     /// Checks that each of the node's sockets has its own port.
@@ -108,6 +112,7 @@ struct NodeChecks {
             ("producers", node.producers, node.advertisedProducers), ("control", node.control, node.advertisedControl),
             ("data", node.data, node.advertisedData), ("http", node.http, node.advertised(node.http)),
             ("probes", node.probes, node.advertised(node.probes)),
+            ("phones", node.phones, node.advertised(node.phones)),
         ].compactMap { key, bound, advertised in
             Endpoint(bound).map { BoundSocket(key: key, bound: $0, place: advertised ?? $0) }
         }

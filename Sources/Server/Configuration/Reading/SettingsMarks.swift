@@ -9,6 +9,9 @@ extension Settings {
             let topics: [[String]] = producer.topics.map { [["topics"] + $0] } ?? []
             return ("producer.\(producer.name)", Self.mark(scopes + [["\(producer.makesChannels)"]] + topics))
         }
+        let phones: [(String, String)] = apps.filter { !$0.phoneKeys.isEmpty }.map {
+            ("app.\($0.name).phone_keys", "set")
+        }
         return apps.map { app in
             var said = [
                 app.bundleID, "\(app.environment)", app.teamID, "\(app.exclusiveChannels)",
@@ -18,7 +21,7 @@ extension Settings {
             let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
             return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }
-            + rights
+            + (rights + phones)
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }
             + readers.map { ("reader.\($0.name)", Self.mark([["\($0.payloads)"]])) }
     }

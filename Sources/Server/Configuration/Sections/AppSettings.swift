@@ -42,6 +42,8 @@ public struct AppSettings: Sendable, Hashable {
     public var endAfterIdleSeconds: Int = 0
     /// Seconds for which APNs stores a start; 0: as long as other events.
     public var startExpirationSeconds: Int = 0
+    /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
+    package var phoneKeys: [String] = []
     /// Whether every channel of the app at APNs is this cluster's.
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
@@ -114,6 +116,12 @@ extension AppSettings: NamedSection {
         .integer(
             "start_expiration_s", \.startExpirationSeconds, 0...2_592_000,
             "How long APNs stores a start without expires_at_ms for an offline phone. 0 means 8 hours."),
+        .list(
+            "phone_keys", \.phoneKeys, of: .any,
+            """
+            Keys that verify the JWTs of phones (Docs/Protocol/Phones.md), as "ALGORITHM=FILE": a secret for HS256, or \
+            a PEM public key for ES256, RS256 or EdDSA. Empty refuses all phones of this app.
+            """, optional: true),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,
             """

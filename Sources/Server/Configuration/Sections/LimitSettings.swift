@@ -28,6 +28,9 @@ public struct LimitSettings: Sendable, Hashable {
     public var httpConnections = 1_000
     /// Most of them from one address.
     public var httpConnectionsPerAddress = 500
+    /// The limits of one device on the phone listener.
+    package var phoneRequestsPerMinute: Int = 120
+    package var phoneTokensPerDay: Int = 200
 
     /// With every default.
     public init() {}
@@ -86,9 +89,16 @@ extension LimitSettings: SettingsSection {
             """),
         .integer(
             "http_connections", \.httpConnections, 1...100_000,
-            "Maximum connections to the HTTP API. Further connections are closed."),
+            "Maximum connections to the HTTP API, and as many to the phone listener. Further connections are closed."),
         .integer(
             "http_connections_per_address", \.httpConnectionsPerAddress, 1...100_000,
             "Maximum HTTP connections from one IP address. Behind a proxy, set network.trusted_proxies."),
+        .integer(
+            "phone_requests_per_minute", \.phoneRequestsPerMinute, 1...60_000,
+            "Maximum requests per minute from one device to a node's phone listener."),
+        .integer(
+            "phone_tokens_per_day", \.phoneTokensPerDay, 1...1_000_000,
+            "Maximum new update tokens per day from one device to a node's phone listener. Each can create an activity."
+        ),
     ]
 }

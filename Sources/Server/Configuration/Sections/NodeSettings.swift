@@ -16,6 +16,11 @@ public struct NodeSettings: Sendable, Hashable {
     public var httpKeyFile = ""
     /// Allows HTTP without TLS on an endpoint that other machines can reach.
     public var httpUnencryptedForEveryone = false
+    /// Endpoint of the phone listener; empty if there is none. Its TLS settings work like those of `http`.
+    package var phones: String = ""
+    package var phonesCertificateFile: String = ""
+    package var phonesKeyFile: String = ""
+    package var phonesUnencryptedForEveryone: Bool = false
     /// Endpoint that probes and metrics bind; empty: there are none.
     public var probes = ""
     /// Host under which others reach this node; empty: the host of the bound endpoints.
@@ -79,6 +84,20 @@ extension NodeSettings: NamedSection {
             Allow plain HTTP on a non-loopback address, for use behind a proxy that terminates TLS. Anyone who can \
             read the traffic can read the tokens.
             """),
+        .text(
+            "phones", \.phones, .optionalEndpoint,
+            """
+            Endpoint at which phones register with a JWT (Docs/Protocol/Phones.md). Requires TLS unless it is on \
+            loopback. Empty turns it off.
+            """),
+        .path(
+            "phones_certificate_file", \.phonesCertificateFile,
+            "PEM certificate chain of the phone listener, reloaded when it changes. Empty turns TLS off.",
+            optional: true),
+        .path("phones_key_file", \.phonesKeyFile, "PEM private key for phones_certificate_file.", optional: true),
+        .boolean(
+            "phones_unencrypted_for_everyone", \.phonesUnencryptedForEveryone,
+            "Allow plain HTTP for phones on a non-loopback address, for use behind a proxy that terminates TLS."),
         .text(
             "probes", \.probes, .optionalEndpoint,
             """

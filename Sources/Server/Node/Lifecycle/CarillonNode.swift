@@ -78,6 +78,7 @@ package final class CarillonNode: Sendable {
         if settings.cluster.insecure { warnOfInsecure(node, log: log) }
         SimulatorFiles.wait(settings, log: log)
         let schemas = try AppSchemas(settings)
+        let phoneKeys = try PhoneKeys(settings, node: name)
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
         log.noteProxy(settings)
         let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
@@ -113,6 +114,7 @@ package final class CarillonNode: Sendable {
         apns.start { reports in mailboxes.reports.post(reports) }
         webhooks.start()
         loop.start()
+        web?.use(phoneKeys)
         web?.start()
         log.notice(
             "node started",

@@ -1,6 +1,7 @@
 internal import APNs
 internal import Codes
 internal import Configuration
+internal import Web
 
 /// Reads and validates the configuration for one reload, without changing the node. Threads: any.
 struct ConfigurationReader: Sendable {
@@ -12,6 +13,7 @@ struct ConfigurationReader: Sendable {
         let schemas: AppSchemas
         let keys: APNsService.Keys
         let appFiles: StartFiles
+        let phoneKeys: PhoneKeys
     }
 
     private let running: Settings
@@ -57,7 +59,7 @@ struct ConfigurationReader: Sendable {
                 guard report.isTaken else { return nil }
                 return Reading(
                     appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings),
-                    keys: keys, appFiles: filesNow
+                    keys: keys, appFiles: filesNow, phoneKeys: try PhoneKeys(change.settings, node: nodeName)
                 )
             } catch {
                 report.faults.append(error)

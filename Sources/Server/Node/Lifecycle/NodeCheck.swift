@@ -35,6 +35,7 @@ package enum NodeCheck {
             var alone = settings
             alone.apps = [app]
             attempt { () throws(Fault) in _ = try AppSchemas(alone) }
+            attempt { () throws(Fault) in _ = try PhoneKeys(alone, node: name) }
             if SimulatorFiles.areMadeAtStart(alone) { continue }
             attempt { () throws(Fault) in
                 _ = try APNsService(settings: APNsSettings(alone)) { note in notes.withLock { $0.append(note.fault) } }
@@ -106,10 +107,14 @@ package enum NodeCheck {
     }
 
     private static func certificateWarnings(_ settings: Settings, _ node: NodeSettings) -> [Fault] {
-        guard let validity = WebSettings(settings, node).flatMap(WebService.certificateValidity),
-            let trouble = CertificateAge(validity, now: Clock.wallMilliseconds()).trouble(of: node.name)
-        else { return [] }
-        return [Fault(trouble.code, trouble.text, at: node.httpCertificateFile)]
+        let web: WebSettings? = WebSettings(settings, node)
+        return [web, web?.ofPhoneListener].compactMap { listener in
+            guard let file = listener?.identityFiles?.certificate,
+                let validity = listener.flatMap(WebService.certificateValidity),
+                let trouble = CertificateAge(validity, now: Clock.wallMilliseconds()).trouble(of: node.name)
+            else { return nil }
+            return Fault(trouble.code, trouble.text, at: file)
+        }
     }
 
     /// Throws if the node's directory has no database. The store would make an empty one, which passes for the backup.

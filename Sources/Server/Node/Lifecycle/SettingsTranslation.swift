@@ -131,6 +131,7 @@ extension GatewaySettings {
                     makesChannels: $0.makesChannels)
             )
         }
+        let phones = (ProducerProtocol.phoneCaller, AccessControl.Grant(phonesOf: settings))
         let admins = settings.admins.map {
             ($0.name, AccessControl.Grant(apps: $0.apps, prefixes: [""], devices: [""], starts: [""]))
         }
@@ -141,12 +142,13 @@ extension GatewaySettings {
             node: node, software: "carillon " + CarillonNode.version, cluster: settings.cluster.name,
             apps: settings.apps.map(\.name),
             access: AccessControl(
-                producers: Dictionary(uniqueKeysWithValues: producers),
+                producers: Dictionary(uniqueKeysWithValues: producers + [phones]),
                 admins: Dictionary(uniqueKeysWithValues: admins),
                 readers: Dictionary(uniqueKeysWithValues: readers),
                 insecure: settings.cluster.insecure),
             linters: schemas.linters)
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
+        limits[ProducerProtocol.phoneCaller] = CallerLimits(phonesOf: settings)
         otherLimits = CallerLimits(ProducerLimits.operators)
         credit = settings.limits.credit
         appEnvironments = OwnerSettings(settings).appEnvironments

@@ -12,6 +12,7 @@ internal import Wire
 ///
 /// Threads: the core's.
 final class WebEnd {
+    private let service: WebService
     private let asked: Mailbox<DoorRequest>
     private let answers: Mailbox<DoorAnswer>
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
@@ -30,6 +31,7 @@ final class WebEnd {
     private var lastConnection: UInt64 = 0
 
     init(_ service: WebService) {
+        self.service = service
         (asked, answers) = (service.asked, service.answers)
         mark = (0..<16).map { _ in UInt8.random(in: 0...255) }
     }
@@ -75,12 +77,21 @@ final class WebEnd {
     }
 
     /// Sends a response to a caller; returns false if the web thread's mailbox is full.
-    func send(_ frames: [[UInt8]], to name: String) -> Bool { answers.post(.frames(frames, to: name)) }
+    func send(_ frames: [[UInt8]], to name: String) -> Bool {
+        let phones: Mailbox<DoorAnswer>? = name == ProducerProtocol.phoneCaller ? service.phoneAnswers : nil
+        return (phones ?? answers).post(.frames(frames, to: name))
+    }
+
+    func use(_ keys: PhoneKeys) { service.use(keys) }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         facts.endingTokens = endingTokens.map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
-        facts.identityFault = identityFault
-        facts.certificate = certificateValidity.map { CertificateAge($0, now: now.wallMilliseconds) }
+        facts.identityFault = identityFault ?? service.phoneCertificate?.fault.map { "phones: " + $0.detail }
+        let validities: [ClosedRange<Int64>] = [certificateValidity, service.phoneCertificate?.validity].compactMap {
+            $0
+        }
+        let firstToExpire: ClosedRange<Int64>? = validities.min { $0.upperBound < $1.upperBound }
+        facts.certificate = firstToExpire.map { CertificateAge($0, now: now.wallMilliseconds) }
     }
 
     /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.

@@ -12,7 +12,8 @@ extension WebSettings {
     init?(_ settings: Settings, _ node: NodeSettings) {
         self.init()
         (api, probes) = (Place(endpoint: node.http), Place(endpoint: node.probes))
-        guard api != nil || probes != nil else { return nil }
+        phones = Phones(settings, node)
+        guard api != nil || probes != nil || phones != nil else { return nil }
         if !node.httpCertificateFile.isEmpty { identityFiles = (node.httpCertificateFile, node.httpKeyFile) }
         if !settings.cluster.insecure {
             tokens = [KeySettings.Role.admin, .producer, .reader].map { ($0.rawValue, settings.keys.directory(of: $0)) }

@@ -1,0 +1,128 @@
+import Codes
+import LiveActivity
+package import Wire
+
+/// A request on one of the API routes that phones may use. It confines the request to the claims of the phone's JWT,
+/// and keeps everything about other devices and the cluster out of the response.
+package struct PhoneRequest {
+    package typealias Refused = APIRequest.Refused
+
+    private enum Action: String {
+        case updateDevice = "POST /v1/apps/{app}/devices"
+        case signOut = "POST /v1/apps/{app}/devices/remove"
+        case register = "POST /v1/apps/{app}/activities/{activity}/tokens"
+        case report = "POST /v1/apps/{app}/activities/{activity}/tokens/remove"
+        case findChannel = "GET /v1/apps/{app}/channels/{channel}"
+    }
+
+    package static let bodyBytesMax: Int = 65_536
+
+    package let app: String
+    private let call: APIRequest
+    private let action: Action
+
+    package init(_ request: HTTPRequest) throws(Refused) {
+        guard case .success(let call) = APIRequest.find(method: request.method, target: request.target),
+            let action = Action(rawValue: "\(call.route.method.rawValue) \(call.route.path)"),
+            let app = call.members.first?.value
+        else { throw Self.refusal(.unknownPath, "This listener serves only the routes in Docs/Protocol/Phones.md") }
+        (self.app, self.call, self.action) = (app, call, action)
+    }
+
+    package var registersUpdateToken: Bool { action == .register }
+
+    /// The request for the core.
+    package func message(body: [UInt8], _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
+        for (kind, name) in call.members.dropFirst() {
+            try Self.require(Array(name.utf8), in: claims.activities, claim: "activities", field: kind)
+        }
+        let fields: [JSONValue.Member] = try Self.fields(of: body, claims)
+        if action == .updateDevice { return try deviceUpdate(fields, claims, sequence: sequence) }
+        let request = HTTPRequest(method: "", target: "", body: Self.encode(fields))
+        guard case .ask(let items) = try call.order(request, first: sequence, nowMilliseconds: 0).get(),
+            let item = items.first
+        else { throw Self.refusal(.internalTrouble, "") }
+        return try item.get()
+    }
+
+    /// The fields of the body, with the user and device of the claims.
+    private static func fields(of body: [UInt8], _ claims: PhoneClaims) throws(Refused) -> [JSONValue.Member] {
+        var json: JSONValue = .object([])
+        do throws(JSONFault) {
+            if !body.isEmpty { json = try JSONValue(parsing: body.span) }
+        } catch {
+            throw Refused(HTTPAnswer(invalidJSON: error, in: body))
+        }
+        guard var fields = json.object else { throw refusal(.malformed, "Expected one JSON object") }
+        for (name, own) in [("user", claims.user), ("device", claims.device)] {
+            if let given = json[name], given != .null, given.identifier != own {
+                throw refusal(.phoneNotAllowed, "`\(name)` differs from the \(name) in the JWT", field: name)
+            }
+            fields.removeAll { $0.name == name }
+            if !own.isEmpty { fields.append(JSONValue.Member(name, .string(own))) }
+        }
+        return fields
+    }
+
+    private func deviceUpdate(
+        _ fields: [JSONValue.Member], _ claims: PhoneClaims, sequence: Int64
+    ) throws(Refused) -> ProducerMessage {
+        if let name = call.query.first?.name {
+            throw Refused(HTTPAnswer(unknownMember: name, among: [], kind: "query parameter"))
+        }
+        let scope = JSONValue.Member("topic_prefixes", .array(claims.topics.map(JSONValue.string)))
+        let given: [JSONValue.Member] = fields.filter { $0.name != scope.name || $0.value.array != nil }
+        let bytes: [UInt8] = Self.encode(given.contains { $0.name == scope.name } ? given : given + [scope])
+        let line: DeviceLine
+        do throws(WireFault) { line = try DeviceLine(bytes) } catch {
+            throw Self.refusal(error.code, error.detail, field: error.field)
+        }
+        let lists: [(String, [[UInt8]]?)] = [
+            ("topics", line.topics), ("add_topics", line.addedTopics), ("remove_topics", line.removedTopics),
+            (scope.name, line.topicPrefixes),
+        ]
+        for (field, topics) in lists {
+            for topic in topics ?? [] { try Self.require(topic, in: claims.topics, claim: "topics", field: field) }
+        }
+        var lines = JSONLines()
+        lines.append(bytes)
+        return .devices(DeviceRequest(sequence: sequence, app: app, .update(lines)))
+    }
+
+    private static func require(_ name: [UInt8], in prefixes: [String], claim: String, field: String) throws(Refused) {
+        guard !prefixes.contains(where: { name.starts(with: $0.utf8) }) else { return }
+        let text = String(decoding: name.prefix(Key.nameBytesMax), as: UTF8.self)
+        throw refusal(.phoneNotAllowed, "No prefix in the claim `\(claim)` matches '\(text)'", field: field)
+    }
+
+    private static func encode(_ fields: [JSONValue.Member]) -> [UInt8] { Array(JSONValue.object(fields).line.utf8) }
+
+    private static func refusal(_ code: Code, _ detail: String, field: String = "") -> Refused {
+        Refused(HTTPAnswer(refusing: code, detail, field: field))
+    }
+
+    /// The response for the phone.
+    package static func answer(_ message: GatewayMessage) -> HTTPAnswer {
+        switch message {
+        case .nack(let nack) where nack.known == .notAllowed || nack.known == .unknownApp:
+            // The claims allow the request, so the owner's configuration is behind. The phone must not give up.
+            return HTTPAnswer(refusing: .overloaded, "Not every node has the app's `phone_keys` yet")
+        case .nack(let nack):
+            let answer = HTTPAnswer(refusing: nack)
+            // The details of server errors name nodes.
+            return answer.status < 500 || nack.field == "instance"
+                ? answer : HTTPAnswer(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
+        case .channel(let found):
+            guard let channel = found.channels.first, channel.state == .active else {
+                guard found.channels.first?.state == .creating else { return HTTPAnswer(refusing: .unknownChannel) }
+                return HTTPAnswer(refusing: .overloaded, "The channel is still being created")
+            }
+            return HTTPAnswer(200, encode([JSONValue.Member("channel_id", .string(channel.channelID))]))
+        default:
+            guard let document = message.devicesDocument, let fault = BulkResult(document).errors.first?.fault else {
+                return HTTPAnswer(200, encode([]))
+            }
+            return HTTPAnswer(refusing: Nack(fault.code, sequence: nil, detail: fault.detail, field: fault.place))
+        }
+    }
+}

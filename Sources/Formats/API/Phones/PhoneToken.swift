@@ -1,0 +1,95 @@
+package import Codes
+import LiveActivity
+import Wire
+
+/// A JWT in compact form (RFC 7519) whose signature has not been verified. Errors never quote its contents.
+package struct PhoneToken {
+    package let algorithm: String
+    package let signedBytes: [UInt8]
+    package let signature: [UInt8]
+    private let payload: ArraySlice<UInt8>
+
+    package init(_ text: String) throws(Fault) {
+        let bytes: [UInt8] = Array(text.utf8)
+        let parts: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        guard parts.count == 3, let header = Self.json(parts[0]), let algorithm = header["alg"]?.string,
+            let signature = Base64.decodeURLSafe(parts[2])
+        else { throw Fault(.phoneTokenInvalid, "The bearer token is not a signed JWT") }
+        guard header["crit"] == nil else { throw Fault(.phoneTokenInvalid, "The JWT header `crit` is not supported") }
+        (self.algorithm, self.signature) = (algorithm, signature)
+        (signedBytes, payload) = (Array(bytes[..<parts[1].endIndex]), parts[1])
+    }
+
+    /// Call it only after verifying the signature with a key of `app`.
+    package func claims(for app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
+        guard let json = Self.json(payload) else { throw Fault(.phoneTokenInvalid, "The claims are not valid JSON") }
+        return try PhoneClaims(json, app: app, now: Double(nowMilliseconds) / 1000)
+    }
+
+    private static func json(_ part: ArraySlice<UInt8>) -> JSONValue? {
+        guard let bytes = Base64.decodeURLSafe(part) else { return nil }
+        return try? JSONValue(parsing: bytes.span)
+    }
+}
+
+/// The device that a valid JWT names, and what it may use.
+package struct PhoneClaims {
+    private static let lifetimeSecondsMax: Double = 86_400
+    /// How far the signer's clock may be ahead.
+    private static let skewSeconds: Double = 60
+
+    let app: String
+    /// Empty for a device without a user.
+    let user: String
+    let device: String
+    /// Prefixes of topics.
+    let topics: [String]
+    /// Prefixes of activity and channel names.
+    let activities: [String]
+
+    fileprivate init(_ json: JSONValue, app: String, now: Double) throws(Fault) {
+        guard let expiry = json["exp"]?.double else { throw Self.fault("exp", "is required, in seconds since 1970") }
+        guard now < expiry else { throw Fault(.phoneTokenInvalid, "The JWT has expired") }
+        guard expiry <= now + Self.lifetimeSecondsMax + Self.skewSeconds else {
+            throw Self.fault("exp", "must be at most 24 hours ahead, in seconds since 1970")
+        }
+        if let start = json["nbf"], start.double ?? .infinity > now + Self.skewSeconds {
+            throw Self.fault("nbf", "must be a past time, in seconds since 1970")
+        }
+        if let audience = json["aud"], !(audience.array ?? [audience]).contains(.string("carillon")) {
+            throw Self.fault("aud", "must be absent or include carillon")
+        }
+        guard json["app"]?.string == app else { throw Self.fault("app", "must be \(app), as in the path") }
+        self.app = app
+        user = try Self.identifier("sub", in: json, bytesMin: 0)
+        device = try Self.identifier("device", in: json, bytesMin: 1)
+        topics = try Self.prefixes("topics", in: json, bytesMax: DeviceRequest.topicBytesMax)
+        activities = try Self.prefixes("activities", in: json, bytesMax: Key.nameBytesMax)
+    }
+
+    private static func identifier(_ name: String, in json: JSONValue, bytesMin: Int) throws(Fault) -> String {
+        let bytesMax: Int = ProducerProtocol.subjectBytesMax
+        guard let text = json[name]?.identifier, (bytesMin...bytesMax).contains(text.utf8.count) else {
+            throw fault(name, "is required, as a string of \(bytesMin) to \(bytesMax) bytes")
+        }
+        return text
+    }
+
+    private static func prefixes(_ name: String, in json: JSONValue, bytesMax: Int) throws(Fault) -> [String] {
+        guard let value = json[name], value != .null else { return [] }
+        let texts: [String] = (value.array ?? []).compactMap(\.string).filter { $0.utf8.count <= bytesMax }
+        guard texts.count == value.array?.count else {
+            throw fault(name, "must be an array of prefixes of up to \(bytesMax) bytes")
+        }
+        return texts
+    }
+
+    private static func fault(_ claim: String, _ rule: String) -> Fault {
+        Fault(.phoneTokenInvalid, "The claim `\(claim)` \(rule)")
+    }
+}
+
+extension JSONValue {
+    /// A user or device ID, which may be written as a number.
+    var identifier: String? { string ?? integer.map { String($0) } }
+}

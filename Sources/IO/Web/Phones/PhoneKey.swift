@@ -1,0 +1,121 @@
+import API
+import COpenSSL
+package import Codes
+
+/// A key that verifies the JWTs of phones, with the one algorithm that the configuration gives it.
+package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads share a key that none of them changes
+    private enum Material {
+        case secret([UInt8])
+        case publicKey(OpaquePointer)
+    }
+
+    private static let secretBytesMin: Int = 32
+
+    private let algorithm: String
+    private let material: Material
+
+    /// Faults name `place` instead of the path, because a secret may have been written where the path belongs.
+    package init(algorithm: String, path: String, place: String) throws(Fault) {
+        self.algorithm = algorithm
+        material = try Self.read(algorithm, path).mapError { Fault($0.code, $0.detail, at: place) }.get()
+    }
+
+    deinit { if case .publicKey(let key) = material { EVP_PKEY_free(key) } }
+
+    private static func read(_ algorithm: String, _ path: String) -> Result<Material, Fault> {
+        Result { () throws(Fault) -> Material in
+            let text = SavedText(try SmallFile.read(path, bytesMax: 1 << 16, .phoneKeyUnusable))
+            return try algorithm == "HS256" ? Material.secret(secret(text)) : .publicKey(publicKey(text, algorithm))
+        }
+    }
+
+    private static func secret(_ text: SavedText) throws(Fault) -> [UInt8] {
+        var secret: ArraySlice<UInt8> = text.bytes.drop { $0 <= 0x20 }
+        while let last = secret.last, last <= 0x20 { secret.removeLast() }
+        guard !text.string.contains("-----BEGIN") else {
+            throw Fault(.phoneKeyUnusable, "HS256 needs a secret, but the file has a PEM key")
+        }
+        guard String(validating: secret, as: UTF8.self) != nil, secret.count >= secretBytesMin else {
+            throw Fault(.phoneKeyUnusable, "HS256 needs a secret of at least \(secretBytesMin) bytes of text")
+        }
+        return Array(secret)
+    }
+
+    private static func publicKey(_ text: SavedText, _ algorithm: String) throws(Fault) -> OpaquePointer {
+        guard !text.string.contains("PRIVATE KEY") else {
+            throw Fault(.phoneKeyUnusable, "the file has a private key; nodes need only the public key")
+        }
+        defer { ERR_clear_error() }
+        let key: OpaquePointer? = Array((text.plain + "\n").utf8).withUnsafeBytes { bytes in
+            let reader = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
+            defer { BIO_free(reader) }
+            return PEM_read_bio_PUBKEY(reader, nil, { _, _, _, _ in -1 }, nil)
+        }
+        guard let key else { throw Fault(.phoneKeyUnusable, "the file has no PEM public key") }
+        let found: String? = fittingAlgorithm(key)
+        guard found != algorithm else { return key }
+        EVP_PKEY_free(key)
+        let other: String = "the key must be P-256, Ed25519, or RSA with at least 2,048 bits"
+        throw Fault(.phoneKeyUnusable, found.map { "the key is for \($0), not \(algorithm)" } ?? other)
+    }
+
+    private static func fittingAlgorithm(_ key: OpaquePointer) -> String? {
+        if EVP_PKEY_is_a(key, "ED25519") == 1 { return "EdDSA" }
+        if EVP_PKEY_is_a(key, "RSA") == 1 { return EVP_PKEY_get_bits(key) >= 2048 ? "RS256" : nil }
+        var curve: [CChar] = Array(repeating: 0, count: 64)
+        guard EVP_PKEY_get_group_name(key, &curve, 64, nil) == 1 else { return nil }
+        return curve.starts(with: "prime256v1".utf8CString) ? "ES256" : nil
+    }
+
+    func verifies(_ token: PhoneToken) -> Bool {
+        guard token.algorithm == algorithm else { return false }
+        defer { ERR_clear_error() }
+        let signed: [UInt8] = token.signedBytes
+        switch material {
+        case .secret(let key):
+            var mac: [UInt8] = Array(repeating: 0, count: 32)
+            guard EVP_Q_mac(nil, "HMAC", nil, "SHA256", nil, key, key.count, signed, signed.count, &mac, 32, nil) != nil
+            else { return false }
+            return token.signature.count == mac.count && CRYPTO_memcmp(mac, token.signature, mac.count) == 0
+        case .publicKey(let key):
+            guard let signature = algorithm == "ES256" ? Self.der(token.signature) : token.signature,
+                let context = EVP_MD_CTX_new()
+            else { return false }
+            defer { EVP_MD_CTX_free(context) }
+            return EVP_DigestVerifyInit(context, nil, algorithm == "EdDSA" ? nil : EVP_sha256(), nil, key) == 1
+                && EVP_DigestVerify(context, signature, signature.count, signed, signed.count) == 1
+        }
+    }
+
+    /// A JWT has the two numbers of an ECDSA signature side by side, and OpenSSL reads them as DER.
+    private static func der(_ raw: [UInt8]) -> [UInt8]? {
+        guard raw.count == 64, let signature = ECDSA_SIG_new() else { return nil }
+        defer { ECDSA_SIG_free(signature) }
+        guard ECDSA_SIG_set0(signature, BN_bin2bn(raw, 32, nil), BN_bin2bn(Array(raw[32...]), 32, nil)) == 1 else {
+            return nil
+        }
+        var output: UnsafeMutablePointer<UInt8>?
+        let count: Int32 = i2d_ECDSA_SIG(signature, &output)
+        defer { CRYPTO_free(output, nil, 0) }
+        return count > 0 ? Array(UnsafeBufferPointer(start: output, count: Int(count))) : nil
+    }
+}
+
+/// The phone keys of all apps.
+package struct PhoneKeys: Sendable {
+    private let byApp: [String: [PhoneKey]]
+
+    package init(byApp: [String: [PhoneKey]]) { self.byApp = byApp }
+
+    /// The claims of a request's JWT. An unknown app looks like a wrong key.
+    func authenticate(_ request: HTTPRequest, app: String, nowMilliseconds: Int64) throws(Fault) -> PhoneClaims {
+        guard let text = AccessTokens.token(in: request) else {
+            throw Fault(.phoneTokenInvalid, "The request has no `Authorization: Bearer JWT` header")
+        }
+        let token = try PhoneToken(text)
+        guard byApp[app, default: []].contains(where: { $0.verifies(token) }) else {
+            throw Fault(.phoneTokenInvalid, "None of the app's `phone_keys` matches the algorithm and signature")
+        }
+        return try token.claims(for: app, nowMilliseconds: nowMilliseconds)
+    }
+}
