@@ -4,12 +4,12 @@ import PackageDescription
 // Arrows point one way: pure <- services <- shells <- node <- executable (Docs/Internals/Architecture.md).
 // `--explicit-target-dependency-import-check error` and Tests/TidyTests hold every arrow drawn here.
 
-let strict: [SwiftSetting] = [
-    .treatAllWarnings(as: .error),
+let features: [SwiftSetting] = [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
+let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)] + features
 
 // Tests spend most of their time in the core's loops over 4,096 shards, so `Deploy/test.sh` has the core optimised,
 // with its assertions. Not always: a package with such flags cannot be the dependency of another.
@@ -100,6 +100,9 @@ let shells: [Target] = [
     module("HTTPClient", ["Codes", "Loops", "CCurl"]),
     module("CarillonClient", ["Codes", "LiveActivity", "Wire", "Loops", "Messaging"]),
 ]
+
+// For iOS apps. Warnings are no errors here, because a newer SDK's warning must not break an app's build.
+let kit: Target = .target(name: "CarillonKit", swiftSettings: features)
 
 let doubles: [Target] = [
     module(
@@ -195,6 +198,7 @@ let suites: [Target] = [
     tests(
         "APNsSimulator",
         ["Codes", "Randomness", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
+    tests("CarillonKit"),
     tests("CarillonClient", ["Codes", "Randomness", "LiveActivity", "Wire", "Loops", "Messaging", "CLinux"]),
     tests(
         "Node",
@@ -265,20 +269,22 @@ let layers: [String: [String]] = [
     "IO": ["Loops", "Messaging", "HTTP2", "HTTPClient", "Web", "APNs", "Storage"],
     "Bindings": ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
     "Server": ["Node", "Migration", "Configuration", "Telemetry", "Overview", "Pages"],
-    "Clients": ["CarillonClient"],
+    "Clients": ["CarillonClient", "CarillonKit"],
     "Simulation": ["SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
     "CLI": ["carillon", "Terminal"],
 ]
-let product: [Target] = bindings + pure + services + shells + doubles + composition
+let product: [Target] = [bindings, pure, services, shells, doubles, composition, [kit]].flatMap { $0 }
 for (layer, names) in layers {
     for target in product where names.contains(target.name) { target.path = "Sources/\(layer)/\(target.name)" }
 }
 
 let package = Package(
     name: "carillon",
+    platforms: [.iOS("16.2")],
     products: [
         .executable(name: "carillon", targets: ["carillon"]),
         .library(name: "CarillonClient", targets: ["CarillonClient"]),
+        .library(name: "CarillonKit", targets: ["CarillonKit"]),
         .library(name: "LiveActivity", targets: ["LiveActivity"]),
     ],
     targets: product + tested + benchmarks,

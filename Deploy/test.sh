@@ -25,6 +25,9 @@ build_tests
 stage "benchmarks: types"
 check_benchmarks
 
+stage "iOS kit: types"
+python3 Tests/Kit/check.py
+
 stage "release build"
 build_release
 
@@ -49,11 +52,13 @@ else
     bundle=("$PWD/.build/debug/carillonPackageTests.xctest" --testing-library swift-testing)
     end_to_end='^EndToEndTests\.'
     node='^NodeTests\.'
+    kit='^CarillonKitTests\.'
     pure='^(Activities|API|Cluster|Codes|Decoder|Delivery|Gateway|'
     pure+='LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
     start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
-    start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$pure"
+    start_tests kit "${bundle[@]}" --no-parallel --filter "$kit"
+    start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$kit|$pure"
     start_tests releases python3 Tests/Compatibility/test_releases.py
     start_tests proxies python3 Tests/Network/test_proxies.py
     start_tests pure nice "${bundle[@]}" --filter "$pure"

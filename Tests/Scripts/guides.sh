@@ -5,7 +5,7 @@
 # already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
-need_packages python3 curl jq
+need_packages python3 python3-jwt openssl curl jq
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 PATH="$(dirname "$carillon"):$PATH"

@@ -21,6 +21,15 @@ import Testing
         return try #require(reading.schemas.first).contentState
     }
 
+    @Test func theTypesOfCarillonKitAreKnown() throws {
+        let reading = read("struct A: CarillonAttributes { struct ContentState: Codable { var a: CarillonCard } }")
+        let card = Shape.structure([
+            .init("activity", .string), .init("instance", .optional(.integer(.int))),
+            .init("generation", .integer(.int)), .init("channel", .boolean),
+        ])
+        #expect(try #require(reading.schemas.first).contentState == [.init("a", card)])
+    }
+
     @Test(
         arguments: [
             ("var a: Int", Shape.integer(.int)), ("var a: Int64 = 3", .integer(.int)),

@@ -35,12 +35,10 @@ extension Check {
             SourceFile("Tests/WireTests/KeyTests.swift", "let x = y as! Z"),
         ])
 
-    /// Files that may import Foundation, each with its reason.
-    static let foundationFiles: Set<String> = []
-
+    /// The iOS kit is exempt: it is not linked into the server.
     static let foundation = Check(
         "no source file imports Foundation",
-        applies: { $0.isSource && !foundationFiles.contains($0.path) },
+        applies: { $0.isSource && $0.target != "CarillonKit" },
         find: { file in
             file.code.enumerated().filter { imported($0.element).map { $0.hasPrefix("Foundation") } == true }.map {
                 Violation(file, line: $0.offset + 1, "Foundation doubles the binary; use CLinux")

@@ -87,6 +87,12 @@ extension SchemaMaker {
         case ("Any", 0): return nil
         case ("Float32", 0): return .float
         case ("DateInterval", 0): return .structure([.init("start", .date), .init("duration", .double)])
+        case ("CarillonCard", 0):
+            let int = ValueType.integer(.int)
+            return .structure([
+                .init("activity", .string), .init("instance", .optional(int)), .init("generation", int),
+                .init("channel", .boolean),
+            ])
         case (_, 0): return Self.doubles.contains(name) ? .double : ValueType(named: name)
         case ("Optional", 1): return shape(arguments[0], scope).asOptional
         case ("Array", 1), ("Set", 1), ("ContiguousArray", 1): return .array(shape(arguments[0], scope))

@@ -21,6 +21,7 @@ struct SourceModule {
     /// System protocols that imply others.
     private static let implied: [String: [String]] = [
         "Codable": ["Decodable"], "ActivityAttributes": ["Decodable"], "OptionSet": ["RawRepresentable"],
+        "CarillonAttributes": ["ActivityAttributes"],
     ]
     /// Other system names that can appear in an inheritance list.
     private static let system: Set<String> = [

@@ -1,0 +1,67 @@
+#if canImport(ActivityKit) && !os(macOS) && !targetEnvironment(macCatalyst)
+    import ActivityKit
+    import Foundation
+
+    /// Translates `Activity` into plain values. It is not `Sendable`, so each task looks it up by its ID.
+    @MainActor final class ActivityKitSource<Attributes: CarillonAttributes>: ActivitySource {
+        var attributesType: String { String(describing: Attributes.self) }
+
+        var activities: [ActivitySnapshot] {
+            Activity<Attributes>.activities.map {
+                ActivitySnapshot(
+                    id: $0.id, card: $0.attributes.carillon, state: Self.state($0.activityState),
+                    token: $0.pushToken?.hexadecimal)
+            }
+        }
+
+        var startToken: String? {
+            guard #available(iOS 17.2, *) else { return nil }
+            return Activity<Attributes>.pushToStartToken?.hexadecimal
+        }
+
+        func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void) {
+            Task.detached {
+                for await _ in Activity<Attributes>.activityUpdates { await newActivity() }
+            }
+            Task.detached {
+                guard #available(iOS 17.2, *) else { return }
+                for await token in Activity<Attributes>.pushToStartTokenUpdates { await startToken(token.hexadecimal) }
+            }
+        }
+
+        func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void) {
+            let tokens = Task.detached {
+                guard let activity = Self.activity(id) else { return }
+                var updates = activity.pushTokenUpdates.makeAsyncIterator()
+                if let token = activity.pushToken { await handler(.token(token.hexadecimal)) }
+                while let token = await updates.next() { await handler(.token(token.hexadecimal)) }
+            }
+            Task.detached {
+                defer { tokens.cancel() }
+                guard let activity = Self.activity(id) else { return }
+                for await state in activity.activityStateUpdates {
+                    await handler(.state(Self.state(state)))
+                    if state == .dismissed { break }
+                }
+            }
+        }
+
+        func remove(activity id: String) async { await Self.end(id) }
+
+        private nonisolated static func end(_ id: String) async {
+            await activity(id)?.end(nil, dismissalPolicy: .immediate)
+        }
+
+        private nonisolated static func activity(_ id: String) -> Activity<Attributes>? {
+            Activity<Attributes>.activities.first { $0.id == id }
+        }
+
+        private nonisolated static func state(_ state: ActivityState) -> ActivitySnapshot.State {
+            switch state {
+            case .ended: .ended
+            case .dismissed: .dismissed
+            default: .running
+            }
+        }
+    }
+#endif

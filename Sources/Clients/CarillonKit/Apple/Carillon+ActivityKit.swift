@@ -1,0 +1,65 @@
+#if canImport(ActivityKit) && !os(macOS) && !targetEnvironment(macCatalyst)
+    public import ActivityKit
+    public import Foundation
+
+    /// Attributes that say which Carillon activity they belong to.
+    public protocol CarillonAttributes: ActivityAttributes, SendableMetatype {
+        /// Declare it as a stored property and leave it nil. The server or the kit sets it.
+        var carillon: CarillonCard? { get set }
+    }
+
+    extension CarillonAttributes {
+        @MainActor fileprivate static var source: any ActivitySource { ActivityKitSource<Self>() }
+    }
+
+    extension Carillon {
+        /// Connects to Carillon's phone listener. `token` fetches a JWT for the given device ID from your backend.
+        public convenience init(
+            url: URL, app: String, token: @escaping @Sendable (_ device: String) async throws -> String
+        ) {
+            let connection = DirectConnection(url: url, app: app, token: token)
+            self.init(relay: { try await connection.send($0) })
+        }
+
+        /// Sends every request through your backend. If `relay` throws, the request is retried.
+        public convenience init(relay: @escaping @Sendable (CarillonRequest) async throws -> CarillonResponse) {
+            self.init(phone: SystemPhone(), file: SystemPhone.prepareStateFile(), transport: relay)
+            onError = { SystemPhone.log($0) }
+        }
+
+        /// Begins observing activities. Call it once, in `didFinishLaunching`, with all attributes types.
+        public func launch(_ types: any CarillonAttributes.Type...) {
+            launch(sources: types.map { $0.source })
+        }
+
+        /// Starts a card and registers its update token. Does nothing if the activity already has a running card.
+        public func start<Attributes: CarillonAttributes>(
+            _ attributes: Attributes, state: Attributes.ContentState, activity: String, instance: Int? = nil,
+            staleDate: Date? = nil
+        ) throws {
+            let card = CarillonCard(activity: activity, instance: instance, generation: 0, channel: false)
+            try start(card, attributes, ActivityContent(state: state, staleDate: staleDate), .token)
+        }
+
+        /// Looks up a channel by name and starts a card on it. Does nothing if it already has a running card.
+        @available(iOS 18, *)
+        public func start<Attributes: CarillonAttributes>(
+            _ attributes: Attributes, state: Attributes.ContentState, channel: String, staleDate: Date? = nil
+        ) async throws {
+            let id = try await channelID(of: channel)
+            let card = CarillonCard(activity: channel, instance: nil, generation: 0, channel: true)
+            try start(card, attributes, ActivityContent(state: state, staleDate: staleDate), .channel(id))
+        }
+
+        private func start<Attributes: CarillonAttributes>(
+            _ card: CarillonCard, _ attributes: Attributes, _ content: ActivityContent<Attributes.ContentState>,
+            _ pushType: PushType
+        ) throws {
+            var attributes = attributes
+            attributes.carillon = card
+            try start(card, type: Attributes.source.attributesType) {
+                _ = try Activity.request(attributes: attributes, content: content, pushType: pushType)
+            }
+        }
+    }
+#endif

@@ -1,0 +1,77 @@
+#if canImport(ActivityKit) && !os(macOS) && !targetEnvironment(macCatalyst)
+    import ActivityKit
+    import Foundation
+
+    /// The real phone. It avoids UIKit, because the widget extension links this library too.
+    @MainActor final class SystemPhone: Phone {
+        private let authorization: ActivityAuthorizationInfo = ActivityAuthorizationInfo()
+        private let environment: PushEnvironment
+
+        init() {
+            #if targetEnvironment(simulator)
+                environment = .sandbox
+            #else
+                let profile = Bundle.main.url(forResource: "embedded", withExtension: "mobileprovision")
+                environment = PushEnvironment(provisioningProfile: profile.flatMap { try? Data(contentsOf: $0) })
+            #endif
+        }
+
+        var now: Date { Date() }
+
+        var settings: PhoneSettings {
+            let version = ProcessInfo.processInfo.operatingSystemVersion
+            return PhoneSettings(
+                osVersion: "\(version.majorVersion).\(version.minorVersion).\(version.patchVersion)",
+                language: Locale.preferredLanguages.first, environment: environment,
+                activitiesEnabled: authorization.areActivitiesEnabled,
+                frequentUpdates: authorization.frequentPushesEnabled)
+        }
+
+        func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void) {
+            let name = Notification.Name("UIApplicationWillEnterForegroundNotification")
+            _ = NotificationCenter.default.addObserver(forName: name, object: nil, queue: nil) { _ in
+                Task { await foreground() }
+            }
+            Task.detached {
+                let authorization = ActivityAuthorizationInfo()
+                for await _ in authorization.activityEnablementUpdates { await settings() }
+            }
+            Task.detached {
+                let authorization = ActivityAuthorizationInfo()
+                for await _ in authorization.frequentPushEnablementUpdates { await settings() }
+            }
+        }
+
+        func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void) {
+            Task {
+                try? await Task.sleep(for: .seconds(seconds))
+                action()
+            }
+        }
+
+        func beginBackgroundTask() -> @MainActor () -> Void {
+            // The task lasts until its block returns. On expiry, iOS calls the block again on another thread.
+            let finished = DispatchSemaphore(value: 0)
+            ProcessInfo.processInfo.performExpiringActivity(withReason: "CarillonKit") { @Sendable isExpired in
+                if isExpired { finished.signal() } else { finished.wait() }
+            }
+            return { finished.signal() }
+        }
+
+        /// The directory is excluded from backups, so that a restored phone gets a device ID of its own.
+        static func prepareStateFile() -> URL {
+            var directory = URL.applicationSupportDirectory.appendingPathComponent("CarillonKit")
+            var values = URLResourceValues()
+            values.isExcludedFromBackup = true
+            do {
+                try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+                try directory.setResourceValues(values)
+            } catch {
+                log(error)
+            }
+            return directory.appendingPathComponent("state.json")
+        }
+
+        static func log(_ error: any Error) { NSLog("CarillonKit: %@", String(describing: error)) }
+    }
+#endif

@@ -1,0 +1,48 @@
+import Foundation
+
+/// What the kit needs from the operating system, apart from activities.
+@MainActor protocol Phone: AnyObject {
+    var settings: PhoneSettings { get }
+    var now: Date { get }
+    func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void)
+    func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void)
+    /// Delays the app's suspension until the result is called.
+    func beginBackgroundTask() -> @MainActor () -> Void
+}
+
+/// ActivityKit for one attributes type. The streams may skip values that the properties have, and the reverse.
+@MainActor protocol ActivitySource: AnyObject {
+    var attributesType: String { get }
+    var activities: [ActivitySnapshot] { get }
+    var startToken: String? { get }
+    func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void)
+    func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void)
+    /// Ends an activity with immediate dismissal.
+    func remove(activity id: String) async
+}
+
+struct PhoneSettings {
+    let osVersion: String
+    let language: String?
+    let environment: PushEnvironment
+    let activitiesEnabled: Bool
+    let frequentUpdates: Bool
+}
+
+struct ActivitySnapshot {
+    enum State { case running, ended, dismissed }
+
+    let id: String
+    let card: CarillonCard?
+    let state: State
+    let token: String?
+}
+
+enum ActivityChange {
+    case token(String)
+    case state(ActivitySnapshot.State)
+}
+
+extension Data {
+    var hexadecimal: String { map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
+}

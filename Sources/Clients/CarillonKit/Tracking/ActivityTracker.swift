@@ -1,0 +1,92 @@
+import Foundation
+
+/// Copies ActivityKit's cards and tokens into the store, and ends the cards that the ledger marks for removal.
+@MainActor final class ActivityTracker {
+    private let sources: [any ActivitySource]
+    private let phone: any Phone
+    private let store: Store
+    private let onChange: @MainActor () -> Void
+    private let onError: @MainActor (any Error) -> Void
+    private var observed: Set<String> = []
+    private var removals: [String: Task<Void, Never>] = [:]
+
+    init(
+        sources: [any ActivitySource], phone: any Phone, store: Store, onChange: @escaping @MainActor () -> Void,
+        onError: @escaping @MainActor (any Error) -> Void
+    ) {
+        (self.sources, self.phone, self.store) = (sources, phone, store)
+        self.onChange = onChange
+        self.onError = onError
+        store.state.startTokens = store.state.startTokens.filter { tracks($0.key) }
+        for source in sources {
+            source.observe(newActivity: onChange) { [type = source.attributesType] token in
+                store.state.startTokens[type] = token
+                onChange()
+            }
+        }
+    }
+
+    func tracks(_ attributesType: String) -> Bool { sources.contains { $0.attributesType == attributesType } }
+
+    /// Reads the properties, which override what the streams have yielded.
+    func read() {
+        var states: [String: ActivitySnapshot.State] = [:]
+        for source in sources {
+            if let token = source.startToken { store.state.startTokens[source.attributesType] = token }
+            for activity in source.activities {
+                let isNew = observed.insert(activity.id).inserted
+                if isNew { observe(activity, in: source) }
+                // A dismissal is left to the stream, which may still hold the end that came before it.
+                guard let card = activity.card, isNew || activity.state != .dismissed else { continue }
+                store.state.cards.add(activity, card: card, now: phone.now)
+                if let token = activity.token { store.state.cards.setToken(token, of: activity.id) }
+                states[activity.id] = activity.state
+            }
+        }
+        for entry in store.state.cards.entries { apply(.state(states[entry.id] ?? .running), to: entry.id) }
+    }
+
+    /// Finds cards that disappeared unobserved. Call it only when the streams have nothing left to deliver.
+    func reconcile() {
+        read()
+        let shown = sources.flatMap { $0.activities }.filter { $0.state != .dismissed }.map(\.id)
+        store.state.cards.reconcile(shown: Set(shown), now: phone.now)
+    }
+
+    func beginRemovals() {
+        let marked = Set(store.state.cards.entries.filter(\.mustRemove).map(\.id))
+        for source in sources {
+            for id in source.activities.map(\.id) where marked.contains(id) && removals[id] == nil {
+                removals[id] = Task { await source.remove(activity: id) }
+            }
+        }
+        removals = removals.filter { marked.contains($0.key) }
+    }
+
+    func finishRemovals() async {
+        for removal in removals.values { await removal.value }
+    }
+
+    private func observe(_ activity: ActivitySnapshot, in source: any ActivitySource) {
+        guard activity.card != nil else {
+            let advice = "Set `identify_cards = true` on the server, and start local activities with `Carillon.start`."
+            onError(CarillonError("A \(source.attributesType) activity has no `carillon` attribute. \(advice)"))
+            return
+        }
+        source.observe(activity: activity.id) { [weak self] change in
+            self?.apply(change, to: activity.id)
+            self?.onChange()
+        }
+    }
+
+    private func apply(_ change: ActivityChange, to id: String) {
+        switch change {
+        case .token(let token): store.state.cards.setToken(token, of: id)
+        case .state(.running): break
+        case .state(.ended): store.state.cards.stop(id, as: .ended, now: phone.now)
+        case .state(.dismissed):
+            // Turning Live Activities off removes every card, which says nothing about this one.
+            store.state.cards.stop(id, as: phone.settings.activitiesEnabled ? .dismissed : .ended, now: phone.now)
+        }
+    }
+}

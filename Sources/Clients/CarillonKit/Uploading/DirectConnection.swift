@@ -1,0 +1,46 @@
+import Foundation
+
+#if canImport(FoundationNetworking)
+    import FoundationNetworking
+#endif
+
+/// Sends requests to the phone listener with a JWT, which is kept in memory until the server refuses it.
+@MainActor final class DirectConnection {
+    private let base: String
+    private let fetchToken: @MainActor (String) async throws -> String
+    private let session: URLSession = URLSession(configuration: .ephemeral)
+    private var cached: (user: String, token: String)?
+
+    init(url: URL, app: String, token: @escaping @MainActor (String) async throws -> String) {
+        base = url.absoluteString + (url.absoluteString.hasSuffix("/") ? "" : "/") + "v1/apps/\(app.pathSegment)/"
+        fetchToken = token
+    }
+
+    func send(_ request: CarillonRequest) async throws -> CarillonResponse {
+        if let cached, cached.user == request.user {
+            let response = try await send(request, token: cached.token)
+            // A new JWT may also permit more, such as an order that was placed after the last one was signed.
+            guard response.status == 401 || response.status == 403 else { return response }
+        }
+        cached = nil
+        let token = try await fetchToken(request.device).trimmingCharacters(in: .whitespacesAndNewlines)
+        guard !token.isEmpty, token.utf8.allSatisfy({ (33...126).contains($0) }) else {
+            throw CarillonError("The `token` closure returned text that is not a JWT. Check your backend's response.")
+        }
+        cached = (request.user, token)
+        return try await send(request, token: token)
+    }
+
+    private func send(_ request: CarillonRequest, token: String) async throws -> CarillonResponse {
+        guard let url = URL(string: base + request.path) else { throw URLError(.badURL) }
+        var message = URLRequest(url: url, cachePolicy: .reloadIgnoringLocalCacheData, timeoutInterval: 15)
+        message.httpMethod = request.method
+        message.httpBody = request.body
+        message.setValue("Bearer \(token)", forHTTPHeaderField: "Authorization")
+        if request.body != nil { message.setValue("application/json", forHTTPHeaderField: "Content-Type") }
+        let (body, response) = try await session.data(for: message)
+        guard let response = response as? HTTPURLResponse else { throw URLError(.badServerResponse) }
+        let retryAfter = response.value(forHTTPHeaderField: "Retry-After").flatMap { TimeInterval($0) }
+        return CarillonResponse(status: response.statusCode, body: body, retryAfter: retryAfter)
+    }
+}

@@ -1,0 +1,90 @@
+import Foundation
+
+/// One POST to the server. A newer report with the same subject makes it obsolete.
+struct Report: Codable, Equatable {
+    struct Card: Codable, Equatable {
+        let activity: String
+        let instance: Int?
+        let generation: Int
+    }
+
+    /// The fields of all routes; those that are nil are not sent.
+    struct Body: Codable, Equatable {
+        var user, device, osVersion, language: String?
+        var activitiesEnabled, frequentUpdates, end: Bool?
+        var startToken, attributesType, ordinaryToken, token, reason: String?
+        var environment: PushEnvironment?
+        var instance, generation: Int?
+        var addTopics, removeTopics: [String]?
+        var cards: [Card]?
+    }
+
+    let subject: String
+    var path: String = "devices"
+    let body: Body
+
+    /// Set only in a sign-out. All other reports are sent for the current user.
+    var formerUser: String? { body.user }
+
+    static func profile(_ settings: PhoneSettings) -> Report {
+        let body = Body(
+            osVersion: settings.osVersion, language: settings.language, activitiesEnabled: settings.activitiesEnabled,
+            frequentUpdates: settings.frequentUpdates)
+        return Report(subject: "profile", body: body)
+    }
+
+    static func startToken(_ token: String, type: String, in environment: PushEnvironment) -> Report {
+        Report(subject: "start/\(type)", body: Body(startToken: token, attributesType: type, environment: environment))
+    }
+
+    static func notificationToken(_ token: String, in environment: PushEnvironment) -> Report {
+        Report(subject: "notifications", body: Body(ordinaryToken: token, environment: environment))
+    }
+
+    static func topic(_ name: String, isFollowed: Bool) -> Report {
+        Report(subject: "topic/\(name)", body: isFollowed ? Body(addTopics: [name]) : Body(removeTopics: [name]))
+    }
+
+    static func cards(_ cards: [CarillonCard]) -> Report {
+        let list = cards.map { Card(activity: $0.activity, instance: $0.instance, generation: $0.generation) }
+        return Report(subject: "cards", body: Body(cards: list))
+    }
+
+    static func signOut(_ user: String) -> Report {
+        Report(subject: "sign-out/\(user)", path: "devices/remove", body: Body(user: user, end: true))
+    }
+
+    static func subject(of card: CarillonCard) -> String { "activity/\(card.activity)" }
+
+    /// The registration of a running card's token or the removal of a stopped card, if there is one to send.
+    static func activity(_ entry: CardLedger.Entry, in environment: PushEnvironment) -> Report? {
+        let card = entry.card
+        guard card.isKnownToServer else { return nil }
+        var path = "activities/\(card.activity.pathSegment)/tokens"
+        var body = Body(instance: card.instance, generation: card.generation)
+        if entry.status == .running {
+            guard !card.channel, let token = entry.token else { return nil }
+            (body.token, body.environment) = (token, environment)
+        } else {
+            path += "/remove"
+            body.reason = entry.status == .dismissed ? "dismissed" : "ended"
+        }
+        return Report(subject: subject(of: card), path: path, body: body)
+    }
+
+    func request(user: String, device: String) throws -> CarillonRequest {
+        var body = body
+        (body.user, body.device) = (user.isEmpty ? nil : user, device)
+        let encoder = JSONEncoder()
+        encoder.keyEncodingStrategy = .convertToSnakeCase
+        return CarillonRequest(method: "POST", path: path, body: try encoder.encode(body), user: user, device: device)
+    }
+}
+
+extension String {
+    var pathSegment: String {
+        let plain = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8
+        return utf8.map { plain.contains($0) ? String(UnicodeScalar($0)) : "%" + Data([$0]).hexadecimal.uppercased() }
+            .joined()
+    }
+}

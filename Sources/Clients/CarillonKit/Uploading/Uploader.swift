@@ -1,0 +1,75 @@
+import Foundation
+
+/// Sends the outbox one report at a time, so that an old token cannot overtake a new one, and retries with backoff.
+@MainActor final class Uploader {
+    private static let delayMax: TimeInterval = 300
+    private let transport: Transport
+    private let phone: any Phone
+    private let store: Store
+    private let refresh: @MainActor () -> Void
+    private let onError: @MainActor (any Error) -> Void
+    private var task: Task<Void, Never>?
+    private var backoff: TimeInterval = 1
+    private var latestRetry: Int = 0
+    private var isThrottled: Bool = false
+
+    /// `refresh` brings the outbox up to date and saves it. It is called before and after each request.
+    init(
+        transport: @escaping Transport, phone: any Phone, store: Store, refresh: @escaping @MainActor () -> Void,
+        onError: @escaping @MainActor (any Error) -> Void
+    ) {
+        (self.phone, self.store) = (phone, store)
+        self.transport = transport
+        self.refresh = refresh
+        self.onError = onError
+    }
+
+    /// Sends at once, even during a backoff, because the app may soon be suspended. Only `Retry-After` defers it.
+    func begin() {
+        guard task == nil, !isThrottled else { return }
+        task = Task {
+            repeat { refresh() } while await sendNext()
+            task = nil
+        }
+    }
+
+    /// Waits until the outbox is empty or a request has failed.
+    func finish() async { await task?.value }
+
+    private func sendNext() async -> Bool {
+        guard let entry = store.state.outbox.pending.first, let user = entry.report.formerUser ?? store.state.user
+        else { return false }
+        var response: CarillonResponse?
+        do {
+            let request = try entry.report.request(user: user, device: store.state.device)
+            response = try await transport(request)
+            try response?.check(request)
+            store.state.outbox.settle(entry.id, isAccepted: true, now: phone.now)
+            backoff = 1
+        } catch {
+            onError(error)
+            // The app has no credentials for a former user. Registering the start token again signs that user out.
+            let isObsolete = user != (store.state.user ?? user)
+            guard isObsolete || response?.isPermanentFailure == true else {
+                // One unavailable activity must not hold up everything else.
+                if response != nil, entry.report.body.token != nil { store.state.outbox.moveToEnd(entry.id) }
+                scheduleRetry(notBefore: response?.retryAfter)
+                return false
+            }
+            store.state.outbox.settle(entry.id, isAccepted: false, now: phone.now)
+        }
+        return true
+    }
+
+    private func scheduleRetry(notBefore retryAfter: TimeInterval?) {
+        let delay = min(Self.delayMax, max(backoff, retryAfter ?? 0)) * .random(in: 1...1.5)
+        backoff = min(Self.delayMax, backoff * 2)
+        isThrottled = retryAfter != nil
+        latestRetry += 1
+        phone.after(delay) { [weak self, retry = latestRetry] in
+            guard let self, retry == latestRetry else { return }
+            isThrottled = false
+            begin()
+        }
+    }
+}

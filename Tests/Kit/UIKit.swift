@@ -1,0 +1,15 @@
+// Our own declarations of the UIKit signatures that the guides use, for type checking on Linux.
+// swift-format-ignore-file
+@_exported import Foundation
+@_exported import FoundationNetworking
+
+@MainActor public class UIApplication {
+    public struct LaunchOptionsKey: Hashable {}
+}
+
+@MainActor public protocol UIApplicationDelegate: NSObjectProtocol {
+    func application(
+        _ application: UIApplication,
+        didFinishLaunchingWithOptions launchOptions: [UIApplication.LaunchOptionsKey: Any]?
+    ) -> Bool
+}

@@ -1,0 +1,75 @@
+"""Type-checks CarillonKit's ActivityKit adapter and the app code in the docs against the declarations in this folder.
+
+It also checks that each guide's app needs at most 15 lines beside its types, and that iOS apps can use the package.
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+HERE: Path = Path(__file__).resolve().parent
+ROOT: Path = HERE.parents[1]
+OUTPUT: Path = ROOT / ".build/kit"
+GUIDES: list[str] = ["Guides/Sports.md", "Guides/Delivery.md", "Guides/Flight.md"]
+OTHER_PAGES: list[str] = ["Kit.md", "Guides/Home.md"]
+APP_LINES_MAX: int = 15
+FEATURES: list[str] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
+
+
+def compile_module(name: str, files: list[Path], features: list[str]) -> None:
+    """Compiles as far as SIL, because -typecheck alone does not report data races."""
+    command = [
+        "swiftc", "-module-name", name, "-swift-version", "6", "-warnings-as-errors", "-parse-as-library", "-wmo",
+        "-I", OUTPUT, "-emit-module", "-no-emit-module-separately-wmo", "-o", OUTPUT / f"{name}.swiftmodule", *files,
+    ]
+    for feature in features:
+        command += ["-enable-upcoming-feature", feature]
+    if subprocess.run(command, check=False).returncode:
+        sys.exit(f"kit: {name} does not compile")
+
+
+def count_app_lines(block: str) -> int:
+    """Counts the lines that are not blank. Attributes types are free, with their imports if the block has no more."""
+    rest, types = re.subn(r"^struct \w+: ActivityAttributes\b.*?^}\n", "", block, flags=re.M | re.S)
+    lines = [line for line in rest.splitlines() if line.strip()]
+    return 0 if types and all(line.startswith("import ") for line in lines) else len(lines)
+
+
+def check_page(page: str) -> None:
+    text = (ROOT / "Docs" / page).read_text()
+    blocks = re.findall(r"^(?:```swift|cat >\w+\.swift <<'END')\n(.*?)^(?:```|END)\n", text, re.M | re.S)
+    source = OUTPUT / f"{Path(page).stem}App.swift"
+    source.write_text("\n".join(blocks))
+    compile_module(source.stem, [source], [])
+    lines = sum(map(count_app_lines, blocks))
+    print(f"kit: Docs/{page}: {lines} lines of app code")
+    if page in GUIDES and not 0 < lines <= APP_LINES_MAX:
+        sys.exit(f"kit: a guide must have 1 to {APP_LINES_MAX} lines of app code")
+
+
+def check_manifest() -> None:
+    variables = {key: value for key, value in os.environ.items() if not key.startswith("CARILLON_")}
+    command = ["swift", "package", "--scratch-path", OUTPUT / "package", "dump-package"]
+    text = subprocess.check_output(command, cwd=ROOT, env=variables, text=True)
+    package = json.loads(text)
+    kit = next(target for target in package["targets"] if target["name"] == "CarillonKit")
+    platforms = {platform["platformName"]: platform["version"] for platform in package["platforms"]}
+    if platforms.get("ios") != "16.2" or kit["dependencies"] or "unsafeFlags" in text:
+        sys.exit("kit: Package.swift must support iOS 16.2, have no unsafe flags and give CarillonKit no dependencies")
+
+
+def main() -> None:
+    OUTPUT.mkdir(parents=True, exist_ok=True)
+    check_manifest()
+    for framework in ["ActivityKit", "UIKit"]:
+        compile_module(framework, [HERE / f"{framework}.swift"], [])
+    compile_module("CarillonKit", sorted((ROOT / "Sources/Clients/CarillonKit").rglob("*.swift")), FEATURES)
+    for page in OTHER_PAGES + GUIDES:
+        check_page(page)
+
+
+if __name__ == "__main__":
+    main()
