@@ -33,6 +33,7 @@ enum ControlCommand {
         var online: Bool
         var schema: String?
         var way: Way
+        var profile: ProfileChange
     }
 
     case state(channel: String?, limit: Int)
@@ -48,6 +49,7 @@ enum ControlCommand {
     case addKey(ProviderKey)
     case tokens(bundleID: String?)
     case wait(Condition, timeoutMilliseconds: Int64)
+    case phone(PhoneCommand)
     case resetCounters
     case stop
 
@@ -83,7 +85,7 @@ enum ControlCommand {
                 timeoutMilliseconds: Int64(try members.count("timeout_ms", default: 10_000)))
         case "reset-counters": self = .resetCounters
         case "stop": self = .stop
-        case let other: throw Fault(.simulatorCommand, "unknown command '\(other.prefix(40))'", at: "command")
+        case let other: self = .phone(try PhoneCommand(other, members))
         }
     }
 
@@ -108,7 +110,8 @@ enum ControlCommand {
         }
         return DeviceOrder(
             count: try members.count("count"), bundleID: try members.string("app"),
-            online: value["online"]?.bool ?? true, schema: value["schema"]?.string, way: way)
+            online: value["online"]?.bool ?? true, schema: value["schema"]?.string, way: way,
+            profile: try ProfileChange(members))
     }
 
     private static func selection(_ members: ControlMembers, online: Bool) throws(Fault) -> Selection {

@@ -33,7 +33,8 @@ enum ControlReport {
             ("ignored_too_old", counters.ignoredTooOld), ("missed_offline", counters.missedOffline),
             ("stored_overwritten", counters.storedOverwritten), ("stored_expired", counters.storedExpired),
             ("lost", counters.lost), ("starts_dropped", counters.startsDropped), ("started", counters.started),
-            ("go_aways", counters.goAways),
+            ("go_aways", counters.goAways), ("over_budget", counters.overBudget),
+            ("to_replaced_tokens", counters.toReplacedTokens),
         ]
         let reasons = counters.refused.map { Member($0.key.rawValue, .integer(Int64($0.value))) }
         return numbers.map { Member($0.0, .integer(Int64($0.1))) } + [
@@ -81,12 +82,39 @@ enum ControlReport {
         ]
     }
 
-    static func device(_ index: Int, _ device: Device, _ activities: [ActivityReport]) -> [Member] {
-        [
+    static func device(_ index: Int, _ device: Device, in world: SimulatedAPNs, now: Int64) -> [Member] {
+        let activities = device.activities.compactMap { world.report(ofActivity: $0) }
+        let coverage = world.coverage(of: device)
+        return [
             Member("device", .integer(Int64(index))), Member("online", .bool(device.isOnline)),
             Member("banners", .integer(Int64(device.banners))),
-            Member("activities", .array(activities.map { .object(activity($0)) })),
+            Member("ios", .count(device.profile.ios)),
+            Member("activities_enabled", .bool(device.profile.activitiesEnabled)),
+            Member("frequent_updates", .bool(device.profile.frequentUpdates)),
+            number("covered_ms", coverage.coveredMilliseconds), number("gap_ms", coverage.gapMilliseconds),
+            Member("activities", .array(activities.map { .object(card($0, now: now)) })),
         ]
+    }
+
+    private static func card(_ report: ActivityReport, now: Int64) -> [Member] {
+        let end = report.lifetime.end(by: now)
+        let details: [Member] = [
+            text("status", report.lifetime.status(at: now).rawValue), text("token", report.token),
+            text("attributes_type", report.attributes?.type),
+            Member("attributes", state(report.attributes?.json ?? [])),
+            number("started_at_ms", report.lifetime.startedAt), number("stale_at_ms", report.lifetime.staleAt),
+            text("ended_by", end?.cause.rawValue), number("ended_at_ms", end?.at),
+            number("dismissal_at_ms", end?.dismissalAt),
+        ]
+        return activity(report) + details
+    }
+
+    static func text(_ name: String, _ value: String?) -> Member {
+        Member(name, value.map { .string($0) } ?? .null)
+    }
+
+    private static func number(_ name: String, _ value: Int64?) -> Member {
+        Member(name, value.map { .integer($0) } ?? .null)
     }
 
     private static func activity(_ report: ActivityReport) -> [Member] {

@@ -11,6 +11,12 @@ public enum CountRule: String, Sendable, Hashable, CaseIterable {
     case manageBurst = "manage_burst"
     case idle = "idle_ms"
     case errorsMax = "errors_max"
+    case timeScale = "time_scale"
+    case lowPriorityDelaySeconds = "low_priority_delay_s"
+    case updateBudget = "update_budget"
+    case reducedUpdateBudget = "reduced_update_budget"
+    case startBudget = "start_budget"
+    case budgetPeriodSeconds = "budget_period_s"
 
     func value(in rules: Rules) -> Int {
         switch self {
@@ -22,6 +28,12 @@ public enum CountRule: String, Sendable, Hashable, CaseIterable {
         case .manageBurst: rules.manageBurst ?? 0
         case .idle: Int(rules.idleMilliseconds ?? 0)
         case .errorsMax: rules.errorsMax ?? 0
+        case .timeScale: rules.phones.timeScale
+        case .lowPriorityDelaySeconds: rules.phones.lowPriorityDelaySeconds
+        case .updateBudget: rules.phones.updateBudget
+        case .reducedUpdateBudget: rules.phones.reducedUpdateBudget
+        case .startBudget: rules.phones.startBudget
+        case .budgetPeriodSeconds: rules.phones.budgetPeriodSeconds
         }
     }
 
@@ -36,6 +48,12 @@ public enum CountRule: String, Sendable, Hashable, CaseIterable {
         case .manageBurst: rules.manageBurst = positive
         case .idle: rules.idleMilliseconds = positive.map(Int64.init)
         case .errorsMax: rules.errorsMax = positive
+        case .timeScale: rules.phones.timeScale = count
+        case .lowPriorityDelaySeconds: rules.phones.lowPriorityDelaySeconds = count
+        case .updateBudget: rules.phones.updateBudget = count
+        case .reducedUpdateBudget: rules.phones.reducedUpdateBudget = count
+        case .startBudget: rules.phones.startBudget = count
+        case .budgetPeriodSeconds: rules.phones.budgetPeriodSeconds = count
         }
     }
 }
@@ -50,6 +68,8 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
     case refusesUnreadableBodies = "refuses_unreadable_bodies"
     case endedTokensAreUnregistered = "ended_tokens_are_unregistered"
     case lateJoinersGetStoredMessage = "late_joiners_get_stored_message"
+    case realisticPhones = "realistic_phones"
+    case quietStartsAlert = "quiet_starts_alert"
 
     private var path: WritableKeyPath<Rules, Bool> {
         switch self {
@@ -61,6 +81,8 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
         case .refusesUnreadableBodies: \.readings.refusesUnreadableBodies
         case .endedTokensAreUnregistered: \.readings.endedTokensAreUnregistered
         case .lateJoinersGetStoredMessage: \.readings.lateJoinersGetStoredMessage
+        case .realisticPhones: \.phones.isRealistic
+        case .quietStartsAlert: \.phones.quietStartsAlert
         }
     }
 

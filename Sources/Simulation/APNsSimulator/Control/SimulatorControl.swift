@@ -79,13 +79,14 @@ public final class SimulatorControl {
     /// Adds devices. Returns their indices and, if `way` creates tokens, one token per device in the same order.
     @discardableResult
     public func addDevices(
-        _ count: Int, app bundleID: String, _ way: Way, online: Bool = true, schema: String? = nil
+        _ count: Int, app bundleID: String, _ way: Way, online: Bool = true, schema: String? = nil, ios: Int? = nil
     ) throws(Fault) -> (devices: Range<Int>, tokens: [String]) {
         var members: [JSONValue.Member] = [
             JSONValue.Member("count", .integer(Int64(count))), JSONValue.Member("app", .string(bundleID)),
             JSONValue.Member("online", .bool(online)),
         ]
         if let schema { members.append(JSONValue.Member("schema", .string(schema))) }
+        if let ios { members.append(JSONValue.Member("ios", .count(ios))) }
         let answer = try send("add-devices", members + Self.members(of: way))
         let first = Int(answer["first"]?.integer ?? 0)
         return (

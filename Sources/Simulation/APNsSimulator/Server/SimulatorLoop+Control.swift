@@ -21,9 +21,11 @@ extension SimulatorLoop {
     /// Carries out the commands that a client has sent, until one has to wait.
     private func executeLines(_ number: UInt64) {
         while let line = control?.nextLine(number) {
+            let now = Clock.wallMilliseconds()
+            world.advance(toMilliseconds: now, into: &effects)
             let answer: JSONValue?
             do throws(Fault) {
-                answer = try execute(try ControlCommand(line), from: number)
+                answer = try execute(try ControlCommand(line), from: number, now: now)
             } catch { answer = .failure(error) }
             guard let answer else { continue }
             guard control?.answer(number, answer) == true else { return dropControl(number) }
@@ -48,6 +50,8 @@ extension SimulatorLoop {
     /// Answers the waiting clients whose condition is met or whose time is up.
     func settleWaits(_ boot: Int64) {
         guard let control, control.hasWaits else { return }
+        // A card reaches its time limit without any event.
+        if world.rules.phones.isRealistic { isChanged = true }
         for number in control.clients.keys.sorted() {
             guard let wait = control.clients[number]?.wait, isChanged || wait.until <= boot else { continue }
             let state = world.state(of: wait.condition)
@@ -70,12 +74,12 @@ extension SimulatorLoop {
     // MARK: - Commands
 
     /// Carries out a command; nil when its answer comes later.
-    private func execute(_ command: ControlCommand, from number: UInt64) throws(Fault) -> JSONValue? {
-        let now = Clock.wallMilliseconds()
+    private func execute(_ command: ControlCommand, from number: UInt64, now: Int64) throws(Fault) -> JSONValue? {
         isChanged = true
         switch command {
         case .state(let channel, let limit): return .success(try state(channel, limit))
-        case .device(let lookup): return .success(try device(lookup))
+        case .device(let lookup): return .success(try device(lookup, now))
+        case .phone(let action): return .success(try phone(action, now))
         case .addDevices(let order): return .success(try addDevices(order, now))
         case .createChannel(let bundle, let policy):
             let id = try population { () throws(PopulationFault) in
@@ -156,7 +160,11 @@ extension SimulatorLoop {
         return ControlReport.channel(report)
     }
 
-    private func device(_ lookup: ControlCommand.Lookup) throws(Fault) -> [JSONValue.Member] {
+    private func phone(_ command: PhoneCommand, _ now: Int64) throws(Fault) -> [JSONValue.Member] {
+        do throws(PopulationFault) { return try command.run(in: &world, now: now) } catch { throw fault(error, "") }
+    }
+
+    private func device(_ lookup: ControlCommand.Lookup, _ now: Int64) throws(Fault) -> [JSONValue.Member] {
         let index: Int
         switch lookup {
         case .device(let device): index = device
@@ -166,8 +174,7 @@ extension SimulatorLoop {
             index = report.device
         }
         guard let device = world.device(index) else { throw fault(.unknownDevice, "device") }
-        return ControlReport.device(
-            index, device, device.activities.compactMap { world.report(ofActivity: $0) })
+        return ControlReport.device(index, device, in: world, now: now)
     }
 
     private func addDevices(_ order: ControlCommand.DeviceOrder, _ now: Int64) throws(Fault) -> [JSONValue.Member] {
@@ -175,6 +182,7 @@ extension SimulatorLoop {
             var tokens: [JSONValue] = []
             let devices = try world.addDevices(order.count, online: order.online)
             for device in devices {
+                try order.profile.apply(to: device, in: &world, now: now)
                 switch order.way {
                 case .nothing, .newChannels: break
                 case .channel(let id):

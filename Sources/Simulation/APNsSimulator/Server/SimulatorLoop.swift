@@ -210,6 +210,8 @@ func fault(_ error: PopulationFault, _ place: String) -> Fault {
     case .unknownSchema: Fault(.simulatorUnknown, "no such schema", at: place)
     case .unknownDevice: Fault(.simulatorUnknown, "no such device", at: place)
     case .unknownToken: Fault(.simulatorUnknown, "no such token", at: place)
+    case .unknownActivity: Fault(.simulatorUnknown, "no such activity", at: place)
+    case .refused(let reason): Fault(.simulatorCommand, reason, at: place)
     case .full: Fault(.simulatorFull, at: place)
     }
 }

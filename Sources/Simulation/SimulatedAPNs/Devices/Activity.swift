@@ -27,11 +27,13 @@ public struct Activity: Sendable {
     /// App it belongs to.
     public let bundleID: String
     /// How messages reach it.
-    public let way: Way
+    public internal(set) var way: Way
     /// Schema its states decode by; nil: anything decodes.
     let schema: Int?
-    /// Whether an `end` was shown; nothing is shown after it.
-    public private(set) var hasEnded = false
+    /// Nil for an activity that was added without a start.
+    var attributes: CardAttributes?
+    /// Begins when the activity is put on its device.
+    var lifetime: CardLifetime = CardLifetime(startedAt: 0, rules: PhoneRules())
     /// The message it shows; nil until the first. After an `end` without content this is the state that stays.
     public private(set) var shown: Message?
     /// Stamp of the newest message shown.
@@ -66,6 +68,15 @@ public struct Activity: Sendable {
     /// The last states shown, oldest first, at most `Limits.historyPerActivity`.
     public var history: [Showing] { Array(recent[recentStart...] + recent[..<recentStart]) }
 
+    /// Nothing is shown after the end.
+    func hasEnded(by now: Int64) -> Bool { lifetime.end(by: now) != nil }
+
+    /// Shows the state that the app starts with, which has no timestamp.
+    mutating func beginLocally(_ message: Message) {
+        shown = message
+        shownAtMilliseconds = message.acceptedAtMilliseconds
+    }
+
     /// A message has reached the device.
     mutating func receive(
         _ message: Message, obeying reading: StampReading?, nowMilliseconds: Int64, counting counters: inout Counters
@@ -77,7 +88,7 @@ public struct Activity: Sendable {
             counters.unreadable += 1
             return
         }
-        guard !hasEnded else {
+        guard !hasEnded(by: nowMilliseconds) else {
             if event == .end { counters.endsAfterEnd += 1 } else { counters.updatesAfterEnd += 1 }
             return
         }
@@ -107,7 +118,11 @@ public struct Activity: Sendable {
         if hasState { shown = message }
         stampSeconds = stamp
         shownAtMilliseconds = now
-        hasEnded = event == .end
+        if event == .end {
+            lifetime.finish(.push, dismissalAt: message.timing.dismissalAt, now: now)
+        } else {
+            lifetime.refresh(staleAt: message.timing.staleAt, now: now)
+        }
         counters.shown += 1
         remember(Showing(stampSeconds: stamp, atMilliseconds: now, stateHash: message.stateHash, event: event))
         if let ring = message.ring { self.ring(ring, &counters) }

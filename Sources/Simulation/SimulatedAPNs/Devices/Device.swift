@@ -2,12 +2,15 @@
 public struct Device: Sendable {
     /// Whether messages reach it.
     public internal(set) var isOnline: Bool
-    /// The device's activities, as indices of the world; at most `Limits.activitiesPerDevice`.
+    /// The device's activities, as indices of the world, including dismissed ones.
     public internal(set) var activities: [Int] = []
     /// Alerts shown to an ordinary token.
     public internal(set) var banners = 0
     /// APNs keeps one device push per bundle ID (Docs/APNs.md section 6).
     var stored: [StoredPush] = []
+    package internal(set) var profile: PhoneProfile = PhoneProfile()
+    var updateBudget: Bucket = Bucket()
+    var startBudget: Bucket = Bucket()
 
     init(isOnline: Bool) { self.isOnline = isOnline }
 }
@@ -35,4 +38,6 @@ struct Delivery: Sendable {
     let message: Message
     /// What a start brings besides its content state.
     var start: StartOrder?
+    /// Whether the phone already has the message and only delays it, so that going offline does not lose it.
+    var isOnPhone: Bool = false
 }

@@ -20,6 +20,14 @@ public final class Message: Sendable {
     public let acceptedAtMilliseconds: Int64
     /// Whether the content state decodes, for each schema that the receivers use.
     let verdicts: [Verdict]
+    let timing: Timing
+
+    /// The priority and the dates of a message, in milliseconds since 1970.
+    struct Timing: Sendable {
+        var isLowPriority: Bool = false
+        var staleAt: Int64?
+        var dismissalAt: Int64?
+    }
 
     /// The result of decoding the content state with one schema.
     struct Verdict: Sendable {
@@ -31,7 +39,7 @@ public final class Message: Sendable {
 
     init(
         sequence: UInt64, event: EventKind?, stampSeconds: Int64?, state: [UInt8], ring: UInt64?, alert: [UInt8],
-        acceptedAtMilliseconds: Int64, verdicts: [Verdict]
+        acceptedAtMilliseconds: Int64, timing: Timing, verdicts: [Verdict]
     ) {
         self.sequence = sequence
         self.event = event
@@ -42,13 +50,14 @@ public final class Message: Sendable {
         self.alert = alert
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
         self.verdicts = verdicts
+        self.timing = timing
     }
 
     /// A copy of the message with the verdict of one more schema.
     func judged(by verdict: Verdict) -> Message {
         Message(
             sequence: sequence, event: event, stampSeconds: stampSeconds, state: state, ring: ring, alert: alert,
-            acceptedAtMilliseconds: acceptedAtMilliseconds, verdicts: verdicts + [verdict])
+            acceptedAtMilliseconds: acceptedAtMilliseconds, timing: timing, verdicts: verdicts + [verdict])
     }
 
     /// Whether a device would show the same after either of the two, whatever their stamps and alerts.

@@ -14,6 +14,8 @@ struct PayloadReading {
     var attributes: [UInt8] = []
     var attributesType: String?
     var inputChannel: String?
+    var timing: Message.Timing = Message.Timing()
+    private var hasSound: Bool = false
 
     /// Reads a body; nil when it is no JSON object with an `aps` object.
     init?(_ body: [UInt8]) {
@@ -50,7 +52,24 @@ struct PayloadReading {
             if member.kind.isString { attributesType = JSONText.string(bytes, member.value) }
         } else if member.isNamed("input-push-channel", in: bytes) {
             if member.kind.isString { inputChannel = JSONText.string(bytes, member.value) }
+        } else if member.isNamed("stale-date", in: bytes) {
+            timing.staleAt = Self.milliseconds(member, bytes)
+        } else if member.isNamed("dismissal-date", in: bytes) {
+            timing.dismissalAt = Self.milliseconds(member, bytes)
+        } else if member.isNamed("sound", in: bytes) {
+            hasSound = true
         }
+    }
+
+    private static func milliseconds(_ date: JSONMember, _ bytes: borrowing Span<UInt8>) -> Int64? {
+        guard date.kind.isNumber else { return nil }
+        return JSONText.double(bytes, date.value).flatMap(wholeSeconds).map { $0 * 1_000 }
+    }
+
+    /// Whether this is a start whose alert has an empty title, an empty body and no sound.
+    var isQuietStart: Bool {
+        guard event == .start, !hasSound, let fields = parsed(alert)?.object else { return false }
+        return fields.allSatisfy { $0.value.string == "" }
     }
 
     private static func isFlat(_ alert: [UInt8]) -> Bool {

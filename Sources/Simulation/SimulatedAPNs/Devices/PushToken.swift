@@ -22,6 +22,8 @@ struct PushToken: Sendable {
     let bundleID: String
     let kind: Kind
     var life = Life.active
+    /// Whether the phone has rotated this token. APNs still accepts pushes to it, but they reach nothing.
+    var isReplaced: Bool = false
     var bucket = Bucket()
     var newestStampSeconds: Int64?
     var accepted = 0

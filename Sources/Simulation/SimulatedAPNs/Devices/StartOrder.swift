@@ -12,4 +12,5 @@ struct StartOrder: Sendable {
     /// Schema of its attributes type; nil: the world has no schemas and takes anything.
     let schema: Int?
     let input: Input
+    let attributes: CardAttributes
 }

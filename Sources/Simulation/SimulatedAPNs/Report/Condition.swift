@@ -74,10 +74,8 @@ extension SimulatedAPNs {
         let activity = activities[index]
         switch demand {
         case .stampAtLeast(let seconds): return activity.stampSeconds.map { $0 >= seconds } ?? false
-        case .newestStamp:
-            guard let newest = newestStamp(for: index) else { return true }
-            return activity.stampSeconds == newest
-        case .ended: return activity.hasEnded
+        case .newestStamp: return isCurrent(index)
+        case .ended: return activity.hasEnded(by: clockMilliseconds)
         case .rings(let count): return activity.rings >= count
         case .field(let name, let value):
             guard let shown = activity.shown else { return false }

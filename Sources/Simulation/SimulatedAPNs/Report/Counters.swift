@@ -50,6 +50,10 @@ public struct Counters: Hashable, Sendable {
     public var startsDropped = 0
     /// Activities started by push.
     public var started = 0
+    /// Starts and priority-10 updates that a phone dropped because its budget was spent.
+    package var overBudget: Int = 0
+    /// Pushes to a token that the phone has rotated.
+    package var toReplacedTokens: Int = 0
     /// GOAWAY frames sent.
     public var goAways = 0
 

@@ -37,14 +37,19 @@ extension SimulatedAPNs {
         guard activities.indices.contains(index) else { return nil }
         let activity = activities[index]
         var channelID: String?
-        if case .channel(let id) = activity.way { channelID = id }
+        var token: String?
+        switch activity.way {
+        case .channel(let id): channelID = id
+        case .token(let text): token = text
+        }
         return ActivityReport(
             index: index, device: activity.device, isOnline: devices[activity.device].isOnline,
-            bundleID: activity.bundleID, channelID: channelID, hasEnded: activity.hasEnded,
+            bundleID: activity.bundleID, channelID: channelID, hasEnded: activity.hasEnded(by: clockMilliseconds),
             stampSeconds: activity.stampSeconds, shownAtMilliseconds: activity.shownAtMilliseconds,
             state: activity.shown?.state ?? [], alert: activity.shown?.alert ?? [], rings: activity.rings,
             rangTwice: activity.rangTwice,
-            wentBack: activity.wentBack, decodeFailures: activity.decodeFailures, history: activity.history)
+            wentBack: activity.wentBack, decodeFailures: activity.decodeFailures, history: activity.history,
+            token: token, attributes: activity.attributes, lifetime: activity.lifetime)
     }
 
     /// A device; nil when there is none of this index.
@@ -85,6 +90,17 @@ extension SimulatedAPNs {
         }
     }
 
+    /// Whether APNs has accepted nothing newer for an activity than what it shows. A start does not travel by the
+    /// activity's token or channel, so it can be ahead of them, or bring the last broadcast's state by itself.
+    func isCurrent(_ index: Int) -> Bool {
+        guard let newest = newestStamp(for: index) else { return true }
+        if let stamp = activities[index].stampSeconds { return stamp >= newest }
+        guard case .channel(let id) = activities[index].way, let last = channels[id]?.newest, last.event == .update,
+            let shown = activities[index].shown
+        else { return false }
+        return parsed(shown.state) == parsed(last.state)
+    }
+
     private struct Key: Hashable {
         let stamp: Int64?
         let hash: UInt64
@@ -103,9 +119,9 @@ extension SimulatedAPNs {
                 ?? ShownStates.Group(
                     stampSeconds: key.stamp, stateHash: key.hash, online: 0, offline: 0, ended: 0)
             if isOnline { group.online += 1 } else { group.offline += 1 }
-            if activity.hasEnded { group.ended += 1 }
+            if activity.hasEnded(by: clockMilliseconds) { group.ended += 1 }
             groups[key] = group
-            if isOnline, activity.stampSeconds == newestStamp(for: index) { states.currentOnline += 1 }
+            if isOnline, isCurrent(index) { states.currentOnline += 1 }
             if let shown = activity.shown, shown.sequence > newest?.sequence ?? 0 { newest = shown }
         }
         let sorted = groups.values.sorted {

@@ -123,4 +123,8 @@ public struct ActivityReport: Hashable, Sendable {
     public var decodeFailures: Int
     /// Last states shown, oldest first.
     public var history: [Activity.Showing]
+    /// The current update token; nil on a channel.
+    package var token: String?
+    package var attributes: CardAttributes?
+    package var lifetime: CardLifetime
 }

@@ -110,9 +110,9 @@ extension SimulatedAPNs {
         case .active, .foreign: break
         }
         guard rules.readings.endedTokensAreUnregistered, case .update(let index) = token.kind,
-            activities[index].hasEnded
+            let end = activities[index].lifetime.end(by: inquiry.now)
         else { return }
-        throw Refusal(.unregistered, sinceMilliseconds: activities[index].shownAtMilliseconds)
+        throw Refusal(.unregistered, sinceMilliseconds: end.at)
     }
 
     mutating func checkOperationRate(_ inquiry: Inquiry) throws(Refusal) {

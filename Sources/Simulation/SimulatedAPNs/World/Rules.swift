@@ -29,6 +29,8 @@ public struct Rules: Hashable, Sendable {
     public static let deadTokenErrors = 10
     /// Whether a push to a well-formed but unknown token is answered 200 and discarded, for load generators.
     public var acceptsUnknownTokens: Bool
+    /// How the phones behave.
+    package var phones: PhoneRules = PhoneRules()
 
     /// Apple's behaviour as far as known unless said otherwise.
     public init(

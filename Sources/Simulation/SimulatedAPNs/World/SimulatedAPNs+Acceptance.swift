@@ -33,6 +33,10 @@ extension SimulatedAPNs {
     }
 
     private mutating func deliver(_ inquiry: Inquiry, to token: inout PushToken) {
+        guard !token.isReplaced else {
+            counters.toReplacedTokens += 1
+            return
+        }
         guard let reading = PayloadReading(inquiry.request.body) else {
             counters.unreadable += 1
             return
@@ -42,13 +46,13 @@ extension SimulatedAPNs {
         }
         switch token.kind {
         case .update(let index):
-            let message = message(reading, schemas: activities[index].schema.map { [$0] } ?? [], inquiry.now)
+            let message = message(reading, schemas: activities[index].schema.map { [$0] } ?? [], inquiry)
             for released in Self.releases(message, faults.sabotage, holding: &activities[index].held) {
                 send(Delivery(target: .activity(index), message: released), to: activities[index].device, inquiry)
             }
         case .start(let device, let type): start(reading, on: device, type, inquiry)
         case .ordinary(let device):
-            let message = message(reading, schemas: [], inquiry.now)
+            let message = message(reading, schemas: [], inquiry)
             send(Delivery(target: .banner(device: device), message: message), to: device, inquiry)
         }
     }
@@ -67,8 +71,9 @@ extension SimulatedAPNs {
         }
         let order = StartOrder(
             bundleID: inquiry.app?.bundleID ?? "", schema: schema,
-            input: reading.inputChannel.map { .channel($0) } ?? .token)
-        let message = message(reading, schemas: schema.map { [$0] } ?? [], inquiry.now)
+            input: reading.inputChannel.map { .channel($0) } ?? .token,
+            attributes: CardAttributes(type: type, json: reading.attributes))
+        let message = message(reading, schemas: schema.map { [$0] } ?? [], inquiry)
         send(
             Delivery(target: .start(token: inquiry.token), message: message, start: order), to: device, inquiry)
     }
@@ -92,11 +97,14 @@ extension SimulatedAPNs {
     }
 
     /// Makes the message that devices will see, judged once for every schema in use.
-    private mutating func message(_ reading: PayloadReading, schemas used: [Int], _ now: Int64) -> Message {
+    private mutating func message(_ reading: PayloadReading, schemas used: [Int], _ inquiry: Inquiry) -> Message {
         sequence += 1
+        var timing = reading.timing
+        timing.isLowPriority = (inquiry.fields.priority ?? "10") != "10"
+        let ring = !rules.phones.quietStartsAlert && reading.isQuietStart ? nil : reading.ring
         return Message(
             sequence: sequence, event: reading.event, stampSeconds: reading.stampSeconds, state: reading.state,
-            ring: reading.ring, alert: reading.alert, acceptedAtMilliseconds: now,
+            ring: ring, alert: reading.alert, acceptedAtMilliseconds: inquiry.now, timing: timing,
             verdicts: used.map { verdict($0, reading.state, reading.alertIsFlat) })
     }
 
@@ -112,7 +120,7 @@ extension SimulatedAPNs {
     private mutating func publish(_ reading: PayloadReading, on id: String, _ inquiry: Inquiry) {
         guard var channel = channels.removeValue(forKey: id) else { return }
         defer { channels[id] = channel }
-        let message = message(reading, schemas: channel.schemas, inquiry.now)
+        let message = message(reading, schemas: channel.schemas, inquiry)
         channel.accepted += 1
         channel.newest = message
         if let stamp = message.stampSeconds {

@@ -7,7 +7,8 @@ extension SimulatedAPNs {
     /// one.
     mutating func fanOut(_ message: Message, _ channel: Channel, _ now: Int64) {
         var missed = 0
-        let isDirect = faults.reorderMilliseconds == 0 && faults.lostOneIn == 0
+        let isDirect =
+            faults.reorderMilliseconds == 0 && faults.lostOneIn == 0 && rules.phones.delayMilliseconds(of: message) == 0
         for index in channel.followers {
             guard devices[activities[index].device].isOnline else {
                 missed += 1
@@ -45,25 +46,28 @@ extension SimulatedAPNs {
         }
     }
 
-    /// Delivers at once, unless a fault delays or drops the delivery.
+    /// Delivers at once, unless the priority is low or a fault delays or drops the delivery.
     mutating func dispatch(_ delivery: Delivery, _ now: Int64) {
         if faults.lostOneIn > 0, random.below(Int64(faults.lostOneIn)) == 0 {
             counters.lost += 1
             return
         }
-        guard faults.reorderMilliseconds > 0 else { return arrive(delivery, now) }
+        let delay = rules.phones.delayMilliseconds(of: delivery.message)
+        guard faults.reorderMilliseconds > 0 || delay > 0 else { return arrive(delivery, now) }
         guard underWay.count < Limits.deliveriesUnderWay else {
             counters.lost += 1
             return
         }
-        underWay.push(delivery, due: now + random.below(faults.reorderMilliseconds + 1))
+        var delivery = delivery
+        delivery.isOnPhone = delay > 0
+        underWay.push(delivery, due: now + delay + random.below(faults.reorderMilliseconds + 1))
     }
 
     /// A delivery reaches its device, if that is still online.
     mutating func arrive(_ delivery: Delivery, _ now: Int64) {
         switch delivery.target {
         case .activity(let index):
-            guard devices[activities[index].device].isOnline else {
+            guard delivery.isOnPhone || devices[activities[index].device].isOnline else {
                 counters.missedOffline += 1
                 return
             }
@@ -71,12 +75,13 @@ extension SimulatedAPNs {
         case .start(let token): begin(delivery, token, now)
         case .banner(let device):
             counters.delivered += 1
-            guard devices[device].isOnline, delivery.message.ring != nil else { return }
+            guard delivery.isOnPhone || devices[device].isOnline, delivery.message.ring != nil else { return }
             devices[device].banners += 1
         }
     }
 
     private mutating func arrive(_ message: Message, atActivity index: Int, _ now: Int64) {
+        guard admit(message, toActivity: index, now) else { return }
         let reading: StampReading? = faults.sabotage == .reorder ? nil : rules.readings.stamps
         let ringsBefore = activities[index].rings
         activities[index].receive(message, obeying: reading, nowMilliseconds: now, counting: &counters)
@@ -89,7 +94,7 @@ extension SimulatedAPNs {
     private mutating func begin(_ delivery: Delivery, _ token: String, _ now: Int64) {
         counters.delivered += 1
         guard let order = delivery.start, let stamp = delivery.message.stampSeconds,
-            case .start(let device, _)? = tokens[token]?.kind,
+            case .start(let device, _)? = tokens[token]?.kind, admitStart(on: device, now),
             delivery.message.verdict(for: order.schema).decodes, let way = way(of: order),
             let index = add(
                 Activity(device: device, bundleID: order.bundleID, way: way, schema: order.schema), now)
@@ -98,6 +103,7 @@ extension SimulatedAPNs {
             return
         }
         counters.started += 1
+        activities[index].attributes = order.attributes
         activities[index].begin(delivery.message, stamp: stamp, nowMilliseconds: now, counting: &counters)
     }
 

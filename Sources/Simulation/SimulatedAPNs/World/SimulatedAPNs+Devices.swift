@@ -14,6 +14,10 @@ public enum PopulationFault: Error, Hashable, Sendable {
     case unknownToken
     /// A bound of `Limits` is reached.
     case full
+    /// No activity of this index.
+    case unknownActivity
+    /// The phone cannot do this, for the given reason.
+    case refused(String)
 }
 
 /// Adds apps, keys, channels, devices and tokens to the simulation, and changes their state.
@@ -47,6 +51,7 @@ extension SimulatedAPNs {
         guard channels[id]?.bundleID == bundleID else { throw .unknownChannel }
         let index = try schemaIndex(orNil: schema)
         guard devices.indices.contains(device) else { throw .unknownDevice }
+        try devices[device].profile.checkStart(onChannel: true)
         let activity = Activity(device: device, bundleID: bundleID, way: .channel(id), schema: index)
         guard let added = add(activity, nowMilliseconds) else { throw .full }
         return added
@@ -72,6 +77,7 @@ extension SimulatedAPNs {
     ) throws(PopulationFault) {
         guard apps[bundleID] != nil else { throw .unknownApp }
         guard range.lowerBound >= 0, range.upperBound <= devices.count else { throw .unknownDevice }
+        for device in range { try devices[device].profile.checkStart(onChannel: true) }
         guard standing.count < Limits.standingFollowers else { throw .full }
         standing.append(StandingFollowers(bundleID: bundleID, devices: range, schema: try schemaIndex(orNil: schema)))
     }
@@ -92,6 +98,7 @@ extension SimulatedAPNs {
     ) throws(PopulationFault) -> String {
         let index = try schemaIndex(orNil: schema)
         let token = try newToken(bundleID, device, byteCount)
+        try devices[device].profile.checkStart(onChannel: false)
         let activity = Activity(device: device, bundleID: bundleID, way: .token(token), schema: index)
         guard add(activity, nowMilliseconds) != nil else { throw .full }
         return token
@@ -102,6 +109,9 @@ extension SimulatedAPNs {
         bundleID: String, device: Int, attributesType: String, byteCount: Int = 80
     ) throws(PopulationFault) -> String {
         let token = try newToken(bundleID, device, byteCount)
+        guard devices[device].profile.supportsPushToStart else {
+            throw .refused("push-to-start needs iOS 17.2, and this phone has iOS \(devices[device].profile.ios)")
+        }
         tokens[token] = PushToken(bundleID: bundleID, kind: .start(device: device, attributesType: attributesType))
         return token
     }
@@ -172,11 +182,10 @@ extension SimulatedAPNs {
 
     /// Puts an activity into the world and on its device; nil when there is no room.
     mutating func add(_ activity: Activity, _ now: Int64) -> Int? {
-        guard activities.count < Limits.activities,
-            devices[activity.device].activities.count < Limits.activitiesPerDevice
-        else { return nil }
+        guard activities.count < Limits.activities, hasRoom(for: activity, now) else { return nil }
         let index = activities.count
         activities.append(activity)
+        activities[index].lifetime = CardLifetime(startedAt: now, rules: rules.phones)
         devices[activity.device].activities.append(index)
         switch activity.way {
         case .token(let token):
@@ -202,8 +211,7 @@ extension SimulatedAPNs {
         }
     }
 
-    private mutating func newToken(_ bundle: String, _ device: Int, _ byteCount: Int) throws(PopulationFault) -> String
-    {
+    mutating func newToken(_ bundle: String, _ device: Int, _ byteCount: Int) throws(PopulationFault) -> String {
         guard apps[bundle] != nil else { throw .unknownApp }
         guard devices.indices.contains(device) else { throw .unknownDevice }
         guard tokens.count < Limits.tokens, Limits.tokenBytes.contains(byteCount) else { throw .full }

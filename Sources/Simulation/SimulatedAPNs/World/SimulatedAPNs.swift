@@ -38,6 +38,8 @@ public struct SimulatedAPNs: Sendable {
     var sequence: UInt64 = 0
     var requestCount: UInt64 = 0
     var ward = Ward()
+    /// The time of the last `advance`. Reports show the cards as of then.
+    var clockMilliseconds: Int64 = 0
 
     /// A world with these apps and keys and no device yet.
     public init(rules: Rules, apps: [SimulatedApp], keys: [ProviderKey], schemas: [ActivitySchema] = [], seed: UInt64) {
@@ -78,6 +80,7 @@ public struct SimulatedAPNs: Sendable {
 
     /// Advances time: completes the deliveries that are due and sends GOAWAY on idle connections.
     public mutating func advance(toMilliseconds now: Int64, into effects: inout [Effect]) {
+        clockMilliseconds = now
         while let delivery = underWay.pop(dueBy: now) { arrive(delivery, now) }
         guard let limit = rules.idleMilliseconds, !rules.idleIsAnswered else { return }
         let idle = connections.filter { now - $0.value.lastRequestMilliseconds >= limit && $0.value.phase == .open }
