@@ -101,6 +101,8 @@ func faults(_ text: String, _ environment: [String: String] = [:]) -> [Fault] {
     /// Zero and negative limits must never pass: a pool of size 0 hangs in silence.
     @Test func noNumberCanBeNegativeAndNoLimitZero() {
         let zeroIsFine = [
+            "simulator.low_priority_delay_s", "simulator.update_budget", "simulator.reduced_update_budget",
+            "simulator.start_budget",
             "budget.app.reserve_percent", "simulator.answer_delay_ms", "simulator.past_limit_s",
             "simulator.followers", "delivery.gather_ms", "delivery.late_start_ms", "budget.app.priority_10_per_hour",
             "demo.offline_percent", "demo.late_percent",

@@ -13,14 +13,16 @@ enum SimulatorCommand {
         "apns-simulator", "Run the APNs simulator, or control a running one.",
         details: """
             Without an action, runs until SIGTERM or SIGINT. The first start creates a certificate authority, a \
-            server certificate and a provider key in simulator.credentials_dir. Three actions need a running \
-            simulator: state prints what its phones show, add adds phones and prints their tokens, and tokens waits \
-            for activities started by push and prints their tokens. The actions token and certificate print \
-            credentials for curl or another client.
+            server certificate and a provider key in simulator.credentials_dir. Four actions need a running \
+            simulator: state prints what its phones show, add adds phones and prints their tokens, tokens waits \
+            for activities started by push and prints their tokens, and control sends any command of \
+            Docs/Simulator.md. The actions token and certificate print credentials for curl or another client.
             """,
         arguments: [
             CommandArgument(
-                "ACTION", "state, add, tokens, token or certificate. Omit it to run the simulator.", optional: true)
+                "ACTION", "state, add, tokens, control, token or certificate. Omit it to run the simulator.",
+                optional: true),
+            CommandArgument("JSON", "With control: the command.", optional: true),
         ],
         options: [
             .path("schemas", "FILE", "Schema file (JSON) that simulated phones use to decode content states."),
@@ -32,6 +34,7 @@ enum SimulatorCommand {
             .word(
                 "tokens", ["activity", "start", "ordinary"],
                 "With add: give each phone a token of this kind instead of subscribing it to channels."),
+            .integer("ios", PhoneProfile.versions, "With add: the major iOS version of the phones (default: 18)."),
             .text("channel", "ID", "With add: subscribe the phones to this APNs channel ID."),
             .text(
                 "attributes-type", "NAME",
@@ -65,7 +68,8 @@ enum SimulatorCommand {
             "seed", "end-with-parent",
         ],
         "state": ["watch"],
-        "add": ["devices", "tokens", "channel", "attributes-type", "app"],
+        "add": ["devices", "tokens", "channel", "attributes-type", "app", "ios"],
+        "control": [],
         "tokens": ["within", "app"],
         "token": ["key-id", "team-id", "age-s", "app"],
         "certificate": ["environment", "app"],
@@ -75,7 +79,10 @@ enum SimulatorCommand {
     static func checkOptions(_ invocation: Invocation) throws(Fault) {
         let action = invocation.argument("ACTION")
         guard let own = optionsByAction[action] else { return }
-        let list = own.map { "--" + $0 }.joined(separator: ", ")
+        guard action == "control" || invocation.argument("JSON") == nil else {
+            throw Fault(.tooManyArguments, "only 'control' takes a second argument")
+        }
+        let list = own.isEmpty ? "a JSON command" : own.map { "--" + $0 }.joined(separator: ", ")
         try invocation.refuse(
             command.options.map(\.name).filter { !own.contains($0) },
             because: action.map { "'\($0)' takes only \(list)" } ?? "this option needs an action")
@@ -89,12 +96,14 @@ enum SimulatorCommand {
         case "state": return try SimulatorPhones.state(settings, program, isWatched: invocation.flag("watch"))
         case "add": return try SimulatorPhones.add(settings, program, invocation)
         case "tokens": return try SimulatorPhones.tokens(settings, program, invocation)
+        case "control": return try SimulatorPhones.control(settings, program, invocation)
         case "token": return try token(settings, program, invocation)
         case "certificate": return try certificate(settings, program, invocation)
         case let other:
             throw Fault(
                 .noSuchCommand,
-                "unknown action '\(Printable.text(other ?? ""))'; use one of: state, add, tokens, token, certificate")
+                "unknown action '\(Printable.text(other ?? ""))'; "
+                    + "use one of: state, add, tokens, token, certificate, control")
         }
     }
 
@@ -206,6 +215,13 @@ extension SimulationSettings {
         rules.readings.stamps = StampReading(
             equalIsShown: own.stampReading == .equal,
             ageSecondsMax: own.pastLimitSeconds == 0 ? nil : Int64(own.pastLimitSeconds))
+        rules.phones.isRealistic = own.realisticPhones
+        rules.phones.timeScale = own.timeScale
+        rules.phones.lowPriorityDelaySeconds = own.lowPriorityDelaySeconds
+        rules.phones.updateBudget = own.updateBudget
+        rules.phones.reducedUpdateBudget = own.reducedUpdateBudget
+        rules.phones.startBudget = own.startBudget
+        rules.phones.budgetPeriodSeconds = own.budgetPeriodSeconds
         if let first = apps.first {
             teamID = first.teamID
             keyID = first.keyID

@@ -5,7 +5,7 @@ internal import LiveActivity
 internal import Loops
 internal import Terminal
 
-/// `carillon apns-simulator state`, `add` and `tokens`: the phones of a running simulator.
+/// `carillon apns-simulator state`, `add`, `tokens` and `control`: the phones of a running simulator.
 enum SimulatorPhones {
     /// The polling interval.
     private static let everyMilliseconds: Int32 = 200
@@ -86,7 +86,8 @@ enum SimulatorPhones {
         let app = try SimulatorCommand.app(settings, invocation)
         let control = try SimulatorControl(path: settings.simulator.controlSocket)
         let added = try control.addDevices(
-            invocation.integer("devices") ?? 1, app: app.bundleID, way, schema: SimulatorCommand.schema(invocation))
+            invocation.integer("devices") ?? 1, app: app.bundleID, way, schema: SimulatorCommand.schema(invocation),
+            ios: invocation.integer("ios"))
         show(added.tokens, program)
         program.console.say("\(added.devices.count) added to \(app.bundleID)")
         return .success
@@ -103,6 +104,22 @@ enum SimulatorPhones {
         }
         guard !tokens.isEmpty else { throw Fault(.simulatorWait, "no activity was started by push") }
         show(tokens, program)
+        return .success
+    }
+
+    /// Sends one command to the control socket and prints the response.
+    static func control(_ settings: Settings, _ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus
+    {
+        let bytes = Array((invocation.argument("JSON") ?? "").utf8)
+        guard let request = try? JSONValue(parsing: bytes.span), let name = request["command"]?.string else {
+            throw Fault(.simulatorCommand, "give a JSON object such as {\"command\":\"state\"}", at: "JSON")
+        }
+        let control = try SimulatorControl(path: settings.simulator.controlSocket)
+        let wait = Int64(UInt32(clamping: request["timeout_ms"]?.integer ?? 10_000))
+        let response = try control.send(
+            name, (request.object ?? []).filter { $0.name != "command" },
+            timeoutMilliseconds: wait + control.timeoutMilliseconds)
+        program.console.write(json: response.line + "\n")
         return .success
     }
 

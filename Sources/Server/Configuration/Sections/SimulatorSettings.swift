@@ -30,6 +30,14 @@ public struct SimulatorSettings: Sendable, Hashable {
     public var followers = 0
     /// Whether `carillon node` also starts the simulator, in a cluster of one.
     public var startsWithNode = false
+    /// Whether phones have time limits, delays and budgets, which the following properties set.
+    package var realisticPhones: Bool = false
+    package var timeScale: Int = 1
+    package var lowPriorityDelaySeconds: Int = 60
+    package var updateBudget: Int = 240
+    package var reducedUpdateBudget: Int = 20
+    package var startBudget: Int = 10
+    package var budgetPeriodSeconds: Int = 3_600
 
     /// With every default.
     public init() {}
@@ -69,5 +77,26 @@ extension SimulatorSettings: SettingsSection {
         .boolean(
             "starts_with_node", \.startsWithNode,
             "Start and stop the simulator with `carillon node`. For single-node clusters only."),
+        .boolean(
+            "realistic_phones", \.realisticPhones,
+            "Phones apply the 8 and 12 hour limits, delay priority 5, and silently drop pushes over their budgets."),
+        .integer(
+            "time_scale", \.timeScale, 1...86_400,
+            "Simulated seconds per real second, for the limits, delay and budgets of realistic phones."),
+        .integer(
+            "low_priority_delay_s", \.lowPriorityDelaySeconds, 0...86_400,
+            "Assumption: how long a realistic phone delays a push of priority 5 or 1."),
+        .integer(
+            "update_budget", \.updateBudget, 0...1_000_000,
+            "Assumption: priority-10 updates that a realistic phone shows per budget period; 0 is unlimited."),
+        .integer(
+            "reduced_update_budget", \.reducedUpdateBudget, 0...1_000_000,
+            "Assumption: the update budget of a phone with frequent updates off; 0 is unlimited."),
+        .integer(
+            "start_budget", \.startBudget, 0...1_000_000,
+            "Assumption: starts that a realistic phone accepts per budget period; 0 is unlimited."),
+        .integer(
+            "budget_period_s", \.budgetPeriodSeconds, 1...604_800,
+            "Assumption: the time in which a realistic phone's empty budget refills."),
     ]
 }
