@@ -1,4 +1,5 @@
 import Delivery
+import Wire
 
 /// How a name's records get their versions and stamps.
 extension Name {
