@@ -38,6 +38,7 @@ final class OwnerContext {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
         }
         settings.apps = new.apps
+        settings.cardPolicies = new.cardPolicies
         settings.startsPerProducerMax = new.startsPerProducerMax
         settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums

@@ -62,7 +62,8 @@ package final class OwnerCore {
         let deduplication = Deduplication(context: context, shards: shards, starts: starts.records)
         dispatcher = Dispatcher(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
-            monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation)
+            monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation,
+            registry: registry)
         retention = Retention(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
             registry: registry, tokens: tokens, monitor: monitor, starts: starts, scheduler: scheduler, settler: settler

@@ -21,6 +21,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var startTokenWaitMilliseconds: Int64 = 15 * 60_000
     /// How long a start waits for a device that has no usable push-to-start token, in milliseconds.
     package var lateStartMilliseconds: Int64 = 15 * 60_000
+    /// The apps whose cards are identified, and perhaps renewed.
+    package var cardPolicies: [UInt16: CardPolicy] = [:]
     /// Most start records of topic audiences on this node; a further topic start is refused.
     package var topicStartsMax: Int = 20_000_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.

@@ -28,6 +28,19 @@ import Wire
         return try source.export()
     }
 
+    @Test func cardsAreRenewedAfterAnImport() throws {
+        var source = Stadium(
+            renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann", os: "17.2"), Stadium.fan("bob")])
+        source.deliver(Stadium.start())
+        source.report("ann", 1)
+        var target = Stadium(renewAfter: Stadium.renewalAge, fans: [])
+        target.wait(10_000)
+        try target.restore(source.export())
+        target.deliver(Stadium.event("1"))
+        target.run(after: Stadium.renewalAge)
+        #expect(target.cards == ["ann2", "bob2"])
+    }
+
     @Test(arguments: [false, true]) mutating func aRestoredMatchSendsNothingAndGoesOn(resumes: Bool) throws {
         play()
         let lines = try export()

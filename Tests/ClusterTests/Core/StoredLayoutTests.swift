@@ -80,7 +80,7 @@ import Wire
             switch StartRowKey(key)?.part {
             case .anchor, .request: StartRequestRow(value)?.record != nil
             case .names: StartPageRows.decodeNames(value)?.count == 2
-            case .states: StartPageRows.decodeStates(value)?.map(\.state) == [.channel, .refused]
+            case .states: StartPageRows.decodeStates(value)?.states.map(\.state) == [.channel, .refused]
             case nil: false
             }
         default: false

@@ -68,6 +68,7 @@ app:
     other_environment_key_id: {{ quote . }}
     other_environment_key_file: /etc/carillon/secrets/{{ $key }}.other.p8
     {{- end }}
+    identify_cards: true
   {{- end }}
 network:
   {{- with .Values.proxy.url }}

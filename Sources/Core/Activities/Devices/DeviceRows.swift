@@ -100,6 +100,8 @@ enum DeviceRows {
         var reason = Array(start.reason.utf8.prefix(RecentEvents.reasonBytesMax))
         coder.bytes(&reason, limit: RecentEvents.reasonBytesMax)
         if coder.isReading { start.reason = String(decoding: reason, as: UTF8.self) }
+        if coder.isReading, coder.remaining > 0 { start.card = Card() }
+        start.card?.code(&coder)
     }
 
     // MARK: Times

@@ -56,11 +56,12 @@ package enum StartState: UInt8, Hashable, Sendable {
     var mayBeStarted: Bool { self == .wanted || self == .signedOut || hasFailed }
 }
 
-/// The start of one instance of an activity on one device: there is never a second.
+/// The start of one instance of an activity on one device.
 struct DeviceStart: Hashable, Sendable {
     var name: DeviceName
     var instance: UInt32
     var state: StartState
     var sinceMilliseconds: Int64
     var reason = ""
+    var card: Card?
 }

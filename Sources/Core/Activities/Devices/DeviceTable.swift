@@ -42,6 +42,8 @@ final class DeviceTable {
     /// What only this node knows of the few tokens that APNs has refused, by slot.
     private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
     private var tokenlessCount: Int = 0
+    /// The hashed names of the devices that have frequent updates off.
+    private var infrequent: LargeMap<Int, Void> = LargeMap()
     private var changed: [Int] = []
 
     /// Each producer's part of `load`, as far as it was registered on this node.
@@ -205,10 +207,25 @@ final class DeviceTable {
             noteChange(of: device)
         }
         countIfTokenless(device, -1)
+        noteFrequency(isOff: new.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
         if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
         entries[device].profile = row.hasValue ? row.bytes : []
         countIfTokenless(device, 1)
+    }
+
+    var hasInfrequentDevices: Bool { !infrequent.isEmpty }
+
+    /// Whether the token's device has frequent updates off.
+    func isInfrequent(_ token: TokenEntry) -> Bool {
+        let (user, device) = token.deviceParts
+        return infrequent.contains(Self.wideHash(token.destination.app, user, device))
+    }
+
+    private func noteFrequency(isOff: Bool, _ key: RegistryKey, app: UInt16) {
+        guard isOff || hasInfrequentDevices else { return }
+        let hash: Int = Self.wideHash(app, key.bytes[key.user], key.bytes[key.device])
+        if isOff { infrequent.updateValue((), forKey: hash) } else { infrequent.removeValue(forKey: hash) }
     }
 
     /// The slots of a topic's devices, or with nil of all devices of the app.
@@ -340,9 +357,13 @@ final class DeviceTable {
     private static func hash(_ destination: Destination) -> UInt32 { UInt32(truncatingIfNeeded: destination.hashValue) }
 
     private static func hash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8> = []) -> UInt32 {
+        UInt32(truncatingIfNeeded: wideHash(app, user, device))
+    }
+
+    private static func wideHash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int {
         var hasher = Hasher()
         DeviceName.hash(app, user, device, into: &hasher)
-        return UInt32(truncatingIfNeeded: hasher.finalize())
+        return hasher.finalize()
     }
 
     /// The slots of a device's tokens or of a user's devices.

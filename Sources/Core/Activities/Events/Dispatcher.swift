@@ -18,6 +18,7 @@ final class Dispatcher {
     private let buffer: WriteBuffer
     private let keys: KeyStore
     private let access: RightsCheck
+    private let registry: DeviceRegistry
     private let monitor: DeliveryMonitor
     private let starts: PushToStart
     private let scheduler: SendScheduler
@@ -27,7 +28,7 @@ final class Dispatcher {
     init(
         context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
         access: RightsCheck, monitor: DeliveryMonitor, starts: PushToStart, scheduler: SendScheduler, settler: Settler,
-        conflation: Conflation
+        conflation: Conflation, registry: DeviceRegistry
     ) {
         self.context = context
         self.outbox = outbox
@@ -35,6 +36,7 @@ final class Dispatcher {
         self.buffer = buffer
         self.keys = keys
         self.access = access
+        self.registry = registry
         self.monitor = monitor
         self.starts = starts
         self.scheduler = scheduler
@@ -159,6 +161,8 @@ final class Dispatcher {
         /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
         var registrant: UInt32
         var isChannel: Bool
+        /// Whether the device has used its reduced allowance of priority 10.
+        var isDemoted: Bool
     }
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
@@ -171,10 +175,14 @@ final class Dispatcher {
         name.offerCount += 1
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
         var flight: Follower.Flight?
+        let demotes: Bool =
+            registry.table.hasInfrequentDevices
+            && scheduler.priorities.exceedsReduced(sending, of: name, now: now.bootMilliseconds)
         for follower in followers {
             let treatment = Treatment(
                 isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
-                registrant: follower.registrant, isChannel: follower.destination.kind == .channel)
+                registrant: follower.registrant, isChannel: follower.destination.kind == .channel,
+                isDemoted: demotes && (follower as? TokenEntry).map(registry.table.isInfrequent) == true)
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
                 groups[known].destinations.append(follower.destination)
             } else {
@@ -200,6 +208,7 @@ final class Dispatcher {
         if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
+            if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
             item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
             let own = treatment.isChannel && !name.isChannel ? name.followers.channel(destinations[0]) : nil
             item.expirationSeconds =

@@ -63,6 +63,14 @@ struct PriorityAllowance {
         (apps[app].busiest, apps[app].use.busiestName) = (hour, name.key.name)
     }
 
+    /// Whether a released event goes at priority 5 to devices with frequent updates off, whose allowance is a quarter.
+    func exceedsReduced(_ sending: Sending, of name: Name, now: Int64) -> Bool {
+        guard let perHour, sending.record.priority == 10, !sending.isImportant, !sending.record.layout.hasAlert,
+            let hour = hours[name.tickets.first]
+        else { return false }
+        return hour.end > now && Int(hour.count) > (perHour + 3) / 4
+    }
+
     mutating func remove(_ name: Name) { hours.remove(name.tickets.first) }
 
     func use(of app: UInt16, now: Int64) -> PriorityUse {

@@ -51,7 +51,7 @@ final class RightsCheck {
         if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
     }
 
-    private func mayStart(_ start: StartRequest) -> Bool {
+    func mayStart(_ start: StartRequest) -> Bool {
         let producer = start.sending.record.producer
         guard let rights, !producer.isEmpty else { return true }
         let (user, app) = (

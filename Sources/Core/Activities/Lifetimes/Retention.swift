@@ -109,6 +109,7 @@ final class Retention {
             aging.removeFirst()
             let name = first.name
             guard name.isUsed else { continue }
+            if starts.renewer.isRenewing(name) { name.lifetime.noteUse(now: now, notBefore: nil) }
             let isOver = keepMilliseconds(name).map { name.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
             if isOver, name.waiting == nil, !shards.mayAwaitCopies(name) {
                 guard keys.isKnownChannel(name) else {

@@ -115,12 +115,23 @@ enum StartPageRows {
 
     static func encodeStates(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
         var states = places.map(ledger.status)
-        return Coder.encode(capacity: 16 + 2 * places.count) { code(&states, &$0) }
+        var cards: [Card?] = ledger.hasCards ? places.map(ledger.card) : []
+        return Coder.encode(capacity: 16 + 2 * places.count + 4 * cards.count) { coder in
+            code(&states, &coder)
+            if !cards.isEmpty { Card.code(&cards, &coder) }
+        }
     }
 
-    static func decodeStates(_ bytes: [UInt8]) -> [StartLedger.Status]? {
+    static func decodeStates(_ bytes: [UInt8]) -> (states: [StartLedger.Status], cards: [Card?])? {
         var states: [StartLedger.Status] = []
-        return Coder.decode(bytes) { code(&states, &$0) } ? states : nil
+        var cards: [Card?] = []
+        let isValid = Coder.decode(bytes) { coder in
+            code(&states, &coder)
+            guard coder.remaining > 0 else { return }
+            Card.code(&cards, &coder)
+            coder.require(cards.count == states.count)
+        }
+        return isValid ? (states, cards) : nil
     }
 
     private static func codeHead(_ count: Int, _ coder: inout Coder) -> Int {

@@ -18,6 +18,8 @@ struct TokenRow: Hashable {
     /// Why it is in quarantine; nil when it is in use.
     var fault: TokenFault?
     var environment: Destination.Environment?
+    /// Whether the card was renewed, so that the token only awaits its end.
+    var isReplaced: Bool = false
     /// The producer that registered the token on this node; not stored.
     var producer: [UInt8] = []
 
@@ -74,6 +76,9 @@ struct TokenRow: Hashable {
         coder.bytes(&user, limit: 255)
         coder.bytes(&device, limit: DeviceName.bytesMax)
         coder.fault(&fault, environment: &environment)
+        guard coder.isReading ? coder.remaining > 0 : isReplaced else { return }
+        coder.field(&isReplaced)
+        coder.require(isReplaced)
     }
 
     init(

@@ -35,6 +35,7 @@ final class AppReports {
         if input.instance != nil, instance > 1 { token.forestallsStart = true }
         guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
         let state = plan.ledger.status(at: place).state
+        records.scheduleRenewal(at: place, in: plan)
         guard state.awaitsToken || state == .overdue || isCertain && state == .wanted || state == .sending else {
             return
         }
@@ -57,7 +58,7 @@ final class AppReports {
         guard plan.instance == name.instance else { return }
         defer { records.flush(plan) }
         if let place = plan.place(meantBy: device) {
-            if plan.ledger.status(at: place).state == .sending { recall(place, in: plan) }
+            if plan.ledger.status(at: place).state == .sending || plan.ledger.hasCards { recall(place, in: plan) }
             return records.set(end == .dismissed ? .dismissed : .ended, at: place, in: plan)
         }
         guard end == .dismissed else { return }

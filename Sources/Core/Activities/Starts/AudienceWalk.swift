@@ -42,12 +42,17 @@ struct AudienceWalk {
     private static func take(
         _ count: Int, from queue: inout FIFO<DeviceName>, _ targets: StartTargets, _ table: DeviceTable
     ) -> [DeviceName] {
-        (0..<min(count, queue.count)).compactMap { _ in queue.removeFirst() }.filter { name in
-            targets.topics.isEmpty || table.profile(of: name)?.topics.contains(where: targets.topics.contains) == true
-                || targets.recipients.contains {
-                    $0.user == name.user && ($0.device.isEmpty || $0.device == name.device)
-                }
+        (0..<min(count, queue.count)).compactMap { _ in queue.removeFirst() }.filter {
+            targets.stillIncludes($0, in: table)
         }
+    }
+}
+
+extension StartTargets {
+    /// Whether a device that was in the audience has not left it.
+    func stillIncludes(_ name: DeviceName, in table: DeviceTable) -> Bool {
+        topics.isEmpty || table.profile(of: name)?.topics.contains(where: topics.contains) == true
+            || recipients.contains { $0.user == name.user && ($0.device.isEmpty || $0.device == name.device) }
     }
 }
 

@@ -16,6 +16,8 @@ final class PushToStart {
     let eventFallbacks: EventFallbacks
     let sender: StartSender
     let reconciler: StartReconciler
+    let renewer: Renewer
+    let succession: CardSuccession
     let channels: ActivityChannels
     let loader: StartLoader
     private let selector: StartSelector
@@ -50,13 +52,18 @@ final class PushToStart {
             context: context, outbox: outbox, buffer: buffer, access: access, registry: registry, records: records,
             limits: limits,
             overdue: overdue, fallbacks: fallbacks)
+        let conditions = StartConditions(context: context, access: access, registry: registry, channels: channels)
+        renewer = Renewer(
+            context: context, shards: shards, access: access, registry: registry, tokens: tokens, records: records,
+            limits: limits, conditions: conditions, sender: sender)
+        succession = CardSuccession(context: context, tokens: tokens, records: records)
         reconciler = StartReconciler(
             shards: shards, buffer: buffer, access: access, registry: registry, index: index,
             queue: StartQueue(context: context, scheduler: scheduler),
-            conditions: StartConditions(context: context, access: access, registry: registry, channels: channels),
+            conditions: conditions,
             selector: selector, sender: sender,
             outcomes: StartOutcomes(buffer: buffer, monitor: monitor, settler: settler, records: records),
-            channels: channels)
+            channels: channels, renewer: renewer)
         reports = AppReports(
             context: context, outbox: outbox, shards: shards, registry: registry, tokens: tokens, records: records,
             limits: limits, sender: sender)
@@ -100,6 +107,7 @@ final class PushToStart {
             let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
+        if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
         guard let targets = event.targets else { return nil }
         guard context.isClusterUpgraded else { return Fault(.overloaded, "audiences need all nodes to be upgraded") }
         let most = context.settings.topicStartsMax
@@ -221,7 +229,10 @@ final class PushToStart {
     }
 
     private func remove(_ plan: StartPlan) {
-        for (_, request) in plan.requests.all { reconciler.stop(request, as: .superseded) }
+        for (_, request) in plan.requests.all {
+            reconciler.stop(request, as: .superseded)
+            renewer.unwatch(request)
+        }
         records.remove(plan)
     }
 }

@@ -11,6 +11,20 @@ struct StartComposer {
         /// An index into the request's translated alerts.
         var alert: Int?
         var registrant: UInt32
+        /// 0 unless the app identifies its cards.
+        var generation: UInt16 = 0
+        var purpose: StartPurpose = .first
+
+        /// Only the first start alerts, and the one that makes up for it.
+        var isQuiet: Bool { purpose != .first && (purpose != .restart || generation > 2) }
+
+        /// Makes this the start that follows `card`.
+        mutating func follow(_ card: Card?, for purpose: StartPurpose) {
+            (generation, self.purpose) = (min(card?.generation ?? 0, .max - 1) + 1, purpose)
+            if isQuiet { alert = nil }
+            // Only the arrival of a new token ends a card that has one.
+            if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }
+        }
     }
 
     /// The first iOS version with channels and `input-push-token`.
@@ -59,11 +73,14 @@ struct StartComposer {
         let merged = update.flatMap { payload(variant, update: Array($0.record.payload)) }
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
-        item.collapseID = SipHash.hash(request.name.key.with(instance: record.instance).bytes[...], seed: (0, 0))
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
             item.expirationSeconds = min(latest, stamp + 1 + Int64(seconds))
         }
+        // The published alert must not ring again, even if APNs then refuses the start.
+        item.quiet = built == nil && variant.isQuiet
+        item.collapseID = SipHash.hash(
+            request.name.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born
         request.name.lastStamp = max(request.name.lastStamp, stamp)
         for case let event? in [request.name.beside, request.name.newest] where event.record.stampSeconds <= stamp {
@@ -89,10 +106,22 @@ struct StartComposer {
 
     /// Nil if the published payload is to be used as it is.
     private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
-        guard update != nil || variant.alert != nil || variant.subscription != .unchanged else { return nil }
+        guard update != nil || variant.alert != nil || variant.subscription != .unchanged || variant.generation > 0
+        else { return nil }
         return StartPayload(
-            start: Array(request.sending.record.payload), update: update,
+            start: labeledStart(variant), update: update,
             alert: variant.alert.map { request.targets.alerts[$0].json }, subscription: variant.subscription)
+    }
+
+    private func labeledStart(_ variant: Variant) -> [UInt8] {
+        let start: [UInt8] = Array(request.sending.record.payload)
+        guard variant.generation > 0 else { return start }
+        let isOnChannel: Bool =
+            variant.subscription == .unchanged ? request.options.followsChannel : variant.subscription != .token
+        let label = CardLabel(
+            activity: request.name.key.name, instance: request.plan.instance, generation: variant.generation,
+            isOnChannel: isOnChannel)
+        return label.added(to: start, isQuiet: variant.isQuiet)
     }
 
     private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {

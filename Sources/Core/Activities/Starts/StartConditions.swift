@@ -55,15 +55,18 @@ final class StartConditions {
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
+    /// A node that has just returned may still know devices that signed out while it was down.
+    func hasStaleRegistry(_ request: StartRequest) -> Bool {
+        guard let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded) else {
+            return false
+        }
+        return !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
+    }
+
     /// Whether the first pass would fail only because this node has not heard of a token yet.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
         let (record, app) = (request.sending.record, request.name.account.app)
-        // A node that has just returned may still know devices that signed out while it was down.
-        if let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded),
-            !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
-        {
-            return true
-        }
+        if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
         guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
         guard context.knowsDevices else { return true }

@@ -49,6 +49,8 @@ struct StartLedger: RandomAccessCollection {
     /// Whether a record is of a device without a user.
     private(set) var hasAnonymous: Bool = false
     private var entries: [Entry] = []
+    /// Empty unless the app identifies its cards.
+    private var cards: [Card?] = []
     private var names: [UInt8] = []
     private var index: HashIndex = HashIndex()
     private var reasons: [String] = [""]
@@ -63,13 +65,22 @@ struct StartLedger: RandomAccessCollection {
         let status = status(at: place)
         return DeviceStart(
             name: device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
-            reason: status.reason)
+            reason: status.reason, card: card(at: place))
     }
 
     /// How many records have each status.
     var totals: [(status: Status, count: Int)] { counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) } }
 
     func status(at place: Int) -> Status { status(entries[place].code, since: entries[place].since) }
+
+    var hasCards: Bool { !cards.isEmpty }
+
+    func card(at place: Int) -> Card? { place < cards.count ? cards[place] : nil }
+
+    mutating func setCard(_ card: Card?, at place: Int) {
+        while card != nil, cards.count <= place { cards.append(nil) }
+        if place < cards.count { cards[place] = card }
+    }
 
     func device(at place: Int) -> DeviceName {
         withName(at: place) { DeviceName(app: app, user: Array($0), device: Array($1)) }
@@ -111,6 +122,7 @@ struct StartLedger: RandomAccessCollection {
     mutating func eraseName(at place: Int) {
         index.remove(hash: withName(at: place, Self.hash), position: place)
         (entries[place].userLength, entries[place].deviceLength) = (0, 0)
+        setCard(nil, at: place)
     }
 
     mutating func set(_ status: Status, at place: Int) {

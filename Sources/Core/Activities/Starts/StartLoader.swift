@@ -91,6 +91,7 @@ final class StartLoader {
     private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
         for start in rows.starts.filter({ $0.instance == plan.instance }).sorted(by: Self.isEarlier) {
             start.name.withParts { plan.ledger.append(user: $0, device: $1, Self.status(of: start)) }
+            plan.ledger.setCard(start.card, at: plan.ledger.count - 1)
         }
         let parts = rows.parts.filter { $0.key.plan == plan.id }.sorted { $0.key.number < $1.key.number }
         let (names, states) = (parts.filter { $0.key.part == .names }, parts.filter { $0.key.part == .states })
@@ -110,7 +111,9 @@ final class StartLoader {
             overdue.watch(place, in: plan, attributesType: [])
             let status = plan.ledger.status(at: place)
             if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
+            lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
         }
+        records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
         followStarts(of: plan.name, sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
@@ -133,10 +136,11 @@ final class StartLoader {
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
-        guard let places = StartPageRows.decodeNames(names), let states = StartPageRows.decodeStates(states),
+        guard let places = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
             places.count == states.count
         else { return false }
         plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + places.count)
+        for (place, card) in zip(plan.ledger.count..., cards) { plan.ledger.setCard(card, at: place) }
         names.withUnsafeBytes { bytes in
             for (place, status) in zip(places, states) {
                 plan.ledger.append(

@@ -16,6 +16,9 @@ final class StartPlan {
         var isObsolete: Bool = false
         /// Whether the registry has to hear that APNs accepted the token.
         var renewsToken: Bool = true
+        var purpose: StartPurpose = .first
+        /// What the device's card returns to if the start is not sent after all.
+        var formerCard: Card?
     }
 
     /// A push-to-start token with its hash, which is costly to compute and needed several times.
@@ -35,6 +38,8 @@ final class StartPlan {
     let id: UInt64
     var ledger: StartLedger
     var pages: StartPages = StartPages()
+    /// When `CardSchedule` checks each block of records next.
+    var cardChecks: [Int64] = []
     /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.

@@ -22,11 +22,12 @@ final class StartReconciler {
     private let sender: StartSender
     private let outcomes: StartOutcomes
     private let channels: ActivityChannels
+    private let renewer: Renewer
 
     init(
         shards: OwnedShards, buffer: WriteBuffer, access: RightsCheck, registry: DeviceRegistry, index: AudienceIndex,
         queue: StartQueue, conditions: StartConditions, selector: StartSelector, sender: StartSender,
-        outcomes: StartOutcomes, channels: ActivityChannels
+        outcomes: StartOutcomes, channels: ActivityChannels, renewer: Renewer
     ) {
         self.shards = shards
         self.buffer = buffer
@@ -39,13 +40,16 @@ final class StartReconciler {
         self.sender = sender
         self.outcomes = outcomes
         self.channels = channels
+        self.renewer = renewer
     }
 
     /// In milliseconds since boot.
-    var deadline: Int64 { queue.deadline }
+    var deadline: Int64 { min(queue.deadline, renewer.deadline) }
 
     func open(_ request: StartRequest) {
-        request.plan.requests.updateValue(request, forKey: request.sending.record.eventMark)
+        let replaced = request.plan.requests.updateValue(request, forKey: request.sending.record.eventMark)
+        if let replaced { renewer.unwatch(replaced) }
+        renewer.watch(request)
         index.add(request)
         queue.wake(request)
         if request.outcome.isFinal { scheduleClosing(request) }
@@ -55,7 +59,7 @@ final class StartReconciler {
     func close(_ plan: StartPlan) {
         let open = plan.requests.all.map(\.value).filter { $0.closure == nil }
         for request in open { close(request, as: .superseded) }
-        if !open.isEmpty { sender.recall(plan) }
+        if !open.isEmpty || plan.ledger.hasCards { sender.recall(plan) }
     }
 
     /// Stops a request without giving it an outcome.
@@ -70,7 +74,9 @@ final class StartReconciler {
     /// Keeps only some of a request's recipients, and calls `store`. A request for nobody is then closed.
     func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient], store: () -> Void) {
         if request.closure == nil { index.remove(request) }
+        renewer.unwatch(request)
         request.narrow(to: recipients)
+        renewer.watch(request)
         store()
         if request.closure == nil {
             queue.cancel(request)
@@ -84,6 +90,7 @@ final class StartReconciler {
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
     func followRegistry() {
         let changed = registry.takeChangedDevices()
+        renewer.noteChanged(changed)
         defer { generation = registry.generation }
         guard !index.isEmpty else { return }
         for request in generation == registry.generation ? [] : index.all {
@@ -99,6 +106,7 @@ final class StartReconciler {
     }
 
     func takeTurns() {
+        renewer.takeTurn()
         var left = Self.devicesPerTurn
         for _ in 0..<queue.wakeDue() {
             guard left > 0, let request = queue.next() else { return }
@@ -196,7 +204,8 @@ final class StartReconciler {
 
     /// Forgets a closed request, since an activity may get one for each of its users.
     private func discard(_ request: StartRequest) {
-        guard request.outcome.isFinal, request !== request.plan.anchor else { return }
+        guard request.outcome.isFinal, request !== request.plan.anchor, !renewer.needs(request) else { return }
+        renewer.unwatch(request)
         request.plan.requests.removeValue(forKey: request.sending.record.eventMark)
         buffer.write(request.name, .startPlan, StartRowKey(request).bytes, nil)
     }

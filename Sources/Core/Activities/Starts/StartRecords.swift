@@ -15,6 +15,7 @@ final class StartRecords {
     private(set) var awaitedCount: Int = 0
     /// When changed pages are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
+    let schedule: CardSchedule = CardSchedule()
     private var dirty: LargeMap<Name, StartPlan> = LargeMap()
     private var serial: UInt64 = 0
     private let context: OwnerContext
@@ -96,6 +97,24 @@ final class StartRecords {
         set(.ended, at: place, in: plan)
         guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
         buffer.write(plan.name, .start, DeviceRows.startKey(plan.name.rowKey, device), nil)
+    }
+
+    // MARK: Cards
+
+    func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
+
+    /// Stores a card and schedules its renewal. No card is added while a member could not read it.
+    func setCard(_ card: Card?, at place: Int, in plan: StartPlan) {
+        guard context.isClusterUpgraded || plan.ledger.hasCards else { return }
+        plan.ledger.setCard(card, at: place)
+        write(place, plan)
+        scheduleRenewal(at: place, in: plan)
+    }
+
+    /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
+    func scheduleRenewal(at place: Int, in plan: StartPlan) {
+        guard let card = plan.ledger.card(at: place), let time = policy(of: plan)?.renewalTime(of: card) else { return }
+        schedule.check(place, in: plan, at: max(time, context.now.wallMilliseconds + 1_000))
     }
 
     // MARK: Counts

@@ -33,6 +33,8 @@ final class StartRequest {
     var loadedAt: Int64?
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
+    /// Whether `Renewer` has it in its index.
+    var isWatched: Bool = false
     var walk: AudienceWalk = AudienceWalk()
     var window: StartWindow = StartWindow()
     var outcome: EventOutcome = .accepted

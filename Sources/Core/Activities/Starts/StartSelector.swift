@@ -8,8 +8,11 @@ final class StartSelector {
         let device: StartCandidate
         let token: DeviceToken
         let key: StartPlan.Token
+        var purpose: StartPurpose = .first
     }
 
+    /// The reason in the record of a device that has Live Activities turned off.
+    private static let activitiesOff: String = "activities-off"
     /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
     /// user has closed an activity.
     private static let runningMilliseconds: Int64 = 600_000
@@ -88,7 +91,7 @@ final class StartSelector {
             let device = registry.table.candidate(name, attributesType: request.options.attributesType)
             var status =
                 known.map(plan.ledger.status) ?? .init(state: .wanted, marks: request.hasTopics ? .ofTopic : [])
-            guard isWanted(status, device?.token, by: request, isFirstPass) else {
+            guard isWanted(status, device, by: request, isFirstPass) else {
                 request.skip(status)
                 continue
             }
@@ -99,9 +102,10 @@ final class StartSelector {
                 continue
             }
             status.marks.formIntersection([.ofTopic, .hadFallback])
-            (status.state, status.reason) = runs ? (.joined, "") : verdict(name, device?.token, producer, mayTry)
+            (status.state, status.reason) = runs ? (.joined, "") : verdict(name, device, producer, mayTry)
             if runs { status.marks.insert(.tokenReported) }
             let place = records.put(status, of: name, at: known, in: plan)
+            if runs { adoptCard(at: place, for: request) }
             if status.state == .sending, let device, let token = device.token {
                 chosen.append(Choice(place: place, device: device, token: token, key: .init(token.destination)))
                 limits.count(name, producer, for: request)
@@ -131,14 +135,31 @@ final class StartSelector {
         else { return nil }
         records.set(.ended, at: place, in: plan)
         let state: StartState = status.state == .dismissed || status.state == .channel ? status.state : .joined
-        return records.put(
+        let heir = records.put(
             .init(state: state, marks: status.marks.intersection(.ofTopic)), of: name, at: known, in: plan)
+        if let card = plan.ledger.card(at: place) { records.setCard(card, at: heir, in: plan) }
+        return heir
+    }
+
+    /// A card that the app started itself is renewed with the attributes of the start that it made unnecessary.
+    private func adoptCard(at place: Int, for request: StartRequest) {
+        let plan: StartPlan = request.plan
+        guard records.policy(of: plan) != nil,
+            let token = tokens.reportedToken(of: plan.ledger[place], plan.name).flatMap({ tokens.active[$0] })
+        else { return }
+        var card = Card(request: request.sending.record.eventMark, sentAt: token.followsSinceMilliseconds)
+        card.generation = plan.ledger.card(at: place)?.generation ?? 0
+        records.setCard(card, at: place, in: plan)
     }
 
     /// A start that has certainly failed is repeated for a later request, or for a new token that comes in time.
     private func isWanted(
-        _ status: StartLedger.Status, _ token: DeviceToken?, by request: StartRequest, _ isFirstPass: Bool
+        _ status: StartLedger.Status, _ device: StartCandidate?, by request: StartRequest, _ isFirstPass: Bool
     ) -> Bool {
+        let token: DeviceToken? = device?.token
+        if status.state == .refused, status.reason == Self.activitiesOff, device?.activitiesEnabled == true {
+            return true
+        }
         guard status.state.hasFailed else {
             return status.state == .wanted || status.state == .signedOut && token != nil
         }
@@ -150,9 +171,10 @@ final class StartSelector {
     }
 
     private func verdict(
-        _ name: DeviceName, _ token: DeviceToken?, _ producer: UInt32, _ mayTry: Bool
+        _ name: DeviceName, _ device: StartCandidate?, _ producer: UInt32, _ mayTry: Bool
     ) -> (StartState, reason: String) {
-        guard let token else { return (.tokenless, "") }
+        guard device?.activitiesEnabled != false else { return (.refused, Self.activitiesOff) }
+        guard let token = device?.token else { return (.tokenless, "") }
         if let fault = token.fault, !registry.mayUse(token, ifRefused: mayTry) { return (.refused, fault.name) }
         return (limits.isLimited(name, producer) ? .limited : .sending, "")
     }

@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Wire
 
 /// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.
 final class StartSender {
@@ -46,8 +47,9 @@ final class StartSender {
     /// The offers wait until the devices' records are committed, so no start is sent without its record.
     func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
         let (plan, name, sending) = (request.plan, request.name, request.sending)
-        let composer = StartComposer(
-            request, update: stateToCarry(of: name), storedSeconds: context.settings.storedSeconds, now: now)
+        let policy: CardPolicy? = records.policy(of: plan)
+        let update: Sending? = stateToCarry(of: name) ?? (choices.first?.purpose == .first ? nil : lastState(of: name))
+        let composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former name.
@@ -56,7 +58,8 @@ final class StartSender {
                 continue
             }
             let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
-            let variant = composer.variant(for: choice.device, token: choice.token, hasChannels: hasChannels)
+            var variant = composer.variant(for: choice.device, token: choice.token, hasChannels: hasChannels)
+            if policy != nil { variant.follow(plan.ledger.card(at: choice.place), for: choice.purpose) }
             groups.change(variant, from: []) { $0.append(choice) }
         }
         name.offerCount += 1
@@ -70,7 +73,15 @@ final class StartSender {
                 outbox.emit(.stage(TraceID(sending, of: name), .admitted))
                 item.traceMark = sending.record.eventMark
             }
+            if case .renewal(let attempt) = variant.purpose, let policy {
+                // A channel's renewal is not repeated once APNs has it, so it is stored as long as any start.
+                let own = Int64(sending.record.lifecycle?.startExpirationSeconds ?? 0)
+                let stored: Int64 = own > 0 ? own : context.settings.storedSeconds
+                let seconds: Int64 = built.isOnChannel ? stored : policy.timeout(ofAttempt: attempt) / 1_000
+                (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
+            }
             begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel)
+            if policy != nil { storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel) }
             offers.append(.offer(item, group.map(\.token.destination)))
         }
         records.flush(plan)
@@ -96,6 +107,29 @@ final class StartSender {
         }
     }
 
+    /// The newest update even if it has expired, because the start's own state is older still.
+    private func lastState(of name: Name) -> Sending? {
+        name.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
+    }
+
+    private func storeCards(
+        _ group: [StartSelector.Choice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
+        isOnChannel: Bool
+    ) {
+        var card = Card(
+            request: request.sending.record.eventMark, sentAt: now.wallMilliseconds,
+            expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
+            isOnChannel: isOnChannel)
+        for choice in group {
+            if case .renewal(let attempt) = variant.purpose, let former = request.plan.ledger.card(at: choice.place) {
+                (card.attempts, card.confirmed) = (attempt, former.isRenewing ? former.confirmed : former.generation)
+            }
+            records.setCard(card, at: choice.place, in: request.plan)
+        }
+        if variant.purpose == .restart { outbox.counters.startsRepeated += UInt64(group.count) }
+        if card.isRenewing { outbox.counters.renewals += UInt64(group.count) }
+    }
+
     private func begin(
         _ group: [StartSelector.Choice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
     ) {
@@ -104,10 +138,13 @@ final class StartSender {
         busy.updateValue(plan, forKey: item.ticket)
         if state != request.sending.born { plan.name.sending(born: state)?.wentToOthers = true }
         for choice in group {
-            records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
+            if choice.purpose == .first {
+                records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
+            }
             let attempt = StartPlan.Attempt(
                 request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
-                state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token))
+                state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
+                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.place))
             plan.attempts.updateValue(attempt, forKey: choice.key)
             request.window.take()
         }
@@ -141,7 +178,9 @@ final class StartSender {
         if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
         attempt.request.window.giveBack(after: now.bootMilliseconds - attempt.offeredAt)
         if report.offer.counts { tally(report, attempt) }
-        if plan.isCurrent { record(report, attempt) }
+        guard plan.isCurrent else { return attempt.request }
+        if plan.ledger.hasCards { recordCard(report, attempt) }
+        if attempt.purpose == .first { record(report, attempt) } else { recordRepeat(report, attempt) }
         return attempt.request
     }
 
@@ -190,6 +229,40 @@ final class StartSender {
         if status.state == .wanted { records.flushSoon() }
         overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
         if needsFallback, report.offer.counts { fallbacks.add(attempt.place, of: request) }
+    }
+
+    private func recordCard(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let plan: StartPlan = attempt.request.plan
+        guard let sent = plan.ledger.card(at: attempt.place) else { return }
+        var card: Card? = sent
+        if report.isGivenBack {
+            card = attempt.formerCard
+            if card?.isRenewing == true { card?.confirm(sent.confirmed) }
+        } else if report.outcome == .accepted {
+            card?.expiresAt = max(sent.expiresAt, now.wallMilliseconds)
+            if sent.isOnChannel, sent.isRenewing { card?.confirm(sent.generation) }
+        }
+        if card != sent { records.setCard(card, at: attempt.place, in: plan) }
+    }
+
+    /// A renewal or restart that fails leaves the record's state alone, and has no fallback.
+    private func recordRepeat(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
+        guard !report.isGivenBack else {
+            limits.uncount(plan.ledger.device(at: place), for: request)
+            records.flushSoon()
+            return records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
+        }
+        let isOnChannel: Bool = plan.ledger.card(at: place)?.isOnChannel == true
+        if isOnChannel, let current = plan.name.current, current.born != attempt.state, current.isReleased {
+            plan.hasMissedBroadcast = true
+        }
+        var status = plan.ledger.status(at: place)
+        guard report.outcome == .accepted, status.state.mayHaveCard, status.state != .joined else { return }
+        status.state = isOnChannel ? .channel : .pending
+        status.marks = status.marks.subtracting(.onChannel).union(isOnChannel ? [.accepted, .onChannel] : .accepted)
+        records.set(status, at: place, in: plan)
+        overdue.watch(place, in: plan, attributesType: request.options.attributesType)
     }
 
     /// Handles a start that has certainly not arrived.

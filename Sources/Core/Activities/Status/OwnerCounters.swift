@@ -42,6 +42,9 @@ package struct OwnerCounters: Hashable, Sendable {
     package var tokensReplaced: UInt64 = 0
     /// Push-to-starts handed to lanes.
     package var startsSent: UInt64 = 0
+    /// The parts of `startsSent` that renew a card, and that make up for a start that a phone never got.
+    package var renewals: UInt64 = 0
+    package var startsRepeated: UInt64 = 0
     /// Starts that were not sent because the device had as many as it may have.
     package var startsLimited: UInt64 = 0
     /// Starts for whose activity no update token came in time.

@@ -159,6 +159,10 @@ final class Registrar {
             registerAgain(known, as: input)
             return registered(false, known.name, instance)
         }
+        if signOuts.ends.isReplacing(destination), let name = keys.names[key] {
+            return registered(false, name, instance)
+        }
+        let role = starts.succession.role(of: input, in: keys.names[key], instance: instance)
         let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
         if keys.names[key] == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
             throw Refusal(fault.code, fault.detail, at: fault.place)
@@ -174,11 +178,14 @@ final class Registrar {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
         if let name = keys.names[key] { retention.evictOldestInstance(name, for: instance) }
-        guard tokens.hasRoom(for: destination, keys.names[key], instance) else { throw roomRefusal(input, instance) }
+        guard
+            tokens.hasRoom(for: destination, keys.names[key], instance)
+                || role == .successor && tokens.replaces(input, keys.names[key], instance)
+        else { throw roomRefusal(input, instance) }
         guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
             throw Refusal(limit: outbox.keyLimit)
         }
-        add(input, to: name, instance: instance, mayBeLate: mayBeLate)
+        add(input, to: name, instance: instance, mayBeLate: mayBeLate, role: role)
         return registered(true, name, instance)
     }
 
@@ -192,7 +199,9 @@ final class Registrar {
         return input
     }
 
-    private func add(_ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool) {
+    private func add(
+        _ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
+    ) {
         let destination = input.destination
         let environment: Destination.Environment? = destination.environment ?? tokens.environment(of: destination)
         signOuts.ends.cancel(for: destination)
@@ -201,7 +210,13 @@ final class Registrar {
         if let moved = tokens.active[destination] { buffer.recall(from: moved, of: moved.name) }
         settler.removeToken(destination)
         let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
-        if !mayBeLate { replaceToken(of: owner) }
+        if role == .successor, let old = starts.succession.confirm(input, in: name) {
+            old.markReplaced()
+            buffer.recall(from: old, of: name)
+            tokens.remove(old.destination)
+            signOuts.ends.begin(for: old)
+        }
+        if !mayBeLate, role != .outdated { replaceToken(of: owner) }
         name.noteToken(of: instance)
         var row = TokenRow(
             activity: name.rowKey, instance: instance,
@@ -209,7 +224,9 @@ final class Registrar {
             user: input.user, device: input.device)
         row.producer = input.producer
         row.environment = environment
+        row.isReplaced = role == .outdated
         let token = tokens.addToken(destination, name, row)
+        guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
         retention.noteUse(name)
         starts.joinStart(token, of: instance, input)
         buffer.write(name.shard, token.stored)
@@ -304,6 +321,9 @@ final class Registrar {
         let hasToken = !input.destination.place.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
+        }
+        guard !starts.succession.isOfOldCard(input, end, in: keys.names[input.key]) else {
+            return buffer.answerAfterWrites(shard, input.origin, removeToken(input, nil))
         }
         buffer.answerAfterWrites(shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
     }

@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Sends the end that takes an activity off a phone whose user has signed out.
+/// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.
 ///
 /// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
 /// therefore finds both the token and the sign-out, and sends the end.
@@ -46,6 +46,8 @@ final class SignOutEnds {
     var count: Int { pending.count }
 
     func token(at position: Int) -> TokenEntry { pending.entry(at: position).value.token }
+
+    func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
 
     /// Takes a token that was just removed.
     func begin(for token: TokenEntry) {

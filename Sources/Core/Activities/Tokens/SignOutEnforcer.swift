@@ -61,7 +61,7 @@ final class SignOutEnforcer {
         tokens.remove(token.destination)
         if sendsEnd {
             ends.begin(for: token)
-            reports.noteSignOutEnd(of: token.owner)
+            if !token.row.isReplaced { reports.noteSignOutEnd(of: token.owner) }
         }
         settler.review(token.name)
     }

@@ -73,6 +73,20 @@ final class TokenEntry: Follower {
         destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
     }
 
+    func markReplaced() {
+        var row = row
+        row.isReplaced = true
+        destination = destination.moved(into: row.stored(key: stored.key))
+    }
+
+    /// Reads the user and the device in place, for a pass over a whole audience.
+    var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
+        let bytes: [UInt8] = destination.storage
+        let activity: Range<Int> = bytes.field(at: destination.place.upperBound + 1)
+        let user = bytes.field(at: activity.upperBound + MemoryLayout<UInt32>.size + MemoryLayout<Int64>.size)
+        return (bytes[user], bytes[bytes.field(at: user.upperBound)])
+    }
+
     // MARK: What few tokens have
 
     /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.

@@ -102,7 +102,7 @@ struct TokenTable {
         name.followers.add(entry, to: row.instance)
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
-        if !row.device.isEmpty {
+        if !row.device.isEmpty, !row.isReplaced {
             let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
             if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
             owners.updateValue((), forKey: ByOwner(token: entry))

@@ -87,8 +87,9 @@ final class UpdateTokens {
         return token
     }
 
-    /// The sign-out that has followed the token's registration, if any.
+    /// The sign-out that has followed the token's registration, if any. A replaced card is ended in the same way.
     func signOut(of token: TokenEntry, _ row: TokenRow) -> SignOut? {
+        if row.isReplaced { return SignOut(stopsUpTo: .max, endsUpTo: .max) }
         let signOut = registry?.signOuts.covering(row.deviceName(app: token.destination.app))
         return signOut.flatMap { row.registeredAtMilliseconds <= $0.stopsUpTo ? $0 : nil }
     }

@@ -119,7 +119,7 @@ struct Exporter {
                 return request === plan.anchor ? nil : TransferRecord(request)
             },
             Section(id: rest + 5, count: plan.ledger.count, isReadBackward: false) {
-                TransferRecord(startAt: $0, in: plan.ledger, of: key)
+                TransferRecord(startAt: $0, in: plan, of: key)
             },
         ]
     }

@@ -102,6 +102,7 @@ extension RecordImporter {
         }
         let place: Int = records.put(status, of: device, at: nil, in: plan, since: start.since)
         core.starts.overdue.watch(place, in: plan, attributesType: [])
+        if let card = start.card { records.setCard(Card(card), at: place, in: plan) }
         return true
     }
 }

@@ -79,13 +79,15 @@ extension TransferRecord {
         self = .audience(record)
     }
 
-    init?(startAt place: Int, in ledger: StartLedger, of key: Key) {
+    init?(startAt place: Int, in plan: StartPlan, of key: Key) {
+        let ledger: StartLedger = plan.ledger
         let (device, status) = (ledger.device(at: place), ledger.status(at: place))
         guard device.isNamed else { return nil }
         var record = Start()
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
         (record.state, record.reason) = (status.state.name, status.reason)
         (record.since, record.marks) = (status.since, status.marks.rawValue)
+        record.card = ledger.card(at: place)?.exported(from: plan)
         self = .start(record)
     }
 }

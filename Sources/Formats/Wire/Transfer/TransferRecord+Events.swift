@@ -169,6 +169,7 @@ extension TransferRecord {
         package var reason: String = ""
         package var since: Int64 = 0
         package var marks: UInt8 = 0
+        package var card: Card?
 
         package init() {}
 
@@ -185,6 +186,7 @@ extension TransferRecord {
                 coder.flag(name, &isSet)
                 if isSet { marks |= 1 << bit }
             }
+            coder.optional("card", &card)
         }
     }
 }

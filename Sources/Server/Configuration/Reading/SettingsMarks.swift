@@ -18,6 +18,9 @@ extension Settings {
                 "\(app.deleteChannelsAfterMilliseconds)",
             ]
             said += app.lifecycleValues.map { "\($0)" }
+            if app.identifyCards || app.renewAfterMilliseconds > 0 {
+                said.append("cards \(app.renewAfterMilliseconds)")
+            }
             let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
             return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }

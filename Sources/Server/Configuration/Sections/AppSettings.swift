@@ -44,6 +44,10 @@ public struct AppSettings: Sendable, Hashable {
     public var startExpirationSeconds: Int = 0
     /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
     package var phoneKeys: [String] = []
+    /// Whether starts get `attributes.carillon`.
+    public var identifyCards: Bool = false
+    /// The age in milliseconds at which a card is renewed; 0: never.
+    public var renewAfterMilliseconds: Int = 0
     /// Whether every channel of the app at APNs is this cluster's.
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
@@ -122,6 +126,18 @@ extension AppSettings: NamedSection {
             Keys that verify the JWTs of phones (Docs/Protocol/Phones.md), as "ALGORITHM=FILE": a secret for HS256, or \
             a PEM public key for ES256, RS256 or EdDSA. Empty refuses all phones of this app.
             """, optional: true),
+        .boolean(
+            "identify_cards", \.identifyCards,
+            """
+            Add a `carillon` object with the activity's name, instance and generation to the attributes of each start, \
+            and start a phone again if it reports that it never got the card. CarillonKit needs this.
+            """),
+        .integer(
+            "renew_after_ms", \.renewAfterMilliseconds, 0...28_800_000,
+            """
+            Replace a card of this age by a quiet start, so that the activity outlasts the eight-hour limit of iOS. \
+            Use 27000000 (7.5 hours). 0 turns renewal off; other values imply identify_cards.
+            """),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,
             """

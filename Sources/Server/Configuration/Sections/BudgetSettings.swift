@@ -38,7 +38,8 @@ extension BudgetSettings: SettingsSection {
             "priority_10_per_hour", \.priority10PerHour, 0...1_000_000,
             """
             Events of priority 10 that a channel or activity may send in an hour. Beyond that, plain updates go at \
-            priority 5. Alerts, important events, starts and ends are never demoted. 0 turns demotion off.
+            priority 5. Alerts, important events, starts and ends are never demoted. Devices with frequent updates off \
+            get a quarter of it. 0 turns demotion off.
             """),
     ]
 

@@ -147,6 +147,12 @@ extension Figures {
             .counter(
                 "starts_sent", "Starts sent to APNs.", metric: "carillon_starts_sent_total"
             ) { $0.owner.startsSent },
+            .counter("renewals", "Quiet starts that renew a card.", metric: "carillon_renewals_total") {
+                $0.owner.renewals
+            },
+            .counter("starts_repeated", "Starts sent again because the phone reported no card.") {
+                $0.owner.startsRepeated
+            },
             .counter("starts_limited", "Starts not sent because of a device's limit.") { $0.owner.startsLimited },
             .counter(
                 "starts_overdue", "Starts that timed out waiting for an update token.",

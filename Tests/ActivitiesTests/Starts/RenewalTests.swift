@@ -1,0 +1,163 @@
+import CoreFixtures
+import Delivery
+import LiveActivity
+import Testing
+import Wire
+
+@testable import Activities
+
+/// Renewal past eight hours, starts that never arrived, and the device's two switches.
+@Suite struct RenewalTests {
+    private let age: Int64 = Stadium.renewalAge
+
+    /// Ann has a card with a token, and Bob one on the channel.
+    private func flight() -> Stadium {
+        var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("ann", os: "17.2"), Stadium.fan("bob")])
+        stadium.deliver(Stadium.start())
+        stadium.report("ann", 1)
+        return stadium
+    }
+
+    @Test func theOldCardIsUpdatedUntilTheNewTokenComesAndThenEnded() {
+        var stadium = flight()
+        #expect(
+            stadium.starts.count { $0.has(#"{"activity":"order","instance":1,"generation":1,"channel":true}"#) } == 1)
+        stadium.deliver(Stadium.event("1"))
+        stadium.run(after: age - 60_000)
+        #expect(stadium.cards == ["ann1", "bob1"])
+        stadium.run(after: 60_000)
+        #expect(stadium.cards == ["ann1", "ann2", "bob1", "bob2"])
+        #expect(stadium.starts.suffix(2).allSatisfy { $0.isSilentStart && $0.has("state-1") })
+        #expect(Set(stadium.starts.map(\.item.collapseID)).count == 2)
+        stadium.deliver(Stadium.event("2"))
+        #expect(stadium.receivers(of: "state-2") == ["ann1"] && stadium.receivers(of: "dismissal-date").isEmpty)
+        stadium.report("ann", 2)
+        stadium.inLanes = []
+        stadium.crash()
+        stadium.deliver(Stadium.event("3"))
+        #expect(stadium.receivers(of: "dismissal-date") == ["ann1"])
+        stadium.report("ann", 1)
+        stadium.run()
+        stadium.report("ann", 1, end: .dismissed)
+        stadium.report("ann", 1, end: .dismissed, hasToken: false)
+        stadium.report("bob", 1, end: .dismissed, hasToken: false)
+        stadium.deliver(Stadium.event("4"))
+        #expect(stadium.receivers(of: "state-4") == ["ann2"])
+        stadium.run(after: age)
+        #expect(stadium.cards == ["ann1", "ann2", "ann3", "bob1", "bob2", "bob3"])
+    }
+
+    @Test(arguments: ["dismissal", "end", "off", "unfollow"]) func nothingIsRenewedAfter(_ cause: String) {
+        var stadium = flight()
+        for user in ["ann", "bob"] {
+            var update = DeviceUpdate(name: Stadium.fan(user).name)
+            if cause == "off" { update.activitiesEnabled = false }
+            if cause == "unfollow" { update.topics = [] }
+            stadium.add([update])
+            if cause == "dismissal" { stadium.report(user, 1, end: .dismissed, hasToken: user == "ann") }
+        }
+        if cause == "end" { stadium.deliver(Stadium.event("e", .end)) }
+        stadium.run(after: age)
+        #expect(stadium.cards == ["ann1", "bob1"])
+    }
+
+    @Test func anUnconfirmedRenewalIsTriedSixTimesAndAnAbandonedActivityIsForgotten() {
+        var stadium = flight()
+        stadium.run(after: age)
+        stadium.report("ann", 1, end: .ended)
+        for _ in 0..<100 {
+            stadium.wait(Stadium.hour)
+            stadium.respond()
+        }
+        #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == Array(1...7))
+        #expect(stadium.starts.count { $0.address == "bob" } == 10)
+        #expect(stadium.driver.core.starts.records.plans.isEmpty)
+    }
+
+    @Test func eachUserKeepsTheAttributesOfTheirStart() {
+        var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("ann"), Stadium.fan("bob")])
+        for user in ["ann", "bob"] {
+            var start = Stadium.start(user, user: user)
+            let rest: String = #""attributes":{"seat":"\#(user)"},"alert":{"title":"Go","sound":"a"},"sound":"b""#
+            start.payload = Array(#"{"aps":{"event":"start","content-state":{},\#(rest)}}"#.utf8)
+            stadium.deliver(start)
+            stadium.report(user, 1)
+        }
+        stadium.run(after: Stadium.hour)
+        stadium.crash()
+        stadium.run(after: age - Stadium.hour)
+        #expect(stadium.cards == ["ann1", "ann2", "bob1", "bob2"])
+        #expect(stadium.starts.suffix(2).allSatisfy { $0.isSilentStart && $0.has(#""seat":"\#($0.address)""#) })
+    }
+
+    @Test(arguments: [false, true]) func aMissedStartIsRepeatedOnlyOnceItHasExpired(byTopic: Bool) {
+        var stadium = Stadium(renewAfter: 0, fans: [Stadium.fan("ann"), Stadium.fan("bob")])
+        for start in byTopic ? [Stadium.start()] : ["ann", "bob"].map({ Stadium.start($0, user: $0) }) {
+            stadium.deliver(start)
+        }
+        stadium.listCards(of: "bob", [])
+        stadium.run(after: 8 * Stadium.hour)
+        stadium.crash()
+        stadium.deliver(Stadium.event("1"))
+        #expect(stadium.cards == ["ann1", "bob1"])
+        for _ in 0..<2 {
+            stadium.listCards(of: "ann", [1])
+            stadium.listCards(of: "bob", [])
+            stadium.run()
+            stadium.crash()
+        }
+        #expect(stadium.cards == ["ann1", "bob1", "bob2"])
+        #expect(stadium.starts.suffix(1).allSatisfy { $0.has("Go") && $0.has("state-1") })
+    }
+
+    @Test func aStartWithoutRoomForItsLabelIsRefused() {
+        var stadium = Stadium(renewAfter: age, fans: [Stadium.fan("ann")])
+        var start = Stadium.start("s", user: "ann")
+        for (size, refusals) in [(3_950, 1), (3_800, 0)] {
+            let text = String(repeating: "x", count: size)
+            start.payload = Array(#"{"aps":{"event":"start","attributes":{"a":"\#(text)"},"alert":"Go"}}"#.utf8)
+            #expect(stadium.publish(start).count == refusals)
+        }
+        stadium.run()
+        #expect(stadium.cards == ["ann1"])
+    }
+
+    @Test func aLargeAudienceIsRenewedInPiecesAcrossAHandoff() {
+        var stadium = Stadium(renewAfter: age, fans: (0..<3_000).map { Stadium.fan("f\($0)") })
+        stadium.deliver(Stadium.start())
+        stadium.arrived = []
+        stadium.wait(age)
+        #expect((1...2_304).contains(stadium.inLanes.count))
+        stadium.handOff()
+        stadium.run()
+        #expect(stadium.starts.count == 3_000 && Set(stadium.started).count == 3_000)
+    }
+
+    @Test func aDeviceWithLiveActivitiesOffIsStartedWhenItTurnsThemOn() {
+        var (stadium, ann) = (Stadium(), Stadium.fan("ann"))
+        ann.activitiesEnabled = false
+        stadium.add([ann])
+        stadium.deliver(Stadium.start())
+        stadium.run(after: Stadium.hour)
+        #expect(stadium.started.isEmpty)
+        ann.activitiesEnabled = true
+        stadium.add([ann])
+        stadium.run()
+        #expect(stadium.started == ["ann"])
+    }
+
+    @Test func frequentUpdatesOffLeavesAQuarterOfTheAllowance() {
+        var (admission, bob) = (AdmissionSettings(), Stadium.fan("bob"))
+        (admission.priority10PerHour, bob.frequentUpdates) = (4, false)
+        var stadium = Stadium(driver: CoreDriver(admission: admission))
+        stadium.add([Stadium.fan("ann"), bob])
+        for user in ["ann", "bob"] { stadium.reportToken(of: user) }
+        for number in 1...5 {
+            var event = Stadium.event("\(number)")
+            (event.priority, event.important) = (10, number == 3)
+            stadium.deliver(event)
+        }
+        #expect(stadium.arrived.filter { $0.address == "tann" }.map(\.item.priority) == [10, 10, 10, 10, 5])
+        #expect(stadium.arrived.filter { $0.address == "tbob" }.map(\.item.priority) == [10, 5, 10, 5, 5])
+    }
+}
