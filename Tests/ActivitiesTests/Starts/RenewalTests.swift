@@ -61,6 +61,15 @@ import Wire
         #expect(stadium.cards == ["ann1", "bob1"])
     }
 
+    @Test(arguments: [false, true]) func aChannelsRenewalThatNeverArrivedIsRepeatedUnless(dismissed: Bool) {
+        var stadium = flight()
+        stadium.listCards(of: "bob", [1])
+        stadium.run(after: age)
+        stadium.report("bob", 1, end: dismissed ? .dismissed : .ended, hasToken: false)
+        stadium.run(after: age)
+        #expect(stadium.cards.contains("bob3") != dismissed)
+    }
+
     @Test func anUnconfirmedRenewalIsTriedSixTimesAndAnAbandonedActivityIsForgotten() {
         var stadium = flight()
         stadium.run(after: age)

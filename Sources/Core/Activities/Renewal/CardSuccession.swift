@@ -1,4 +1,5 @@
 import Delivery
+import Wire
 
 /// Tells an app's reports about a renewed card from those about the card that it replaces.
 struct CardSuccession {
@@ -13,11 +14,12 @@ struct CardSuccession {
     }
 
     private let context: OwnerContext
+    private let registry: DeviceRegistry
     private let tokens: UpdateTokens
     private let records: StartRecords
 
-    init(context: OwnerContext, tokens: UpdateTokens, records: StartRecords) {
-        (self.context, self.tokens, self.records) = (context, tokens, records)
+    init(context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, records: StartRecords) {
+        (self.context, self.registry, self.tokens, self.records) = (context, registry, tokens, records)
     }
 
     /// A token without a generation is taken for the newest card's.
@@ -56,9 +58,21 @@ struct CardSuccession {
         let renewal: Int64 = records.policy(of: plan)?.renewalTime(of: card) ?? .max
         if end == .ended, !card.isRenewing, renewal <= context.now.wallMilliseconds { return true }
         if let row { return row.isReplaced }
+        if end == .dismissed, card.isOnChannel, isNewestListed(input.generation, at: place, in: plan) { return false }
         if let generation = input.generation { return generation < card.confirmed }
         return card.confirmed > 0 && !input.destination.place.isEmpty
             && tokens.reportedToken(of: plan.ledger[place], name) != nil
+    }
+
+    /// APNs may have accepted a channel's renewal that never arrived, and only the phone's list of cards shows that.
+    private func isNewestListed(_ generation: UInt16?, at place: Int, in plan: StartPlan) -> Bool {
+        guard let generation, let profile = registry.table.profile(of: plan.ledger.device(at: place)),
+            profile.cardsReportedAt > 0
+        else { return false }
+        let name: [UInt8] = Array(plan.name.stem.ownNameBytes)
+        return !profile.cards.contains { (card: ReportedCard) in
+            card.activity == name && card.instance == plan.instance && card.generation > generation
+        }
     }
 
     private func find(_ device: DeviceName, _ name: Name?, _ instance: UInt32) -> (StartPlan, Int, Card)? {

@@ -56,7 +56,7 @@ final class PushToStart {
         renewer = Renewer(
             context: context, shards: shards, access: access, registry: registry, tokens: tokens, records: records,
             limits: limits, conditions: conditions, sender: sender)
-        succession = CardSuccession(context: context, tokens: tokens, records: records)
+        succession = CardSuccession(context: context, registry: registry, tokens: tokens, records: records)
         reconciler = StartReconciler(
             shards: shards, buffer: buffer, access: access, registry: registry, index: index,
             queue: StartQueue(context: context, scheduler: scheduler),
