@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Wire
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.
 ///
@@ -151,15 +152,19 @@ final class EventFallbacks {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
         let profile: DeviceProfile? = registry.table.profile(of: device)
         // The app may have started the activity itself. Turning Live Activities off removes every card.
-        let hadCard: Bool = status.state == .joined || hasUpdateToken(device, in: pass.plan)
+        let hadCard: Bool = status.state == .joined || hasReportedCard(device, profile, in: pass.plan)
         guard !hadCard || profile?.activitiesEnabled == false,
             !status.marks.contains(.ofTopic) || profile?.topics.contains(where: { pass.topics.contains($0) }) == true
         else { return nil }
         return token
     }
 
-    private func hasUpdateToken(_ device: DeviceName, in plan: StartPlan) -> Bool {
-        [device.user, []].contains { user in
+    private func hasReportedCard(_ device: DeviceName, _ profile: DeviceProfile?, in plan: StartPlan) -> Bool {
+        for card in profile?.cards ?? [] where card.activity[...] == plan.name.stem.ownNameBytes {
+            // A card that the app started itself, perhaps on a channel, does not know its instance.
+            if card.generation == 0 || card.instance == plan.instance { return true }
+        }
+        return [device.user, []].contains { user in
             let owner = TokenOwner(name: plan.name, instance: plan.instance, user: user, device: device.device)
             return tokens.active[owner] != nil
         }
