@@ -42,7 +42,9 @@ import Wire
     @Test(arguments: [EventKind.update, .end]) func onlyDevicesKnownToHaveNoCardAreNotified(kind: EventKind) {
         let fans: [DeviceUpdate] =
             ["tokenless", "local", "listed", "dismissed", "left"].map { fan($0) }
-            + ["pending", "joined", "off"].map { fan($0, token: true) } + [fan("channel", os: "18.2", token: true)]
+            + ["pending", "ended", "joined", "off"].map { fan($0, token: true) } + [
+                fan("channel", os: "18.2", token: true)
+            ]
         var stadium = started(fans, by: Stadium.start())
         stadium.add([fan("refused", token: true)])
         stadium.respond(.failed(status: 400, reason: "BadRequest"))
@@ -50,6 +52,7 @@ import Wire
         stadium.respond(.unknown)
         for user in ["local", "joined", "off"] { stadium.reportToken(of: user) }
         stadium.reportToken(of: "dismissed", end: .dismissed)
+        for user in ["ended", "off"] { stadium.reportToken(of: user, end: .ended) }
         var off: DeviceUpdate = fan("off")
         off.activitiesEnabled = false
         var listed: DeviceUpdate = fan("listed")

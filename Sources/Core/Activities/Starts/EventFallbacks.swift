@@ -147,12 +147,13 @@ final class EventFallbacks {
     /// Returns nil unless the device is still in the audience and is known to have no card.
     private func ordinaryToken(ifCardlessAt place: Int, _ pass: Pass) -> DeviceToken? {
         let status: StartLedger.Status = pass.plan.ledger.status(at: place)
-        guard status.state == .joined || status.state.hasFailed && status.state != .limited else { return nil }
+        let wasStarted: Bool = status.state == .joined || status.state == .ended
+        guard wasStarted || status.state.hasFailed && status.state != .limited else { return nil }
         let device: DeviceName = pass.plan.ledger.device(at: place)
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
         let profile: DeviceProfile? = registry.table.profile(of: device)
         // The app may have started the activity itself. Turning Live Activities off removes every card.
-        let hadCard: Bool = status.state == .joined || hasReportedCard(device, profile, in: pass.plan)
+        let hadCard: Bool = wasStarted || hasReportedCard(device, profile, in: pass.plan)
         guard !hadCard || profile?.activitiesEnabled == false,
             !status.marks.contains(.ofTopic) || profile?.topics.contains(where: { pass.topics.contains($0) }) == true
         else { return nil }
