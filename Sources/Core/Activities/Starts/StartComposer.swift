@@ -35,6 +35,7 @@ struct StartComposer {
     private let channel: [UInt8]?
     private let languages: [[UInt8]]
     private let stamp: Int64
+    private let nowSeconds: Int64
     private let storedSeconds: Int64
 
     /// `update` is the event whose state the start carries; nil for its own.
@@ -47,6 +48,7 @@ struct StartComposer {
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
         stamp = Self.timestamp(for: name, now: now)
+        nowSeconds = now.wallSeconds
     }
 
     /// The timestamp stays below every one that a later event can get. So a start uses none up, however long its
@@ -75,7 +77,7 @@ struct StartComposer {
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
-            item.expirationSeconds = min(latest, stamp + 1 + Int64(seconds))
+            item.expirationSeconds = min(latest, nowSeconds + Int64(seconds))
         }
         // The published alert must not ring again, even if APNs then refuses the start.
         item.quiet = built == nil && variant.isQuiet
