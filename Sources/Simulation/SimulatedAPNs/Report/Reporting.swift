@@ -1,3 +1,5 @@
+internal import LiveActivity
+
 /// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
     /// Describes the world; goes over all activities of at most `channelsMax` channels and all tokens.
