@@ -61,7 +61,7 @@ import Wire
         #expect(stadium.cards == ["ann1", "bob1"])
     }
 
-    @Test(arguments: [false, true]) func aChannelsRenewalThatNeverArrivedIsRepeatedUnless(dismissed: Bool) {
+    @Test(arguments: [false, true]) func aLateDismissalCountsIfThePhoneListsNoNewerCard(dismissed: Bool) {
         var stadium = flight()
         stadium.listCards(of: "bob", [1])
         stadium.run(after: age)

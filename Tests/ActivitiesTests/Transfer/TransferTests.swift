@@ -30,15 +30,15 @@ import Wire
 
     @Test func cardsAreRenewedAfterAnImport() throws {
         var source = Stadium(
-            renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann", os: "17.2"), Stadium.fan("bob")])
+            renewAfter: Stadium.renewalAge, fans: [Stadium.fan("aa", os: "17.2"), Stadium.fan("bb")])
         source.deliver(Stadium.start())
-        source.report("ann", 1)
+        source.register("cc", user: "aa")
         var target = Stadium(renewAfter: Stadium.renewalAge, fans: [])
         target.wait(10_000)
         try target.restore(source.export())
         target.deliver(Stadium.event("1"))
         target.run(after: Stadium.renewalAge)
-        #expect(target.cards == ["ann2", "bob2"])
+        #expect(target.cards == ["aa2", "bb2"])
     }
 
     @Test(arguments: [false, true]) mutating func aRestoredMatchSendsNothingAndGoesOn(resumes: Bool) throws {
