@@ -168,9 +168,8 @@ import Testing
         let app = try await TestApp()
         app.isOffline = true
         for generation in [1, 3, 2] { try app.phone.request(app.card(generation: generation)) }
-        try app.phone.act("swipe")
         await app.settle()
-        #expect(app.generations == [3, 2])
+        #expect(app.generations == [1, 3])
         app.isOffline = false
         await app.advance(450)
         try await app.startLocally()
@@ -262,6 +261,7 @@ import Testing
         let card = CarillonCard(activity: app.name, instance: nil, generation: 0, channel: true)
         try app.kit.start(card, type: app.phone.attributesType) { try app.phone.request(card, channel: id) }
         try await app.expectDelivery(to: "channels")
+        #expect(app.sent.last?.cards[0].activity.string == app.name)
         await app.kit.signOut()
         #expect(app.phone.scores == [])
         #expect(app.statuses == [])

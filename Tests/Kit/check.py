@@ -33,14 +33,14 @@ def compile_module(name: str, files: list[Path], features: list[str]) -> None:
 
 def count_app_lines(block: str) -> int:
     """Counts the lines that are not blank. Attributes types are free, with their imports if the block has no more."""
-    rest, types = re.subn(r"^struct \w+: ActivityAttributes\b.*?^}\n", "", block, flags=re.M | re.S)
+    rest, types = re.subn(r"^struct \w+: ActivityAttributes\b.*?^}\n", "", block, flags=re.MULTILINE | re.DOTALL)
     lines = [line for line in rest.splitlines() if line.strip()]
     return 0 if types and all(line.startswith("import ") for line in lines) else len(lines)
 
 
 def check_page(page: str) -> None:
     text = (ROOT / "Docs" / page).read_text()
-    blocks = re.findall(r"^(?:```swift|cat >\w+\.swift <<'END')\n(.*?)^(?:```|END)\n", text, re.M | re.S)
+    blocks = re.findall(r"^(?:```swift|cat >\w+\.swift <<'END')\n(.*?)^(?:```|END)\n", text, re.MULTILINE | re.DOTALL)
     source = OUTPUT / f"{Path(page).stem}App.swift"
     source.write_text("\n".join(blocks))
     compile_module(source.stem, [source], [])

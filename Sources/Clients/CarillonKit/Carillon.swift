@@ -96,6 +96,7 @@ public import Foundation
         let running = store.state.cards.current.first { $0.status == .running && $0.card.activity == card.activity }
         if let running, card.instance == nil || card.instance == running.card.instance { return }
         try request()
+        store.state.queueCardList()
     }
 
     func channelID(of name: String) async throws -> String {

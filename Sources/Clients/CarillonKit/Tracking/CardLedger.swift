@@ -35,7 +35,7 @@ struct CardLedger: Codable, Equatable {
 
     /// The newest card of each name, running or not. The server repeats a start that is missing here.
     var received: [CarillonCard] {
-        Self.lastOfEachName(entries.filter { $0.status != .disowned && $0.card.instance != nil })
+        Self.lastOfEachName(entries.filter { $0.status != .disowned })
             .sorted { $0.stoppedAt ?? .distantFuture > $1.stoppedAt ?? .distantFuture }
             .prefix(Self.reportedCardsMax).map(\.card)
     }
@@ -83,9 +83,10 @@ struct CardLedger: Codable, Equatable {
     }
 
     /// The final state of an earlier instance is no duplicate, and stays until its dismissal date.
-    mutating func removeDuplicates(of kept: Entry, now: Date) {
+    mutating func removeDuplicates(of kept: Entry, sparingOldest: Bool, now: Date) {
+        let oldest = entries.first { $0.status == .running && $0.card.activity == kept.card.activity }
         remove(now: now) {
-            $0.id != kept.id && $0.card.activity == kept.card.activity
+            $0.id != kept.id && !(sparingOldest && $0.id == oldest?.id) && $0.card.activity == kept.card.activity
                 && ($0.status == .running || $0.card.instance == kept.card.instance)
         }
     }

@@ -4,7 +4,7 @@ import Foundation
 struct Report: Codable, Equatable {
     struct Card: Codable, Equatable {
         let activity: String
-        let instance: Int?
+        let instance: Int
         let generation: Int
     }
 
@@ -46,7 +46,7 @@ struct Report: Codable, Equatable {
     }
 
     static func cards(_ cards: [CarillonCard]) -> Report {
-        let list = cards.map { Card(activity: $0.activity, instance: $0.instance, generation: $0.generation) }
+        let list = cards.map { Card(activity: $0.activity, instance: $0.instance ?? 1, generation: $0.generation) }
         return Report(subject: "cards", body: Body(cards: list))
     }
 

@@ -42,6 +42,6 @@ extension Store.State {
         if let report { outbox.putIfChanged(report) } else { outbox.remove(subject: Report.subject(of: entry.card)) }
         // Until the server has the new token, only the old card gets updates.
         let getsUpdates = report.map(outbox.isAccepted) ?? entry.card.channel
-        if entry.status == .running, getsUpdates { cards.removeDuplicates(of: entry, now: now) }
+        if entry.status == .running { cards.removeDuplicates(of: entry, sparingOldest: !getsUpdates, now: now) }
     }
 }
