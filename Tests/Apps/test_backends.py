@@ -270,6 +270,7 @@ class Webhooks(unittest.TestCase):
             ({"url": "ftp://ann:hunter2@127.0.0.1/"}, "expected a URL"),
             ({"secret_file": ""}, "CARILLON_WEBHOOK_BACKEND_SECRET is not set"),
             ({"secret_file": SECRET}, "not shown"),
+            ({"ca_file": SECRET}, "not shown"),
             ({"secret": SECRET}, "unknown key"),
             ({"secret_file": "short"}, "at least 24 bytes"),
             ({"types": ["token.died"]}, "token.dead"),

@@ -92,6 +92,7 @@ enum FieldType: Sendable {
 
     private func check(_ value: FieldValue) -> Result<FieldValue, Fault> {
         if let kind = value.texts.compactMap({ SecretKind(in: $0) }).first { return .failure(kind.misplaced(at: "")) }
+        if let fault = value.texts.compactMap(WebhookSettings.misplacedSecret).first { return .failure(fault) }
         if case .text(let text) = value, SecretKind.resemblesKeyLines(text) {
             return .failure(SecretKind.privateKey.misplaced(at: ""))
         }

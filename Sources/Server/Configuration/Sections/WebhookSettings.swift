@@ -74,19 +74,18 @@ package struct WebhookSettings: Sendable, Hashable {
         var all: [WebhookSettings] = reader.readAll("webhook", entry)
         for index in all.indices { all[index].secret = reader.secret("webhook.\(all[index].name).secret") }
         all.removeAll { $0.url.isEmpty }
-        for webhook in all { webhook.check(&reader) }
+        for webhook in all where webhook.address == nil {
+            let key: String = "webhook.\(webhook.name).url"
+            reader.report(.badValue, "url: expected a URL like https://example.com/hooks", at: key)
+        }
         return all
     }
 
-    private func check(_ reader: inout SettingsReader) {
-        let section: String = "webhook.\(name)"
-        if address == nil {
-            reader.report(.badValue, "url: expected a URL like https://example.com/hooks", at: "\(section).url")
-        }
-        if let prefix = secretFile.firstRange(of: Self.secretPrefix), secretFile[prefix.upperBound...].count >= 32 {
-            let detail: String = "secret_file: found a secret (not shown); give a path, or put it in \(secretVariable)"
-            reader.report(.secretMisplaced, detail, at: "\(section).secret_file")
-        }
+    /// The error for a setting whose value is a signing secret; nil for other values.
+    static func misplacedSecret(in value: String) -> Fault? {
+        guard value.hasPrefix(secretPrefix), value.count >= secretPrefix.count + keyBytesMin * 4 / 3 else { return nil }
+        let advice: String = "give the path of its file in secret_file, or put it in CARILLON_WEBHOOK_NAME_SECRET"
+        return Fault(.secretMisplaced, "found a webhook secret (not shown); \(advice)")
     }
 }
 

@@ -60,6 +60,7 @@ struct WebhookMessage: Sendable {
         json.member("id", String(decoding: receipt.eventID, as: UTF8.self))
         json.member("outcome", receipt.outcome.name)
         if !receipt.outcome.reason.isEmpty { json.member("reason", receipt.outcome.reason) }
+        if receipt.tally.fallbacks > 0 { json.count("fallbacks", receipt.tally.fallbacks) }
     }
 
     private func write(_ refused: Feedback.RefusedToken, _ json: inout JSONWriter) {
