@@ -196,6 +196,9 @@ class Webhooks(unittest.TestCase):
         for reason in ("ended", "dismissed", "dismissed"):
             removal = {"token": tokens[reason], "user": user, "device": "phone", "reason": reason}
             node.call(f"POST {APP}/activities/c/tokens/remove", removal)
+        ended = node.subscribe("over")
+        node.publish("over", body={"aps": UPDATE["aps"] | {"event": "end"}})
+        node.call(f"POST {APP}/activities/over/tokens/remove", {"token": ended, "reason": "dismissed"})
         node.publish("d", f"?expires_at_ms={int(time.time() * 1000) + 1000}")
         node.stop(["n1"], kill=False)
         dismissal = anna | {"user": user, "activity": "c", "instance": 1}

@@ -83,6 +83,9 @@ final class AppReports {
         if let known, !known.device.isEmpty { device.device = known.device }
         if let known, !known.user.isEmpty { device.user = known.user }
         guard known != nil || device.isNamed && instance == name.instance else { return }
+        // After an end, iOS removes the card by itself, and the app cannot always tell that from a swipe.
+        guard instance >= name.instance else { return }
+        if instance == name.instance, let last = name.newest, last.isEnd, last.isReleased { return }
         if let plan = records[name], plan.instance == instance, let place = plan.place(meantBy: device) {
             guard known != nil || plan.ledger.status(at: place).state != .dismissed else { return }
             if device.user.isEmpty { device = plan.ledger.device(at: place) }
