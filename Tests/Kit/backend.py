@@ -25,6 +25,7 @@ phones = "tcp://127.0.0.1:{port}"
 apps = ["*"]
 [producer.scores]
 apps = ["cricket"]
+prefixes = ["match/"]
 [simulator]
 answer_delay_ms = 0
 """
