@@ -79,6 +79,9 @@ class Nodes(Cluster):
             response = connection.getresponse()
             return response.status, json.load(response)
 
+    def control(self, command: dict[str, Any]) -> Any:
+        return json.loads(self.run("apns-simulator control " + json.dumps(command, separators=(",", ":"))))
+
     def devices(self, user: str) -> list[Any]:
         return self.call(f"GET {APP}/devices?user={user}")["devices"]
 
@@ -164,8 +167,8 @@ class OneNodeTests(unittest.TestCase):
         export = self.nodes.run("export")
         self.expect(200, sign("cleo"), "POST devices/remove")
         self.assertEqual([entry["device"] for entry in self.nodes.devices("cleo")], ["pad"])
-        self.nodes.run("import -", stdin=export)
-        self.assertIn(device, self.nodes.devices("cleo"))
+        self.nodes.run("import -", stdin=export.replace('"cleo"', '"copy"'))
+        self.assertIn(device | {"user": "copy"}, self.nodes.devices("copy"))
 
     def test_a_phone_cannot_cut_off_other_subscribers(self) -> None:
         line = "POST activities/match%2Fshared/tokens"
@@ -176,6 +179,21 @@ class OneNodeTests(unittest.TestCase):
         self.expect(200, sign("eve"), f"{line}/remove")
         self.expect(200, sign(""), f"{line}/remove")
         self.assertEqual(self.nodes.subscribers("match%2Fshared"), ["dora"])
+
+    def test_a_phone_without_a_user_cannot_dismiss_a_users_start(self) -> None:
+        path = f"{APP}/activities/match%2Fstarted"
+        phone = {"command": "add-devices", "count": 1, "app": "com.example.cricket"}
+        device = self.nodes.control(phone)["first"]
+        token = self.nodes.control(
+            {"command": "start-token", "device": device, "app": phone["app"], "attributes_type": "Match"}
+        )["token"]
+        self.expect(200, sign("hana"), body={"start_token": token})
+        start = {"event": "start", "attributes-type": "Match", "attributes": {}, "content-state": {"score": 0}}
+        self.nodes.call(f"POST {path}/events?user=hana", {"aps": start | {"alert": {"title": "A", "body": "B"}}}, "s")
+        wait_for("the start", lambda: self.nodes.call(f"GET {path}").get("starts"))
+        for user, status in (("", 403), ("hana", 200)):
+            self.expect(status, sign(user), f"POST {path}/tokens/remove", {"reason": "dismissed"})
+            self.assertEqual(self.nodes.call(f"GET {path}")["starts"][0]["state"] == "dismissed", status == 200)
 
     def test_limits_apply_to_each_device(self) -> None:
         for number, status in ((1, 200), (1, 200), (2, 200), (3, 200), (4, 429)):
@@ -200,6 +218,8 @@ class OneNodeTests(unittest.TestCase):
             self.assertTrue(reload(keys)["taken"])
             self.expect(old, sign("gus"))
             self.expect(new, sign("gus", key=secret))
+        (self.nodes.directory / "next").write_text(secret + "\n")
+        self.assertEqual(reload(["HS256=next"])["changed"], ["app.cricket.phone_keys[0]"])
         for entry, reason in [
             ("HS256=short", "32 bytes"), ("HS256=ES256.key", "PEM key"), ("ES256=RS256.key", "for RS256"),
             ("ES256=tls.key", "private key"), (f"HS256={secret}", "No such file"), (secret, "ALGORITHM=FILE"),

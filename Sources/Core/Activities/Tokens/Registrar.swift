@@ -68,16 +68,23 @@ final class Registrar {
             name, registrant: tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
-    /// Whether a phone names an update token that is registered for another user or device.
+    /// Whether a phone names an update token or a start of another user or device.
     private func belongsToOtherPhone(_ input: RegisterInput) -> Bool {
-        guard input.isFromPhone,
-            let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
+        guard input.isFromPhone else { return false }
+        // A report without a user would count for the start of a signed-in user's device with the same ID.
+        if input.user.isEmpty, let name = keys.names[input.key], let plan = starts.records[name],
+            let place = plan.place(meantBy: input.deviceName)
+        {
+            let started: DeviceName = plan.ledger.device(at: place)
+            if !started.user.isEmpty, registry.table.slot(of: started) != nil { return true }
+        }
+        guard let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         else { return false }
         return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
     }
 
     private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
-        if belongsToOtherPhone(input) { throw Refusal(.phoneNotAllowed, "another device has the token", at: "token") }
+        if belongsToOtherPhone(input) { throw Refusal(.phoneNotAllowed, "another device has this card", at: "token") }
         // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
         guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
         throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
@@ -316,7 +323,7 @@ final class Registrar {
     func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard let shard = writableShard(of: input.key, input.origin) else { return }
         guard !belongsToOtherPhone(input) else {
-            return outbox.refuse(input.origin, .phoneNotAllowed, "another device has the token", at: "token")
+            return outbox.refuse(input.origin, .phoneNotAllowed, "another device has this card", at: "token")
         }
         let hasToken = !input.destination.place.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {

@@ -42,6 +42,9 @@ public struct StartFiles: Sendable {
     public init(appsOf settings: Settings) {
         var found: [File] = []
         for app in settings.apps {
+            for key in settings.phoneKeyFiles(of: app) {
+                found.append(File(key: key.setting, paths: [key.path], hash: File.hash([key.path])))
+            }
             let paths: [(String, String)] = [
                 ("key_file", app.keyFile), ("other_environment_key_file", app.otherKeyFile),
                 ("schema_file", app.schemaFile),
