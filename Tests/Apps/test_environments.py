@@ -20,6 +20,7 @@ class Host(Cluster):
     def __init__(self, environment: str) -> None:
         super().__init__(BINARY, RELEASES / "0.2", 1)
         self.environment: str = environment
+        self._devices: dict[str, int] = {}
         self.start_simulator(["--environment", environment])
 
     def section(self) -> str:
@@ -37,12 +38,17 @@ class Host(Cluster):
             return json.loads(lines.readline())
 
     def token(self, kind: str, **fields: str) -> str:
-        return self.control("add-devices", count=1, app="com.example.cricket", tokens=kind, **fields)["tokens"][0]
+        added = self.control("add-devices", count=1, app="com.example.cricket", tokens=kind, **fields)
+        self._devices[added["tokens"][0]] = added["first"]
+        return added["tokens"][0]
+
+    def phone(self, token: str) -> Any:
+        return self.control("device", device=self._devices[token])
 
     def card(self, token: str, runs: int) -> Any:
         """Waits until the token's phone shows this score."""
         def cards() -> list[Any]:
-            return self.control("device", token=token)["activities"]
+            return self.phone(token)["activities"]
 
         wait_for(f"{runs} runs in {self.environment}", lambda: any(c["state"] == {"runs": runs} for c in cards()))
         return cards()[0]
@@ -95,7 +101,7 @@ class Environments(unittest.TestCase):
         # The sandbox refuses the production key.
         node.call(register, {"token": xcode, "environment": "sandbox"})
         publish(node, 2)
-        wait_for("the outcome", lambda: "apns-accepted" in node.call(f"GET {APP}/activities/match/events/e2").values())
+        wait_for("the outcome", lambda: "apns_accepted" in node.call(f"GET {APP}/activities/match/events/e2").values())
         wait_for("the warning", lambda: "other-environment-failing" in node.run("status -o json"))
         listed = {t["environment"]: t.get("quarantine") for t in node.call(f"GET {APP}/activities/match")["tokens"]}
         self.assertEqual(listed, {"production": None, "sandbox": "environment-unavailable"})
@@ -132,7 +138,7 @@ class Environments(unittest.TestCase):
         node.call(f"POST {APP}/activities/final/events?topic=red&fallback=true", {"aps": start | alert}, key="start")
         self.assertIsNotNone(self.production.card(starts[0], 0)["channel"])
         self.assertIsNone(self.sandbox.card(starts[1], 0)["channel"])
-        wait_for("the fallback", lambda: self.sandbox.control("device", token=ordinary)["banners"] == 1)
+        wait_for("the fallback", lambda: self.sandbox.phone(ordinary)["banners"] == 1)
 
     def check_channel_lookup(self, node: Cluster) -> None:
         node.call(f"PUT {APP}/channels/news?environment=production")
