@@ -38,8 +38,11 @@ final class OwnerContext {
             appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
         }
         settings.apps = new.apps
+        settings.cardPolicies = new.cardPolicies
         settings.startsPerProducerMax = new.startsPerProducerMax
+        settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums
+        settings.appEnvironments = new.appEnvironments
         settings.channelScopes = new.channelScopes
         settings.exclusiveApps = new.exclusiveApps
         settings.endedChannelMilliseconds = new.endedChannelMilliseconds

@@ -62,7 +62,8 @@ package final class OwnerCore {
         let deduplication = Deduplication(context: context, shards: shards, starts: starts.records)
         dispatcher = Dispatcher(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
-            monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation)
+            monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation,
+            registry: registry)
         retention = Retention(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
             registry: registry, tokens: tokens, monitor: monitor, starts: starts, scheduler: scheduler, settler: settler
@@ -148,6 +149,7 @@ package final class OwnerCore {
         registrar.signOuts.endTurn()
         if !buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
         starts.reconciler.followRegistry()
+        if dispatcher.mayRelease { publisher.endIdleInstances() }
         dispatcher.releaseDue()
         if dispatcher.mayRelease { settler.settleExpired() }
         retention.forgetUnused()
@@ -169,6 +171,7 @@ package final class OwnerCore {
         }
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
+            dispatcher.mayRelease ? min(retention.idleEnds.deadline(now: now), starts.eventFallbacks.deadline) : .max,
             buffer.settlementDeadline, registrar.signOuts.ends.deadline,
             dispatcher.mayRelease ? min(starts.reconciler.deadline, starts.channels.deadline) : .max,
             starts.records.flushAt, buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))

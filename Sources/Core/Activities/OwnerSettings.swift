@@ -1,4 +1,5 @@
 package import CoreTypes
+package import Wire
 
 /// The fixed settings of a node's core. Each limit says what happens when it is reached.
 package struct OwnerSettings: Hashable, Sendable {
@@ -20,6 +21,8 @@ package struct OwnerSettings: Hashable, Sendable {
     package var startTokenWaitMilliseconds: Int64 = 15 * 60_000
     /// How long a start waits for a device that has no usable push-to-start token, in milliseconds.
     package var lateStartMilliseconds: Int64 = 15 * 60_000
+    /// The apps whose cards are identified, and perhaps renewed.
+    package var cardPolicies: [UInt16: CardPolicy] = [:]
     /// Most start records of topic audiences on this node; a further topic start is refused.
     package var topicStartsMax: Int = 20_000_000
     /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
@@ -60,6 +63,8 @@ package struct OwnerSettings: Hashable, Sendable {
     /// How long after its `end` a channel is deleted, in milliseconds, by app. An app without an entry keeps its
     /// channels.
     package var endedChannelMilliseconds: [UInt16: Int64] = [:]
+    /// The lifecycle settings of the apps that have any.
+    package var lifecycles: [UInt16: LifecycleOptions] = [:]
     /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
     package var storedSeconds: Int64 = 8 * 3600
     /// How long outcomes may wait for other rows to be written with, in milliseconds.
@@ -77,10 +82,14 @@ package struct OwnerSettings: Hashable, Sendable {
     /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
     package var appChecksums: [UInt16: UInt32] = [:]
+    /// The apps that can send to a second APNs environment.
+    package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// Where each app's channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]
     /// Whether `stage` effects are wanted.
     package var traces = false
+    /// Whether `feedback` notices are wanted.
+    package var emitsFeedback: Bool = false
     /// A fault that the simulation has switched on; nil everywhere else.
     package var mutant: Mutant?
 

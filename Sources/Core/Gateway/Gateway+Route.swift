@@ -95,6 +95,8 @@ extension Gateway {
         let limits = limits(of: call.user)
         (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
         input.channelsMax = limits.channels
+        input.lifecycle = publish.lifecycle
+        input.wantsFallback = publish.fallback && inspection.event != .start && inspection.layout.hasAlert
         input.setTargets(of: publish, inspection)
         return input
     }
@@ -175,6 +177,14 @@ extension Gateway {
         _ request: ProducerMessage, _ registration: Registration, isNew: Bool, _ app: UInt16,
         _ call: Call, _ core: NodeCore, now: Moment
     ) {
+        if let environment = Destination.Environment(registration.environment), !core.isClusterUpgraded {
+            if isNew, let fault = settings.environments(ofApp: app).upgradeRefusal(for: environment) {
+                return refuse(pending(request.sequence, .register(instance: nil), call), fault)
+            }
+            var plain: Registration = registration
+            plain.environment = nil
+            return carry(isNew ? .register(plain) : .unregister(plain), plain, isNew: isNew, app, call, core, now: now)
+        }
         let limits = limits(of: call.user)
         guard let target = registration.target else {
             return direct(request, .register(instance: nil), call, core.routeRegistry(now: now), core, now: now) {
@@ -190,7 +200,9 @@ extension Gateway {
                 origin: origin, key: target.name, instance: target.instance,
                 destination: Destination(kind: .token, app: app, address: registration.token.digits),
                 user: Array(registration.user.utf8), device: Array(registration.device.utf8))
+            input.destination.environment = Destination.Environment(registration.environment)
             (input.producer, input.namesMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
+            input.generation = registration.generation
             return .request(
                 isNew ? .register(input) : .unregister(input, end: registration.reason.map(ActivityEnd.init)))
         }
@@ -202,6 +214,9 @@ extension Gateway {
     ) {
         let sequence = channel.sequence
         let kind = PendingRequest.Kind.channel(channel)
+        if let fault = settings.environments(ofApp: app).channelRefusal(for: channel.environment) {
+            return refuse(pending(sequence, kind, call), fault)
+        }
         if channel.action == .list {
             // One more than a page tells whether another page follows.
             let limit = min(channel.limit ?? .max, ProducerProtocol.channelsPerAnswerMax) + 1
@@ -328,6 +343,7 @@ extension DeviceTokenInput {
             name: DeviceName(app: app, user: Array(registration.user.utf8), device: Array(registration.device.utf8)),
             destination: Destination(kind: kind, app: app, address: registration.token.digits),
             attributesType: Array(registration.attributesType.utf8))
+        destination.environment = Destination.Environment(registration.environment)
     }
 }
 

@@ -61,13 +61,14 @@ enum DeviceRows {
         var address = token.destination.address
         coder.bytes(&address, limit: TokenRow.addressBytesMax)
         token.destination = Destination(kind: token.destination.kind, app: token.destination.app, address: address)
+            .with(token.destination.environment)
         codeState(&token, &coder)
     }
 
     /// The fields that follow the address.
     static func codeState(_ token: inout DeviceToken, _ coder: inout Coder) {
         coder.time(&token.registeredAtMilliseconds)
-        coder.fault(&token.fault)
+        coder.fault(&token.fault, environment: &token.destination.environment)
         coder.field(&token.registrant)
     }
 
@@ -99,6 +100,8 @@ enum DeviceRows {
         var reason = Array(start.reason.utf8.prefix(RecentEvents.reasonBytesMax))
         coder.bytes(&reason, limit: RecentEvents.reasonBytesMax)
         if coder.isReading { start.reason = String(decoding: reason, as: UTF8.self) }
+        if coder.isReading, coder.remaining > 0 { start.card = Card() }
+        start.card?.code(&coder)
     }
 
     // MARK: Times

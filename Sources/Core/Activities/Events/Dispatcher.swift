@@ -19,6 +19,7 @@ final class Dispatcher {
     private let buffer: WriteBuffer
     private let keys: KeyStore
     private let access: RightsCheck
+    private let registry: DeviceRegistry
     private let monitor: DeliveryMonitor
     private let starts: PushToStart
     private let scheduler: SendScheduler
@@ -28,7 +29,7 @@ final class Dispatcher {
     init(
         context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
         access: RightsCheck, monitor: DeliveryMonitor, starts: PushToStart, scheduler: SendScheduler, settler: Settler,
-        conflation: Conflation
+        conflation: Conflation, registry: DeviceRegistry
     ) {
         self.context = context
         self.outbox = outbox
@@ -36,6 +37,7 @@ final class Dispatcher {
         self.buffer = buffer
         self.keys = keys
         self.access = access
+        self.registry = registry
         self.monitor = monitor
         self.starts = starts
         self.scheduler = scheduler
@@ -54,11 +56,12 @@ final class Dispatcher {
     func releaseDue() {
         guard mayRelease else { return }
         starts.reconciler.takeTurns()
+        starts.eventFallbacks.takeTurns()
         var due = released
         released = []
         scheduler.takeDue(into: &due)
         for ticket in due {
-            if let name = keys.names[ticket: ticket] { takeTurn(name) } else { starts.reconciler.release(ticket) }
+            if let name = keys.names[ticket: ticket] { takeTurn(name) } else { starts.release(ticket) }
         }
         due.removeAll(keepingCapacity: true)
         released = due
@@ -129,6 +132,8 @@ final class Dispatcher {
         if count > 0 { refreshStamp(sending, of: name) }
         if sending.isEnd, sending === name.newest { starts.noteEnd(of: name) }
         guard !sending.isSettled else { return }
+        let owesFallbacks: Bool = sending.record.flags.contains(.fallback) && !name.hasIntent(for: sending)
+        defer { if owesFallbacks { starts.eventFallbacks.begin(sending, of: name) } }
         let followers = name.release(sending, now: now)
         if !sending.isUnoffered { scheduler.chargePriority(sending, of: name) }
         offer(sending, of: name, to: isBulk ? followers.furthestBehindFirst : followers)
@@ -157,6 +162,8 @@ final class Dispatcher {
         /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
         var registrant: UInt32
         var isChannel: Bool
+        /// Whether the device has used its reduced allowance of priority 10.
+        var isDemoted: Bool
     }
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
@@ -169,10 +176,14 @@ final class Dispatcher {
         name.offerCount += 1
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
         var flight: Follower.Flight?
+        let demotes: Bool =
+            registry.table.hasInfrequentDevices
+            && scheduler.priorities.exceedsReduced(sending, of: name, now: now.bootMilliseconds)
         for follower in followers {
             let treatment = Treatment(
                 isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
-                registrant: follower.registrant, isChannel: follower.destination.kind == .channel)
+                registrant: follower.registrant, isChannel: follower.destination.kind == .channel,
+                isDemoted: demotes && (follower as? TokenEntry).map(registry.table.isInfrequent) == true)
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
                 groups[known].destinations.append(follower.destination)
             } else {
@@ -199,6 +210,7 @@ final class Dispatcher {
         if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
+            if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
             item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
             let own = treatment.isChannel && !name.isChannel ? name.followers.channel(destinations[0]) : nil
             item.expirationSeconds =

@@ -88,6 +88,13 @@ final class Settler {
         if sending.isAnswered { conclude(sending, of: name, sending.outcome) }
     }
 
+    /// Settles an update or end whose last fallback notification has a result, unless subscribers still wait for it.
+    func noteFallbacksDone(of sending: Sending, _ name: Name) {
+        if sending !== name.newest, sending !== name.beside { giveUp(sending, of: name, as: .superseded) }
+        review(name)
+        expiries.watch(name)
+    }
+
     /// Gives up the record beside the newest, and deletes its row.
     func dropBeside(_ name: Name, as outcome: EventOutcome = .superseded) {
         guard let beside = name.beside else { return }
@@ -124,6 +131,7 @@ final class Settler {
                 outbox.emit(receipt)
             }
         }
+        if let feedback = context.feedback(on: outcome, of: sending, name) { buffer.afterWrites(of: name, feedback) }
         if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .settled(outcome))) }
     }
 

@@ -8,6 +8,7 @@ final class Retention {
     /// Names forgotten in one turn: some milliseconds' work.
     private static let forgottenPerTurn = 256
 
+    let idleEnds: IdleEnds = IdleEnds()
     /// When names may be old enough to be forgotten.
     private var aging = TimeLine<Name>()
     private var deletions = Deletions()
@@ -63,6 +64,7 @@ final class Retention {
         starts.unload(name)
         scheduler.remove(name)
         monitor.remove(name)
+        idleEnds.remove(name)
         settler.unwatchExpiry(of: name)
         access.endHold(of: name)
         keys.remove(name)
@@ -77,7 +79,12 @@ final class Retention {
 
     /// How long a name is kept after its last use; nil: until its channel is deleted.
     private func keepMilliseconds(_ name: Name) -> Int64? {
-        guard keys.isKnownChannel(name) else { return context.settings.activityKeepMilliseconds }
+        guard keys.isKnownChannel(name) else {
+            // An activity is not forgotten before its automatic end.
+            let lastUse: Int64 = now.wallMilliseconds - name.lifetime.idleMilliseconds(now: now)
+            let untilEnd: Int64 = name.idleEndMilliseconds.map { max(0, $0 - lastUse) } ?? 0
+            return context.settings.activityKeepMilliseconds + untilEnd
+        }
         return name.hasEnded ? context.settings.endedChannelMilliseconds[name.account.app] : nil
     }
 
@@ -102,6 +109,7 @@ final class Retention {
             aging.removeFirst()
             let name = first.name
             guard name.isUsed else { continue }
+            if starts.renewer.isRenewing(name) { name.lifetime.noteUse(now: now, notBefore: nil) }
             let isOver = keepMilliseconds(name).map { name.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
             if isOver, name.waiting == nil, !shards.mayAwaitCopies(name) {
                 guard keys.isKnownChannel(name) else {
@@ -133,6 +141,9 @@ final class Retention {
             let outcome = sending.isUnoffered ? unoffered : sending.tally.accepted > 0 ? .apnsAccepted : .unknown
             return name.receipt(for: sending, name.allowingForLostAnswers(outcome, of: sending))
         }
+        let feedback: [OwnerEffect] = starts.unsettledEvents(of: name).filter(\.isUnoffered).compactMap {
+            context.feedback(on: name.allowingForLostAnswers(unoffered, of: $0), of: $0, name)
+        }
         outbox.counters.forgotten += 1
         shards.keepStamp(name, now: now)
         // Fallback alerts are not kept by name, and may outlast the starts of their instance.
@@ -149,6 +160,7 @@ final class Retention {
         vacate(name)
         scheduleDeletion(rest)
         for receipt in receipts { buffer.afterWrites(name.shard, .receipt(receipt)) }
+        for effect in feedback { buffer.afterWrites(name.shard, effect) }
     }
 
     private func withdrawOffers(of name: Name) {

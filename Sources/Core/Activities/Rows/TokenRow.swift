@@ -17,6 +17,9 @@ struct TokenRow: Hashable {
     var device: [UInt8]
     /// Why it is in quarantine; nil when it is in use.
     var fault: TokenFault?
+    var environment: Destination.Environment?
+    /// Whether the card was renewed, so that the token only awaits its end.
+    var isReplaced: Bool = false
     /// The producer that registered the token on this node; not stored.
     var producer: [UInt8] = []
 
@@ -72,7 +75,10 @@ struct TokenRow: Hashable {
         coder.time(&registeredAtMilliseconds)
         coder.bytes(&user, limit: 255)
         coder.bytes(&device, limit: DeviceName.bytesMax)
-        coder.fault(&fault)
+        coder.fault(&fault, environment: &environment)
+        guard coder.isReading ? coder.remaining > 0 : isReplaced else { return }
+        coder.field(&isReplaced)
+        coder.require(isReplaced)
     }
 
     init(
@@ -90,5 +96,6 @@ extension Destination {
     /// The same token with its address in its row, whose key ends with it.
     func moved(into row: RowContent) -> Destination {
         Destination(kind: kind, app: app, address: row.keyCount - place.count..<row.keyCount, in: row.bytes)
+            .with(environment)
     }
 }

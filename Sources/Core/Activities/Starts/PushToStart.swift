@@ -13,8 +13,11 @@ final class PushToStart {
     let records: StartRecords
     let limits: StartLimits
     let fallbacks: FallbackSender
+    let eventFallbacks: EventFallbacks
     let sender: StartSender
     let reconciler: StartReconciler
+    let renewer: Renewer
+    let succession: CardSuccession
     let channels: ActivityChannels
     let loader: StartLoader
     private let selector: StartSelector
@@ -37,7 +40,10 @@ final class PushToStart {
             context: context, shards: shards, buffer: buffer, registry: registry, records: records, index: index)
         overdue = OverdueStarts(context: context, outbox: outbox, tokens: tokens, records: records)
         fallbacks = FallbackSender(
-            context: context, outbox: outbox, buffer: buffer, registry: registry, records: records)
+            context: context, outbox: outbox, buffer: buffer, registry: registry, records: records, settler: settler)
+        eventFallbacks = EventFallbacks(
+            context: context, buffer: buffer, registry: registry, tokens: tokens, records: records,
+            scheduler: scheduler, sender: fallbacks)
         channels = ActivityChannels(context: context, shards: shards, buffer: buffer, keys: keys, settler: settler)
         selector = StartSelector(
             context: context, outbox: outbox, registry: registry, tokens: tokens, records: records, index: index,
@@ -46,13 +52,18 @@ final class PushToStart {
             context: context, outbox: outbox, buffer: buffer, access: access, registry: registry, records: records,
             limits: limits,
             overdue: overdue, fallbacks: fallbacks)
+        let conditions = StartConditions(context: context, access: access, registry: registry, channels: channels)
+        renewer = Renewer(
+            context: context, shards: shards, access: access, registry: registry, tokens: tokens, records: records,
+            limits: limits, conditions: conditions, sender: sender)
+        succession = CardSuccession(context: context, registry: registry, tokens: tokens, records: records)
         reconciler = StartReconciler(
             shards: shards, buffer: buffer, access: access, registry: registry, index: index,
             queue: StartQueue(context: context, scheduler: scheduler),
-            conditions: StartConditions(context: context, access: access, registry: registry, channels: channels),
+            conditions: conditions,
             selector: selector, sender: sender,
             outcomes: StartOutcomes(buffer: buffer, monitor: monitor, settler: settler, records: records),
-            channels: channels)
+            channels: channels, renewer: renewer)
         reports = AppReports(
             context: context, outbox: outbox, shards: shards, registry: registry, tokens: tokens, records: records,
             limits: limits, sender: sender)
@@ -71,6 +82,7 @@ final class PushToStart {
 
     func endTurn(mayRelease: Bool) {
         fallbacks.sendQueued()
+        fallbacks.reviewFinished(reconciler.review)
         if mayRelease {
             fallbacks.retry()
             channels.deleteDue()
@@ -81,6 +93,12 @@ final class PushToStart {
         records.flushIfDue()
     }
 
+    /// Sends the starts or fallback notifications that the budget has released.
+    func release(_ ticket: UInt64) {
+        reconciler.release(ticket)
+        eventFallbacks.release(ticket)
+    }
+
     // MARK: Events
 
     /// The refusal of a start at a limit; nil below the limits.
@@ -89,6 +107,7 @@ final class PushToStart {
             let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
+        if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
         guard let targets = event.targets else { return nil }
         guard context.isClusterUpgraded else { return Fault(.overloaded, "audiences need all nodes to be upgraded") }
         let most = context.settings.topicStartsMax
@@ -210,7 +229,10 @@ final class PushToStart {
     }
 
     private func remove(_ plan: StartPlan) {
-        for (_, request) in plan.requests.all { reconciler.stop(request, as: .superseded) }
+        for (_, request) in plan.requests.all {
+            reconciler.stop(request, as: .superseded)
+            renewer.unwatch(request)
+        }
         records.remove(plan)
     }
 }

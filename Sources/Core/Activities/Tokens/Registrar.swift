@@ -68,6 +68,28 @@ final class Registrar {
             name, registrant: tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
+    /// Whether a phone names an update token or a start of another user or device.
+    private func belongsToOtherPhone(_ input: RegisterInput) -> Bool {
+        guard input.isFromPhone else { return false }
+        // A report without a user would count for the start of a signed-in user's device with the same ID.
+        if input.user.isEmpty, let name = keys.names[input.key], let plan = starts.records[name],
+            let place = plan.place(meantBy: input.deviceName)
+        {
+            let started: DeviceName = plan.ledger.device(at: place)
+            if !started.user.isEmpty, registry.table.slot(of: started) != nil { return true }
+        }
+        guard let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
+        else { return false }
+        return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
+    }
+
+    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
+        if belongsToOtherPhone(input) { throw Refusal(.phoneNotAllowed, "another device has this card", at: "token") }
+        // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
+        guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
+        throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
+    }
+
     /// Applies registry changes on a node that does not own the registry. With `isWhole` the rows replace the whole
     /// table. Unusable rows are reported as notices.
     func observe(registry rows: [RowContent], isWhole: Bool = false) {
@@ -127,6 +149,7 @@ final class Registrar {
     }
 
     private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
+        let input: RegisterInput = try withStorableEnvironment(input)
         let key = input.key.base
         let destination = input.destination
         guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
@@ -138,10 +161,15 @@ final class Registrar {
         }
         if let detail = confusion(of: destination) { throw Refusal(.badField, detail, at: "token") }
         if signOuts.hasWork, let known = tokens.active[destination] { signOuts.stopIfSignedOut(known) }
+        if input.isFromPhone { try checkPhone(input, instance: instance, keys.names[key]) }
         if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
             registerAgain(known, as: input)
             return registered(false, known.name, instance)
         }
+        if signOuts.ends.isReplacing(destination), let name = keys.names[key] {
+            return registered(false, name, instance)
+        }
+        let role = starts.succession.role(of: input, in: keys.names[key], instance: instance)
         let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
         if keys.names[key] == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
             throw Refusal(fault.code, fault.detail, at: fault.place)
@@ -157,30 +185,55 @@ final class Registrar {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
         if let name = keys.names[key] { retention.evictOldestInstance(name, for: instance) }
-        guard tokens.hasRoom(for: destination, keys.names[key], instance) else { throw roomRefusal(input, instance) }
+        guard
+            tokens.hasRoom(for: destination, keys.names[key], instance)
+                || role == .successor && tokens.replaces(input, keys.names[key], instance)
+        else { throw roomRefusal(input, instance) }
         guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
             throw Refusal(limit: outbox.keyLimit)
         }
-        add(input, to: name, instance: instance, mayBeLate: mayBeLate)
+        add(input, to: name, instance: instance, mayBeLate: mayBeLate, role: role)
         return registered(true, name, instance)
     }
 
-    private func add(_ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool) {
+    private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
+        guard !context.isClusterUpgraded else { return input }
+        var input: RegisterInput = input
+        let environments: AppEnvironments = context.settings.environments(ofApp: input.destination.app)
+        if let fault = environments.upgradeRefusal(for: input.destination.environment.take()) {
+            throw Refusal(fault.code, fault.detail, at: fault.place)
+        }
+        return input
+    }
+
+    private func add(
+        _ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
+    ) {
         let destination = input.destination
+        let environment: Destination.Environment? = destination.environment ?? tokens.environment(of: destination)
         signOuts.ends.cancel(for: destination)
         tokens.leaveQuarantine(destination)
         starts.noteCreator(name, input.producer)
         if let moved = tokens.active[destination] { buffer.recall(from: moved, of: moved.name) }
         settler.removeToken(destination)
         let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
-        if !mayBeLate { replaceToken(of: owner) }
+        if role == .successor, let old = starts.succession.confirm(input, in: name) {
+            old.markReplaced()
+            buffer.recall(from: old, of: name)
+            tokens.remove(old.destination)
+            signOuts.ends.begin(for: old)
+        }
+        if !mayBeLate, role != .outdated { replaceToken(of: owner) }
         name.noteToken(of: instance)
         var row = TokenRow(
             activity: name.rowKey, instance: instance,
             registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         row.producer = input.producer
+        row.environment = environment
+        row.isReplaced = role == .outdated
         let token = tokens.addToken(destination, name, row)
+        guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
         retention.noteUse(name)
         starts.joinStart(token, of: instance, input)
         buffer.write(name.shard, token.stored)
@@ -203,14 +256,17 @@ final class Registrar {
     /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput) {
         let name = known.name
-        known.renew(now: now)
+        let former: Destination = known.destination
+        known.renew(now: now, environment: input.destination.environment)
+        let changesHost: Bool =
+            context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(name)
         let last = known.instance == name.instance ? name.newest : name.beside
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.
         let gainsUser = row.user.isEmpty && !input.user.isEmpty
-        guard lacksEnd || gainsUser else { return buffer.write(name.shard, known.stored) }
+        guard lacksEnd || gainsUser || changesHost else { return buffer.write(name.shard, known.stored) }
         if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         tokens.remove(known.destination)
         let token = tokens.addToken(known.destination, name, row)
@@ -266,9 +322,15 @@ final class Registrar {
 
     func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard let shard = writableShard(of: input.key, input.origin) else { return }
+        guard !belongsToOtherPhone(input) else {
+            return outbox.refuse(input.origin, .phoneNotAllowed, "another device has this card", at: "token")
+        }
         let hasToken = !input.destination.place.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
+        }
+        guard !starts.succession.isOfOldCard(input, end, in: keys.names[input.key]) else {
+            return buffer.answerAfterWrites(shard, input.origin, removeToken(input, nil))
         }
         buffer.answerAfterWrites(shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
     }
@@ -327,6 +389,8 @@ final class Registrar {
 }
 
 extension RegisterInput {
+    fileprivate var isFromPhone: Bool { producer.elementsEqual(ProducerProtocol.phoneCaller.utf8) }
+
     /// The device that the token is on.
     var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
 }

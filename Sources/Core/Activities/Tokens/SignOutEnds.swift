@@ -2,7 +2,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-/// Sends the end that takes an activity off a phone whose user has signed out.
+/// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.
 ///
 /// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
 /// therefore finds both the token and the sign-out, and sends the end.
@@ -12,6 +12,8 @@ final class SignOutEnds {
         let adoption: UInt64
         var item: PushItem
         var isInLane: Bool = false
+        /// In milliseconds since boot.
+        var notBefore: Int64 = .min
 
         init(token: TokenEntry, adoption: UInt64, item: PushItem) {
             (self.token, self.adoption, self.item) = (token, adoption, item)
@@ -44,6 +46,8 @@ final class SignOutEnds {
     var count: Int { pending.count }
 
     func token(at position: Int) -> TokenEntry { pending.entry(at: position).value.token }
+
+    func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
 
     /// Takes a token that was just removed.
     func begin(for token: TokenEntry) {
@@ -80,7 +84,9 @@ final class SignOutEnds {
         guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
             end.item.offer == report.offer
         else { return true }
-        if report.isGivenBack { end.isInLane = false } else { finish(end) }
+        let isSuspended: Bool = report.outcome == .environmentUnavailable
+        if isSuspended { end.notBefore = now.bootMilliseconds + SuspendedTokens.pauseMilliseconds }
+        if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
         return true
     }
 
@@ -98,7 +104,9 @@ final class SignOutEnds {
         let name = end.token.name
         guard name.isUsed else { return finish(end) }
         checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
-        guard !end.isInLane, context.maySend, shards.releases(name.shard) else { return }
+        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend, shards.releases(name.shard) else {
+            return
+        }
         name.offerCount += 1
         end.item.offer = Offer(event: Self.event, number: name.offerCount)
         end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)

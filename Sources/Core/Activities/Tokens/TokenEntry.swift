@@ -65,11 +65,26 @@ final class TokenEntry: Follower {
     func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
 
     /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
-    func renew(now: Moment) {
+    func renew(now: Moment, environment: Destination.Environment? = nil) {
         var row = row
         note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
         row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
+        row.environment = environment ?? row.environment
+        destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
+    }
+
+    func markReplaced() {
+        var row = row
+        row.isReplaced = true
         destination = destination.moved(into: row.stored(key: stored.key))
+    }
+
+    /// Reads the user and the device in place, for a pass over a whole audience.
+    var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
+        let bytes: [UInt8] = destination.storage
+        let activity: Range<Int> = bytes.field(at: destination.place.upperBound + 1)
+        let user = bytes.field(at: activity.upperBound + MemoryLayout<UInt32>.size + MemoryLayout<Int64>.size)
+        return (bytes[user], bytes[bytes.field(at: user.upperBound)])
     }
 
     // MARK: What few tokens have

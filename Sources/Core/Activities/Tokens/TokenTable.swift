@@ -95,13 +95,14 @@ struct TokenTable {
 
     /// Makes a token that lacks everything, and adds it here and to its name. `destination` must lie in its row.
     mutating func add(_ destination: Destination, _ row: TokenRow, to name: Name) -> TokenEntry {
+        let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
         entry.setServed(false)
         name.catchUp(entry, hasSettled: false)
         name.followers.add(entry, to: row.instance)
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
-        if !row.device.isEmpty {
+        if !row.device.isEmpty, !row.isReplaced {
             let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
             if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
             owners.updateValue((), forKey: ByOwner(token: entry))

@@ -119,7 +119,7 @@ struct Exporter {
                 return request === plan.anchor ? nil : TransferRecord(request)
             },
             Section(id: rest + 5, count: plan.ledger.count, isReadBackward: false) {
-                TransferRecord(startAt: $0, in: plan.ledger, of: key)
+                TransferRecord(startAt: $0, in: plan, of: key)
             },
         ]
     }
@@ -132,6 +132,7 @@ struct Exporter {
         (record.key, record.instance, record.digits) = (key, row.instance, token.address)
         (record.user, record.device, record.registeredAt) = (row.user, row.device, row.registeredAtMilliseconds)
         (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
+        record.environment = TokenEnvironment(row.environment)
         return .token(record)
     }
 }

@@ -64,6 +64,7 @@ extension RecordImporter {
             plan.anchor = request
         }
         if name.newest === known?.sending { name.newest = sending }
+        core.retention.idleEnds.watch(loaded: name, now: now)
         if name.recent.settle(sending.sequence, request.outcome) {
             if !request.outcome.isFinal { name.unsettled.append(sending) }
             core.buffer.touchRecord(name)
@@ -101,6 +102,7 @@ extension RecordImporter {
         }
         let place: Int = records.put(status, of: device, at: nil, in: plan, since: start.since)
         core.starts.overdue.watch(place, in: plan, attributesType: [])
+        if let card = start.card { records.setCard(Card(card), at: place, in: plan) }
         return true
     }
 }

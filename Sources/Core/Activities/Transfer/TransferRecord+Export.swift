@@ -28,6 +28,7 @@ extension TransferRecord {
         (record.app, record.user, record.device) = (apps[Int(name.app)], name.user, name.device)
         if let profile = table.profile(at: slot) {
             (record.osVersion, record.language) = (profile.osVersion, profile.language)
+            (record.activitiesEnabled, record.frequentUpdates) = (profile.activitiesEnabled, profile.frequentUpdates)
             (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds)
         }
         record.tokens = table.tokens(at: slot).map { token in
@@ -35,6 +36,7 @@ extension TransferRecord {
             (entry.isStart, entry.digits) = (token.destination.kind == .startToken, token.destination.address)
             (entry.attributesType, entry.registeredAt) = (token.attributesType, token.registeredAtMilliseconds)
             entry.quarantine = token.fault?.name ?? ""
+            entry.environment = TokenEnvironment(token.destination.environment)
             return entry
         }
         self = .device(record)
@@ -77,13 +79,15 @@ extension TransferRecord {
         self = .audience(record)
     }
 
-    init?(startAt place: Int, in ledger: StartLedger, of key: Key) {
+    init?(startAt place: Int, in plan: StartPlan, of key: Key) {
+        let ledger: StartLedger = plan.ledger
         let (device, status) = (ledger.device(at: place), ledger.status(at: place))
         guard device.isNamed else { return nil }
         var record = Start()
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
         (record.state, record.reason) = (status.state.name, status.reason)
         (record.since, record.marks) = (status.since, status.marks.rawValue)
+        record.card = ledger.card(at: place)?.exported(from: plan)
         self = .start(record)
     }
 }
@@ -97,6 +101,7 @@ extension TransferRecord.Event {
         (producer, priority, important) = (record.producer, record.priority, record.important)
         (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
         (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
+        (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
         guard let options = StartAudience(packed: record.audience) else { return }
         (user, device, fallback) = (options.user, options.device, options.fallback)
     }

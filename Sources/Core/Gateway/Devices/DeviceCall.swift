@@ -61,6 +61,7 @@ final class DeviceCall {
         (input.producer, input.namesMax, input.tokensMax) = (
             Array(rights.caller.utf8), limits.names, limits.updateTokens
         )
+        input.generation = request.generation
         return input
     }
 
@@ -70,8 +71,10 @@ final class DeviceCall {
         parse(lines) { number, bytes throws(WireFault) in
             let line = try TokenLine(bytes)
             var input = template
+            input.generation = line.generation
             (input.user, input.device, input.instance) = (line.user, line.device, line.instance ?? template.instance)
             input.destination = Destination(kind: .token, app: app, address: line.digits)
+            input.destination.environment = Destination.Environment(line.environment)
             inputs.append(input)
             lineNumbers.append(number)
         }
@@ -86,7 +89,10 @@ final class DeviceCall {
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
             (update.osVersion, update.language, update.topics) = (line.osVersion, line.language, line.topics)
+            (update.activitiesEnabled, update.frequentUpdates) = (line.activitiesEnabled, line.frequentUpdates)
+            (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
+            update.environment = Destination.Environment(line.environment)
             update.tokens = line.tokens.map {
                 let destination = Destination(
                     kind: $0.isStart ? .startToken : .ordinaryToken, app: app, address: $0.digits)
@@ -124,6 +130,7 @@ final class DeviceCall {
     }
 
     private func entry(_ device: DeviceSummary) -> JSONValue {
+        func flag(_ value: Bool?) -> JSONValue { value.map(JSONValue.bool) ?? JSONValue.null }
         func text(_ bytes: [UInt8]) -> JSONValue { .string(String(decoding: bytes, as: UTF8.self)) }
         let tokens: [JSONValue] = device.tokens.map { token in
             [
@@ -132,12 +139,14 @@ final class DeviceCall {
                 "attributes_type": text(token.attributesType),
                 "registered_at_ms": .integer(token.registeredAtMilliseconds),
                 "quarantine": .string(token.fault?.name ?? ""),
+                "environment": .string(TokenEnvironment(token.destination.environment)?.rawValue ?? ""),
             ]
         }
         return [
             "user": text(device.name.user), "device": text(device.name.device), "os_version": text(device.osVersion),
             "language": text(device.language), "topics": .array(device.topics.filter(rights.covers).map(text)),
             "tokens": .array(tokens),
+            "activities_enabled": flag(device.activitiesEnabled), "frequent_updates": flag(device.frequentUpdates),
         ]
     }
 }

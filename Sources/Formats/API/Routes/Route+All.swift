@@ -1,3 +1,5 @@
+internal import Wire
+
 /// The route table of the HTTP API.
 extension Route {
     private static let app = "/v1/apps/{app}"
@@ -24,7 +26,17 @@ extension Route {
         .text("user", 128, "For a start: the target user. In a query, repeat it for several users."),
         .text("device", 128, "For a start: the target device. In a query, repeat it with one `user`, or one for each."),
         .word("channel_storage", ["none", "newest"], "For a topic start: what its channel keeps for offline devices."),
-        .flag("fallback", "For a start: send the alert as an ordinary notification if no activity can start."),
+        .flag("fallback", "Send the alert as an ordinary notification to devices that have no card."),
+        .integer("stale_after_s", LifecycleOptions.durations, "Seconds until the state is stale; 0 for never."),
+        .integer(
+            "dismiss_after_s", LifecycleOptions.dismissals,
+            "Seconds from the end until the card is removed; 0 for immediately, -1 to let iOS decide."),
+        .integer(
+            "end_after_idle_s", LifecycleOptions.durations,
+            "End the instance if no event follows within these seconds; 0 for never."),
+        .integer(
+            "start_expiration_s", LifecycleOptions.durations,
+            "For a start: the seconds that APNs stores it for an offline phone; 0 for the usual time."),
     ]
 
     /// The members of an NDJSON line. They include what a single publish has in its path and `Idempotency-Key`.
@@ -35,8 +47,12 @@ extension Route {
             .text("id", 64, "The event ID, like `Idempotency-Key` for a single event.", required: true),
         ] + eventMembers + AudienceQuery.lineMembers
 
+    static let tokenEnvironment: Member = .word(
+        "environment", TokenEnvironment.words, "The APNs environment of the build. Default: the app's.")
+
     private static let tokenMembers: [Member] = [
-        .text("token", 512, "The token, in hexadecimal digits.", required: true), instance,
+        .text("token", 512, "The token, in hexadecimal digits.", required: true), instance, generation,
+        tokenEnvironment,
         .text("user", 128, "Your ID for the user."),
         .text("device", 128, "Your ID for the device."),
     ]
@@ -49,7 +65,7 @@ extension Route {
             isRequired: true),
         .text("attributes_type", 128, "The type that a push-to-start token starts, as in `aps.attributes-type`."),
         .text("user", 128, "Your ID for the user."),
-        .text("device", 128, "Your ID for the device.", required: true),
+        .text("device", 128, "Your ID for the device.", required: true), tokenEnvironment,
     ]
 
     /// All routes, in the order of the OpenAPI document.
@@ -86,8 +102,9 @@ extension Route {
             query: [
                 .word("storage", ["none", "newest"], "What APNs keeps for devices that are offline."),
                 .text("channel_id", 256, "Admins only: the ID of an existing APNs channel to adopt, URL-encoded."),
+                tokenEnvironment,
             ]),
-        Route(.get, channel, "Show a channel", .command("channel", ["action": "show"])),
+        Route(.get, channel, "Show a channel", .command("channel", ["action": "show"]), query: [tokenEnvironment]),
         Route(.delete, channel, "Delete a channel", .command("channel", ["action": "delete"])),
         Route(.get, channel + "/state", "Get the latest state of a channel", .command("get"), query: [instance]),
         Route(.get, channel + "/changes", "Stream the latest state of a channel", .changes),

@@ -24,8 +24,12 @@ public struct Registration: Hashable, Sendable {
     public var app: String
     /// The activity that an update token follows; nil for the other kinds, which belong to a device.
     public var target: Target?
+    /// For an update token: the `generation` in its card's attributes; nil if unknown.
+    public var generation: UInt16?
     /// The token.
     public var token: PushToken
+    /// The token's APNs environment. With nil, a known token keeps its own and a new one uses the app's.
+    public var environment: TokenEnvironment?
     /// Which kind it is.
     public var kind: TokenKind
     /// The attributes type that a push-to-start token starts; empty for the other kinds.
@@ -95,6 +99,7 @@ public struct Registration: Hashable, Sendable {
             throw header.fault("token", "must be an even number of hexadecimal digits")
         }
         self.token = token
+        environment = try header.environment()
         switch known {
         case .update: try readActivity(&header)
         case .start, .ordinary: try readDevice(&header)
@@ -107,6 +112,7 @@ public struct Registration: Hashable, Sendable {
             throw header.fault("channel", "tokens are registered for activities, not channels")
         }
         self.target = target
+        generation = try header.integer("generation", in: 0...Int64(UInt16.max)).map { UInt16($0) }
         let word = try header.text("reason", limit: 32)
         guard word.isEmpty || Reason(rawValue: word) != nil else {
             throw header.fault("reason", "must be dismissed or ended")
@@ -124,7 +130,9 @@ public struct Registration: Hashable, Sendable {
     func write(_ header: inout HeaderWriter) {
         header.integer("seq", sequence)
         if let target { target.write(&header) } else { header.string("app", app) }
+        header.integer("generation", generation.map { Int64($0) })
         header.string("token", token.digits)
+        header.text("environment", environment?.rawValue ?? "")
         if kind != .update { header.string("kind", kind.rawValue) }
         header.text("attributes_type", attributesType)
         header.text("user", user)

@@ -7,6 +7,7 @@ struct CrossChecks {
     func run(_ reader: inout SettingsReader) {
         checkPresence(&reader)
         checkNames(&reader)
+        PhoneKeyFile.check(settings, &reader)
         NodeChecks(settings: settings).run(&reader)
         checkBudgets(&reader)
         checkSimulator(&reader)
@@ -26,6 +27,7 @@ struct CrossChecks {
         for producer in settings.producers {
             checkApps(producer.apps, at: "producer.\(producer.name).apps", &reader)
         }
+        for webhook in settings.webhooks { checkApps(webhook.apps, at: "webhook.\(webhook.name).apps", &reader) }
         for admin in settings.admins { checkApps(admin.apps, at: "admin.\(admin.name).apps", &reader) }
     }
 

@@ -23,6 +23,7 @@ public struct SettingsChange: Sendable, Hashable {
             // A bundle ID or a key that is meant for another environment must not be used in the present one.
             (read.environment, read.bundleID) = (app.environment, app.bundleID)
             (read.teamID, read.keyID, read.keyFile) = (app.teamID, app.keyID, app.keyFile)
+            (read.otherKeyID, read.otherKeyFile) = (app.otherKeyID, app.otherKeyFile)
             return read
         }
         // An app's position is its number in every part of the node, so new apps go to the end.
@@ -63,6 +64,7 @@ public struct SettingsChange: Sendable, Hashable {
         }
         keys += differences("network", old.network, new.network)
         if old.network.proxy != new.network.proxy, !keys.contains("network.proxy") { keys.append("network.proxy") }
+        keys += differences("webhook", old.webhooks, new.webhooks)
         keys += differences("limits", old.limits, new.limits)
         keys += differences("storage", old.storage, new.storage)
         keys += differences("log", old.log, new.log)

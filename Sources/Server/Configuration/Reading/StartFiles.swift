@@ -20,7 +20,8 @@ public struct StartFiles: Sendable {
     /// Remembers what the files hold now, by their hashes.
     public init(_ settings: Settings, node name: String) {
         var wanted: [(key: String, paths: [String])] = []
-        let environments = Set(settings.apps.map(\.environment))
+        let environments = Set(
+            (settings.apps + settings.apps.compactMap(settings.inOtherEnvironment)).map(\.environment))
         for environment in PushEnvironment.allCases where environments.contains(environment) {
             let file = settings.environments[environment].caFile
             if !file.isEmpty { wanted.append(("environment.\(environment.rawValue).ca_file", [file])) }
@@ -31,6 +32,9 @@ public struct StartFiles: Sendable {
             let next = file.replacing(".key_secret", with: ".next.key_secret")
             wanted.append(("node.\(name).secret_key_file", [next, file]))
         }
+        for webhook in settings.webhooks where webhook.secret == nil {
+            wanted.append(("webhook.\(webhook.name).secret_file", [webhook.secretFile]))
+        }
         files = wanted.map { File(key: $0.key, paths: $0.paths, hash: File.hash($0.paths)) }
     }
 
@@ -38,7 +42,14 @@ public struct StartFiles: Sendable {
     public init(appsOf settings: Settings) {
         var found: [File] = []
         for app in settings.apps {
-            for (key, path) in [("key_file", app.keyFile), ("schema_file", app.schemaFile)] where !path.isEmpty {
+            for key in settings.phoneKeyFiles(of: app) {
+                found.append(File(key: key.setting, paths: [key.path], hash: File.hash([key.path])))
+            }
+            let paths: [(String, String)] = [
+                ("key_file", app.keyFile), ("other_environment_key_file", app.otherKeyFile),
+                ("schema_file", app.schemaFile),
+            ]
+            for (key, path) in paths where !path.isEmpty {
                 found.append(File(key: "app.\(app.name).\(key)", paths: [path], hash: File.hash([path])))
             }
         }

@@ -26,10 +26,28 @@ public struct AppSettings: Sendable, Hashable {
     public var keyFile = ""
     /// The key itself, from `CARILLON_APP_NAME_KEY`.
     public var key: Secret?
+    /// The ID, file and variable of the key for the other environment; empty if one key serves both.
+    package var otherKeyID: String = ""
+    package var otherKeyFile: String = ""
+    package var otherKey: Secret?
     /// The schema of its types; empty: events are not compared with types.
     public var schemaFile = ""
     /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
     public var attributesTypes = ["*"]
+    /// Seconds from an event to its default `stale-date`; 0: none.
+    public var staleAfterSeconds: Int = 0
+    /// Seconds from an end to its default `dismissal-date`; 0: immediately; -1: none.
+    public var dismissAfterSeconds: Int = -1
+    /// Seconds without an event after which an instance is ended; 0: never.
+    public var endAfterIdleSeconds: Int = 0
+    /// Seconds for which APNs stores a start; 0: as long as other events.
+    public var startExpirationSeconds: Int = 0
+    /// The keys that verify the JWTs of phones, as `ALGORITHM=FILE`.
+    package var phoneKeys: [String] = []
+    /// Whether starts get `attributes.carillon`.
+    public var identifyCards: Bool = false
+    /// The age in milliseconds at which a card is renewed; 0: never.
+    public var renewAfterMilliseconds: Int = 0
     /// Whether every channel of the app at APNs is this cluster's.
     public var exclusiveChannels = false
     /// Milliseconds after its `end` at which a channel is deleted at APNs; 0: never.
@@ -39,6 +57,12 @@ public struct AppSettings: Sendable, Hashable {
 
     /// With every default.
     public init() {}
+
+    /// The four lifecycle settings; empty if all are off.
+    package var lifecycleValues: [Int] {
+        let values: [Int] = [staleAfterSeconds, dismissAfterSeconds, endAfterIdleSeconds, startExpirationSeconds]
+        return values == [0, -1, 0, 0] ? [] : values
+    }
 }
 
 extension AppSettings: NamedSection {
@@ -50,8 +74,8 @@ extension AppSettings: NamedSection {
         .word(
             "environment", \.environment,
             """
-            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Tokens and \
-            channels are valid in one environment only.
+            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Channels exist \
+            only here. Tokens are sent here unless they are registered with the other `environment`.
             """, required: true),
         .text("team_id", \.teamID, .tenCharacters, "Your Apple Developer team ID.", required: true),
         .text("key_id", \.keyID, .tenCharacters, "The ID of the APNs key, as in AuthKey_ID.p8.", required: true),
@@ -62,6 +86,12 @@ extension AppSettings: NamedSection {
             precedence. Both accept PEM, PEM on one line or with escaped line breaks, and base64. The simulator \
             creates its key at its first start.
             """, optional: true),
+        .text(
+            "other_environment_key_id", \.otherKeyID, .optionalTenCharacters,
+            "The ID of a second APNs key, for tokens of the other environment. Empty uses key_id for both."),
+        .path(
+            "other_environment_key_file", \.otherKeyFile,
+            "Path of that key, unless CARILLON_APP_NAME_OTHER_ENVIRONMENT_KEY holds the key itself.", optional: true),
         .path(
             "schema_file", \.schemaFile,
             """
@@ -74,6 +104,39 @@ extension AppSettings: NamedSection {
             Maps events to types in schema_file; the first match wins. "NAME" matches all events, and "PREFIX=NAME" \
             those whose name has that prefix. "*" selects the file's only type; if it has several, only start events, \
             which name their type, are checked.
+            """),
+        .integer(
+            "stale_after_s", \.staleAfterSeconds, 0...2_592_000,
+            "Starts and updates without a stale-date turn stale this long after they are accepted. 0 turns this off."),
+        .integer(
+            "dismiss_after_s", \.dismissAfterSeconds, -1...14_400,
+            """
+            An end without a dismissal-date removes the card after this time. 0 removes it immediately. With -1, iOS \
+            keeps it for up to 4 hours.
+            """),
+        .integer(
+            "end_after_idle_s", \.endAfterIdleSeconds, 0...2_592_000,
+            "End an activity or channel that has had no event for this long. 0 turns this off."),
+        .integer(
+            "start_expiration_s", \.startExpirationSeconds, 0...2_592_000,
+            "How long APNs stores a start without expires_at_ms for an offline phone. 0 means 8 hours."),
+        .list(
+            "phone_keys", \.phoneKeys, of: .any,
+            """
+            Keys that verify the JWTs of phones (Docs/Protocol/Phones.md), as "ALGORITHM=FILE": a secret for HS256, or \
+            a PEM public key for ES256, RS256 or EdDSA. Empty refuses all phones of this app.
+            """, optional: true),
+        .boolean(
+            "identify_cards", \.identifyCards,
+            """
+            Add a `carillon` object with the activity's name, instance and generation to the attributes of each start, \
+            and start a phone again if it reports that it never got the card. CarillonKit needs this.
+            """),
+        .integer(
+            "renew_after_ms", \.renewAfterMilliseconds, 0...28_800_000,
+            """
+            Replace a card of this age by a quiet start, so that the activity outlasts the eight-hour limit of iOS. \
+            Use 27000000 (7.5 hours). 0 turns renewal off; other values imply identify_cards.
             """),
         .boolean(
             "exclusive_channels", \.exclusiveChannels,

@@ -1,6 +1,7 @@
 internal import APNs
 internal import Codes
 internal import Configuration
+internal import Web
 
 /// Reads and validates the configuration for one reload, without changing the node. Threads: any.
 struct ConfigurationReader: Sendable {
@@ -12,6 +13,7 @@ struct ConfigurationReader: Sendable {
         let schemas: AppSchemas
         let keys: APNsService.Keys
         let appFiles: StartFiles
+        let phoneKeys: PhoneKeys
     }
 
     private let running: Settings
@@ -43,18 +45,21 @@ struct ConfigurationReader: Sendable {
             report.warnings = loaded.warnings
             report.faults = AppSchemas.faults(loaded.settings)
             let change = SettingsChange(from: running, to: loaded.settings, node: nodeName)
-            let heldKeys = change.moving.map { "app.\($0.name).key_file" }
+            let heldKeys = change.moving.flatMap {
+                ["app.\($0.name).key_file", "app.\($0.name).other_environment_key_file"]
+            }
             let filesNow = StartFiles(appsOf: change.settings).keeping(heldKeys, of: filesBefore)
             let replaced = filesBefore.changed().filter { !change.changed.contains($0) }
             let files = startFiles.changed() + replaced.filter(heldKeys.contains)
             report.changed = change.changed + replaced.filter { !heldKeys.contains($0) }
             report.waiting = change.waiting + files.filter { !change.waiting.contains($0) }
             do throws(Fault) {
+                for webhook in loaded.settings.webhooks { _ = try webhook.loadKeys() }
                 let keys = try readKeys(change)
                 guard report.isTaken else { return nil }
                 return Reading(
                     appsBefore: running.apps.count, change: change, schemas: try AppSchemas(change.settings),
-                    keys: keys, appFiles: filesNow
+                    keys: keys, appFiles: filesNow, phoneKeys: try PhoneKeys(change.settings, node: nodeName)
                 )
             } catch {
                 report.faults.append(error)
@@ -66,8 +71,11 @@ struct ConfigurationReader: Sendable {
     /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
     private func readKeys(_ change: SettingsChange) throws(Fault) -> APNsService.Keys {
         // The keys that wait are checked all the same, because the node could not restart without them.
-        for app in change.moving { _ = try ProviderKey.load(for: APNsApp(app, change.settings)) }
+        for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
+            _ = try ProviderKey.load(for: APNsApp(app, change.settings))
+        }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
-        return try apns.readKeys(APNsSettings(change.settings).apps, keeping: Set(kept))
+        let read: APNsSettings = APNsSettings(change.settings)
+        return try apns.readKeys(read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
     }
 }

@@ -30,7 +30,16 @@ extension OwnerSettings {
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)
         lateStartMilliseconds = Int64(settings.delivery.lateStartMilliseconds)
         exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
+        for (index, app) in settings.apps.enumerated() where app.identifyCards || app.renewAfterMilliseconds > 0 {
+            cardPolicies[UInt16(index)] = CardPolicy(renewAfterMilliseconds: Int64(app.renewAfterMilliseconds))
+        }
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
+        for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {
+            lifecycles[UInt16(index)] = LifecycleOptions(
+                staleAfterSeconds: Int32(app.staleAfterSeconds), dismissAfterSeconds: Int32(app.dismissAfterSeconds),
+                endAfterIdleSeconds: Int32(app.endAfterIdleSeconds),
+                startExpirationSeconds: Int32(app.startExpirationSeconds))
+        }
         for (index, app) in settings.apps.enumerated() where app.deleteChannelsAfterMilliseconds > 0 {
             endedChannelMilliseconds[UInt16(index)] = Int64(app.deleteChannelsAfterMilliseconds)
         }
@@ -41,8 +50,12 @@ extension OwnerSettings {
             channelScopes[UInt16(index)] = ChannelScope(
                 environment: app.environment.rawValue, bundleID: app.bundleID,
                 isSimulator: app.environment == .simulator)
+            appEnvironments[UInt16(index)] = settings.inOtherEnvironment(app).map {
+                AppEnvironments(other: $0.environment == .sandbox ? .sandbox : .production)
+            }
         }
         traces = true
+        emitsFeedback = !settings.webhooks.isEmpty
     }
 }
 
@@ -121,6 +134,7 @@ extension GatewaySettings {
                     makesChannels: $0.makesChannels)
             )
         }
+        let phones = (ProducerProtocol.phoneCaller, AccessControl.Grant(phonesOf: settings))
         let admins = settings.admins.map {
             ($0.name, AccessControl.Grant(apps: $0.apps, prefixes: [""], devices: [""], starts: [""]))
         }
@@ -131,14 +145,16 @@ extension GatewaySettings {
             node: node, software: "carillon " + CarillonNode.version, cluster: settings.cluster.name,
             apps: settings.apps.map(\.name),
             access: AccessControl(
-                producers: Dictionary(uniqueKeysWithValues: producers),
+                producers: Dictionary(uniqueKeysWithValues: producers + [phones]),
                 admins: Dictionary(uniqueKeysWithValues: admins),
                 readers: Dictionary(uniqueKeysWithValues: readers),
                 insecure: settings.cluster.insecure),
             linters: schemas.linters)
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
+        limits[ProducerProtocol.phoneCaller] = CallerLimits(phonesOf: settings)
         otherLimits = CallerLimits(ProducerLimits.operators)
         credit = settings.limits.credit
+        appEnvironments = OwnerSettings(settings).appEnvironments
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
         waitingMax = OwnerSettings(settings).pendingRepliesMax
@@ -195,6 +211,9 @@ extension Standing {
 extension APNsSettings {
     init(_ settings: Settings) {
         self.init(apps: settings.apps.map { APNsApp($0, settings) })
+        for (index, app) in settings.apps.enumerated() {
+            otherEnvironments[index] = settings.inOtherEnvironment(app).map { APNsApp($0, settings) }
+        }
         loops = settings.delivery.loops
         requestTimeoutMilliseconds = Int64(settings.delivery.streamTimeoutMilliseconds)
         connectTimeoutMilliseconds = Int64(settings.delivery.connectTimeoutMilliseconds)
