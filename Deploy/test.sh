@@ -61,6 +61,7 @@ else
     start_tests integration "${bundle[@]}" --no-parallel --skip "$end_to_end|$node|$kit|$pure"
     start_tests releases python3 Tests/Compatibility/test_releases.py
     start_tests proxies python3 Tests/Network/test_proxies.py
+    start_tests apps python3 -m unittest discover --start-directory Tests/Apps
     start_tests pure nice "${bundle[@]}" --filter "$pure"
 fi
 status=0

@@ -1,5 +1,5 @@
 import API
-import COpenSSL
+internal import COpenSSL
 package import Codes
 
 /// A key that verifies the JWTs of phones, with the one algorithm that the configuration gives it.

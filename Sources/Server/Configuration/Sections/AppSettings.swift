@@ -74,8 +74,8 @@ extension AppSettings: NamedSection {
         .word(
             "environment", \.environment,
             """
-            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Channels exist \
-            only here. Tokens are sent here unless they are registered with the other `environment`.
+            The APNs environment: sandbox for Xcode builds, production for TestFlight and the App Store. Channels \
+            exist only here. Tokens are sent here unless they are registered with the other `environment`.
             """, required: true),
         .text("team_id", \.teamID, .tenCharacters, "Your Apple Developer team ID.", required: true),
         .text("key_id", \.keyID, .tenCharacters, "The ID of the APNs key, as in AuthKey_ID.p8.", required: true),

@@ -116,15 +116,19 @@ package final class CarillonNode: Sendable {
         loop.start()
         web?.use(phoneKeys)
         web?.start()
+        logStart(of: node, named: name, endpoint: endpoint, log: log)
+        return CarillonNode(
+            loop: loop, store: store, apns: apns, web: web, context: context, authenticator: authenticator, log: log,
+            endpoint: endpoint)
+    }
+
+    private static func logStart(of node: NodeSettings, named name: String, endpoint: String, log: Logger) {
         log.notice(
             "node started",
             [
                 "node": .string(name), "endpoint": .string(endpoint), "http": .string(node.http),
                 "control": .string(node.control), "data": .string(node.data), "version": .string(version),
             ])
-        return CarillonNode(
-            loop: loop, store: store, apns: apns, web: web, context: context, authenticator: authenticator, log: log,
-            endpoint: endpoint)
     }
 
     private static func warnOfInsecure(_ node: NodeSettings, log: Logger) {
