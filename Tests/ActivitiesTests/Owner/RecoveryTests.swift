@@ -191,7 +191,7 @@ import Wire
 
     @Test func rowsInANewerFormAreCountedWhileTheirShardIsServed() {
         let core = OwnerCore(settings: OwnerSettings(apps: ["shop"]))
-        let newest: [(kind: StoredKind, layout: UInt8)] = [(.record, 6), (.token, 2), (.intent, 1), (.startTimes, 2)]
+        let newest: [(kind: StoredKind, layout: UInt8)] = [(.record, 7), (.token, 2), (.intent, 1), (.startTimes, 2)]
         var rows: [(kind: UInt8, key: [UInt8], value: [UInt8])] = []
         for (kind, layout) in newest {
             rows.append((kind.rawValue, [7], [layout]))
