@@ -1,8 +1,6 @@
 internal import CLinux
 package import Codes
 
-internal import func Glibc.rename
-
 /// Writes a file that only its owner can read, and that gets its name only when it is complete and on disk. Standard
 /// output (`-`), pipes and devices are written directly.
 package final class PrivateOutput {
