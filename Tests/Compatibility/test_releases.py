@@ -75,6 +75,10 @@ class Release02(unittest.TestCase):
         self.assert_no_breaks(swift_api.breaks(self.recorded("swift-api.txt"), swift_api.read(MODULES)))
 
 
+class Release03(Release02):
+    release: Path = RELEASES / "0.3"
+
+
 class Release01(unittest.TestCase):
     def test_deprecated_fields(self) -> None:
         cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.2", 3))
