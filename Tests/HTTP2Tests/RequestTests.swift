@@ -32,6 +32,23 @@ import Testing
         #expect(loop.client.openStreams == 0)
     }
 
+    @Test func anIdleConnectionFreesItsSlotsAndGoesOn() throws {
+        let loop = try Loopback()
+        loop.serve = { server, event in
+            guard case .request(let request) = event else { return }
+            server.respond(stream: request.stream, status: 200, headers: HeaderBlock(), body: [])
+        }
+        try #require(try loop.connect())
+        for tags in [0..<500, 500..<1_000] {
+            for tag in tags { #expect(loop.client.submit(makeRequest(tag), tag: UInt64(tag))) }
+            loop.client.trim()
+            #expect(loop.run { loop.responses.count == tags.upperBound })
+            loop.client.trim()
+            #expect(loop.client.table.capacity == 16)
+        }
+        #expect(loop.responses.map(\.tag).sorted() == Array(0..<1_000))
+    }
+
     @Test func connectedNamesTLSAndProtocol() throws {
         let loop = try Loopback()
         try #require(try loop.connect())

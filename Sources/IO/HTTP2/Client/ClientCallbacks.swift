@@ -1,8 +1,8 @@
 internal import CNGHTTP2
 internal import Loops
 
-/// A session with our callbacks, memory and limits; the caller sets the user data.
-func makeClientSession(_ pool: UnsafeMutablePointer<FreeListPool>, _ options: ClientOptions) -> OpaquePointer {
+/// A session with our callbacks and limits; the caller sets the user data.
+func makeClientSession(_ options: ClientOptions) -> OpaquePointer {
     var callbacks: OpaquePointer?
     var settings: OpaquePointer?
     guard nghttp2_session_callbacks_new(&callbacks) == 0, nghttp2_option_new(&settings) == 0 else {
@@ -21,9 +21,8 @@ func makeClientSession(_ pool: UnsafeMutablePointer<FreeListPool>, _ options: Cl
     nghttp2_option_set_peer_max_concurrent_streams(settings, UInt32(clamping: max(1, options.initialStreams)))
     // Closed streams are kept for the priority tree only, which APNs ignores.
     nghttp2_option_set_no_closed_streams(settings, 1)
-    var memory = makeMemory(pool)
     var session: OpaquePointer?
-    guard nghttp2_session_client_new3(&session, callbacks, nil, settings, &memory) == 0, let session else {
+    guard nghttp2_session_client_new2(&session, callbacks, nil, settings) == 0, let session else {
         preconditionFailure("out of memory")
     }
     return session

@@ -18,7 +18,6 @@ public final class ClientConnection {
     let channel: TLSChannel
     let options: ClientOptions
     let session: OpaquePointer
-    private let pool: UnsafeMutablePointer<FreeListPool>
     private let input: UnsafeMutableRawBufferPointer
     // Callbacks reach these from inside nghttp2, always on the one thread; checking each access costs 2 % of a request.
     @exclusivity(unchecked) var table: SlotTable<ClientSlot>
@@ -86,22 +85,31 @@ public final class ClientConnection {
         let limit = max(1, min(options.maxOpenStreams, 100_000))
         peerMaxConcurrentStreams = min(options.initialStreams, limit)
         table = SlotTable(limit: limit) { ClientSlot() }
-        pool = .allocate(capacity: 1)
-        pool.initialize(to: FreeListPool())
-        session = makeClientSession(pool, options)
+        session = makeClientSession(options)
         input = .allocate(byteCount: TLSChannel.recordSize, alignment: 16)
         nghttp2_session_set_user_data(session, Unmanaged.passUnretained(self).toOpaque())
     }
 
     deinit {
         nghttp2_session_del(session)
-        pool.pointee.destroy()
-        pool.deinitialize(count: 1)
-        pool.deallocate()
-        for index in 0..<table.capacity { table.slots[index].values.deallocate() }
-        table.destroy()
+        destroyTable()
         input.deallocate()
         block.destroy()
+    }
+
+    private func destroyTable() {
+        for index in 0..<table.capacity { table.slots[index].values.deallocate() }
+        table.destroy()
+    }
+
+    private static let slotsKept: Int = 128
+
+    /// Frees the memory that a burst of requests has left behind. Does nothing while a stream is open.
+    package func trim() {
+        guard table.isEmpty, table.capacity > Self.slotsKept else { return }
+        destroyTable()
+        table = SlotTable(limit: table.limit) { ClientSlot() }
+        (recentStream, recentSlot, endingSlot) = (0, 0, -1)
     }
 
     // MARK: Turns of the loop

@@ -1,7 +1,7 @@
 internal import CNGHTTP2
 
-/// A session with our callbacks, memory and limits; the caller sets the user data.
-func makeServerSession(_ pool: UnsafeMutablePointer<FreeListPool>, _ options: ServerOptions) -> OpaquePointer {
+/// A session with our callbacks and limits; the caller sets the user data.
+func makeServerSession(_ options: ServerOptions) -> OpaquePointer {
     var callbacks: OpaquePointer?
     var settings: OpaquePointer?
     guard nghttp2_session_callbacks_new(&callbacks) == 0, nghttp2_option_new(&settings) == 0 else {
@@ -21,9 +21,8 @@ func makeServerSession(_ pool: UnsafeMutablePointer<FreeListPool>, _ options: Se
     nghttp2_option_set_no_closed_streams(settings, 1)
     nghttp2_option_set_stream_reset_rate_limit(
         settings, UInt64(clamping: options.resetBurst), UInt64(clamping: options.resetsPerSecond))
-    var memory = makeMemory(pool)
     var session: OpaquePointer?
-    guard nghttp2_session_server_new3(&session, callbacks, nil, settings, &memory) == 0, let session else {
+    guard nghttp2_session_server_new2(&session, callbacks, nil, settings) == 0, let session else {
         preconditionFailure("out of memory")
     }
     return session

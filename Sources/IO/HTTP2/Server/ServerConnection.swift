@@ -13,7 +13,6 @@ public final class ServerConnection {
     let channel: TLSChannel
     let options: ServerOptions
     let session: OpaquePointer
-    private let pool: UnsafeMutablePointer<FreeListPool>
     private let input: UnsafeMutableRawBufferPointer
     var table: SlotTable<ServerSlot>
     var events: [ServerEvent] = []
@@ -54,18 +53,13 @@ public final class ServerConnection {
             acceptsMissingALPN: context.acceptsMissingALPN)
         self.options = options
         table = SlotTable(limit: max(1, min(options.maxOpenStreams, 100_000))) { ServerSlot() }
-        pool = .allocate(capacity: 1)
-        pool.initialize(to: FreeListPool())
-        session = makeServerSession(pool, options)
+        session = makeServerSession(options)
         input = .allocate(byteCount: TLSChannel.recordSize, alignment: 16)
         nghttp2_session_set_user_data(session, Unmanaged.passUnretained(self).toOpaque())
     }
 
     deinit {
         nghttp2_session_del(session)
-        pool.pointee.destroy()
-        pool.deinitialize(count: 1)
-        pool.deallocate()
         table.destroy()
         input.deallocate()
     }

@@ -17,6 +17,8 @@ struct SlotTable<Slot> {
         free = (0..<Int32(capacity)).reversed()
     }
 
+    var isEmpty: Bool { free.count == capacity }
+
     /// A free slot's number, or nil when `limit` slots are taken.
     mutating func take() -> Int? {
         if free.isEmpty { grow() }
