@@ -60,6 +60,20 @@ import Testing
         #expect(sent.hasSuffix(#"{"aps":{"timestamp":1790000000,"alert":{"title":"t"}}}"#))
     }
 
+    @Test func eachStartHasItsOwnCollapseID() {
+        var requests = SendRequests(app: app(.production), token: token)
+        var item = PushItem(
+            ticket: 1, sequence: 1, stampSeconds: 1, event: .start, important: true, quiet: false, priority: 10,
+            expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+        let device = Destination(kind: .startToken, app: 0, address: [0x61, 0x62])
+        for id: UInt64 in [1, 1, 2, 1] {
+            item.collapseID = id
+            let sent = wire(requests.request(item, to: device, identifier: halves, body: []))
+            #expect(sent.contains("apns-collapse-id \(id)\n"))
+        }
+    }
+
     @Test func devicePush() throws {
         let address = "80c1ea30f22e4b1d8a4f6e0c9b7d5a3f1e2d3c4b5a69788796a5b4c3d2e1f00e"
         let sent = try send(

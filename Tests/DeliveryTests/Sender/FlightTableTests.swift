@@ -39,6 +39,16 @@ import Testing
         #expect(table.remove(new) != nil)
     }
 
+    @Test func trimmingKeepsOpenFlightsAndReusesNoID() {
+        var table = FlightTable()
+        let old = (0..<2_000).map { table.insert(flight($0)) }
+        for id in old {
+            #expect(table.remove(id) != nil)
+            table.trim()
+        }
+        #expect(Set(old).isDisjoint(with: (0..<2_000).map { table.insert(flight($0)) }))
+    }
+
     @Test func agreesWithAPlainModel() {
         var random = SplitMix64(seed: 5)
         var table = FlightTable()

@@ -85,6 +85,7 @@ final class StartSelector {
         let most = request.sending.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: publisher, plan.name)
         var chosen: [Choice] = []
+        chosen.reserveCapacity(devices.count)
         var limited: UInt64 = 0
         for name in devices {
             let known = inheritRecord(name, in: plan) ?? plan.ledger.place(of: name)

@@ -51,7 +51,7 @@ public final class LaneTable {
     private var random: SplitMix64
     private var reports: [LaneReport] = []
     private var latest = Int64.min
-    private var trust: TokenTrust
+    private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
 
     private static let slotBits: UInt64 = 24
@@ -130,6 +130,7 @@ public final class LaneTable {
         guard outlet.index < outlets.count else { return }
         trust.advance(now)
         var left = room
+        effects.reserveCapacity(effects.count + max(0, min(room, readyCount(outlet))))
         while left > 0, let lane = nextReady(outlet.index) {
             // The trust in the token or its producer may have changed since the lane became ready.
             guard trust.outlet(of: lane) == outlet.index else {

@@ -3,7 +3,7 @@
 /// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token
 /// uses separate connections until APNs has accepted it, and new tokens from producers with many bad ones use a third
 /// set of connections.
-struct TokenTrust: Sendable {
+final class TokenTrust {
     private struct Registrant {
         /// How many more bad tokens are tolerated from this producer.
         var patience: TokenBucket
@@ -41,7 +41,7 @@ struct TokenTrust: Sendable {
 
     init(isUsed: Bool) { self.isUsed = isUsed }
 
-    mutating func advance(_ now: Moment) { self.now = max(self.now, now.bootMilliseconds) }
+    func advance(_ now: Moment) { self.now = max(self.now, now.bootMilliseconds) }
 
     /// The index of the outlet that a lane should use.
     func outlet(of lane: Lane) -> Int {
@@ -67,7 +67,7 @@ struct TokenTrust: Sendable {
     }
 
     /// Takes note of what APNs said to a request of a lane.
-    mutating func learn(_ verdict: Verdict, from lane: Lane, _ now: Moment) {
+    func learn(_ verdict: Verdict, from lane: Lane, _ now: Moment) {
         guard isUsed, lane.destination.kind != .channel, !lane.key.isInOtherEnvironment else { return }
         advance(now)
         if verdict.isAccepted {
@@ -78,14 +78,14 @@ struct TokenTrust: Sendable {
         }
     }
 
-    private mutating func accepted(_ lane: Lane) {
+    private func accepted(_ lane: Lane) {
         guard lane.destination.kind == .token else { return provenDeviceTokens.insert(lane.key.mark) }
         provenUpdateTokens.insert(lane.key.mark)
         // In a large audience the lane's next item may wait for longer than the mark is kept.
         lane.registrant = 0
     }
 
-    private mutating func refused(by registrant: UInt32) {
+    private func refused(by registrant: UInt32) {
         if registrants[registrant] == nil, registrants.count >= Self.registrantsMax {
             registrants = registrants.filter { now < $0.value.doubtedUntil }
         }

@@ -113,6 +113,9 @@ public final class ConnectionPool {
         connections.first { $0.id == id }?.allowed(settings)
     }
 
+    /// Whether a connection that `choose` named can take another request.
+    func hasRoom(_ id: ConnectionID) -> Bool { find(id).map { connections[$0].room(settings) > 0 } ?? false }
+
     /// The connection for the next request: the least loaded one with room; nil when there is none. Among equals
     /// one that still has to prove itself goes first, because only an answer opens it to more than one stream.
     public func choose() -> ConnectionID? {

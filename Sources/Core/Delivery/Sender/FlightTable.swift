@@ -26,7 +26,11 @@ struct FlightTable {
         var next: Int32 = -1
     }
 
+    private static let slotsKept: Int = 1_024
+
     private var slots: [Slot] = []
+    /// The highest serial before the last `trim`.
+    private var serialBase: UInt32 = 0
     private var free: [Int32] = []
     private var oldest: Int32 = -1
     private var newest: Int32 = -1
@@ -39,7 +43,7 @@ struct FlightTable {
             index = reused
         } else {
             index = Int32(slots.count)
-            slots.append(Slot())
+            slots.append(Slot(serial: serialBase))
         }
         slots[Int(index)].serial &+= 1
         slots[Int(index)].flight = flight
@@ -58,6 +62,13 @@ struct FlightTable {
         free.append(Int32(index))
         count -= 1
         return flight
+    }
+
+    /// Frees a large table that is empty.
+    mutating func trim() {
+        guard count == 0, slots.count > Self.slotsKept else { return }
+        serialBase = slots.reduce(0) { max($0, $1.serial) }
+        (slots, free) = ([], [])
     }
 
     /// Marks the oldest flight as cancelled and returns it, if it departed by `time`. Each is returned once.

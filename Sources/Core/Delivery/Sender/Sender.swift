@@ -16,14 +16,8 @@ public final class Sender {
     /// The verdict for 200, computed once because nearly all answers are 200.
     private static let accepted = AnswerClassifier.classify(.device, Answer(status: 200))
 
-    /// The most requests of an outlet in one dispatch, so that a large pool does not exhaust the burst in one call.
-    private static let batchMax: Int = 4_096
-    /// While this many offers of a huge audience arrive between two dispatches, few requests leave. The offers still to
-    /// come may replace what waits in the lanes. Smaller audiences are faster if sending begins at once.
-    private static let floodMin: Int = 8_192
-    private static let requestsInFloodMax: Int = 256
-
-    private var offeredAtDispatch: Int = 0
+    /// How many consecutive requests of a large batch use the same connection, which saves system calls.
+    private static let runLength: Int = 128
 
     /// What waits for each destination.
     public let lanes: LaneTable
@@ -35,6 +29,8 @@ public final class Sender {
     private var budget: (any SendBudgetAccess)?
     private var loopNumber: Int = 0
     private var flights = FlightTable()
+    private var batches: BatchSizer = BatchSizer()
+    private var bodies: BodyCache = BodyCache()
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
     /// By app, for those whose large requests may be getting lost.
@@ -183,6 +179,9 @@ public final class Sender {
         }
     }
 
+    /// Frees the memory that a burst of requests has left behind. Does nothing while a request is in flight.
+    package func trim() { flights.trim() }
+
     /// Opens no more connections, and lets those that are open finish their requests.
     public func shutDown(now: Moment) {
         for route in routes { route.pool.shutDown(now: now) }
@@ -190,11 +189,10 @@ public final class Sender {
 
     // MARK: Requests
 
-    /// Makes as many requests as the pools and the budget allow. `prepare` is called with the index of each route for
-    /// which lanes wait, and returns nil if the route has no provider token to send with.
+    /// Makes a batch of requests for each outlet, as far as the pools and the budget allow. `prepare` is called with
+    /// the index of each route for which lanes wait, and returns nil if the route has no provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
-        let most: Int = lanes.hugeOffers - offeredAtDispatch >= Self.floodMin ? Self.requestsInFloodMax : .max
-        offeredAtDispatch = lanes.hugeOffers
+        let batchSize: Int = batches.nextSize(offers: lanes.counters.offered, hugeOffers: lanes.hugeOffers)
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
             defer { if route.trust == .otherEnvironment { watchBacklog(of: route, now) } }
@@ -206,14 +204,9 @@ public final class Sender {
             route.turn += 1
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
-                chooseRequests(outlet, of: route, room: min(most, route.pool.room), now)
-                effects.reserveCapacity(effects.count + lanes.effects.count)
-                for effect in lanes.takeEffects() {
-                    switch effect {
-                    case .report(let report): reports.append(report)
-                    case .send(let id, let destination, let item): send(id, destination, item, index, departure, now)
-                    }
-                }
+                let sentBefore: Int = lanes.counters.sent
+                chooseRequests(outlet, of: route, room: min(batchSize, route.pool.room), now)
+                sendChosen(lanes.counters.sent - sentBefore, on: index, departure, now)
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
         }
@@ -224,9 +217,11 @@ public final class Sender {
         route.watch?.note(isWaiting: isWaiting, now: now.bootMilliseconds)
     }
 
-    /// The backlog that more connections would help with: at most one second of the budget.
+    /// The backlog that more connections would help with: at most one second of the budget. A pool with unused
+    /// streams hears only that something waits.
     private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
+        if waiting > 1, route.pool.room > 0 { return 1 }
         guard waiting > 1, let budget else { return waiting }
         let usage = budget.withBudget { $0.usage(of: route.app, now: now.bootMilliseconds) }
         return min(waiting, max(1, Int(usage.limitPerSecond)))
@@ -238,8 +233,7 @@ public final class Sender {
         guard ready > 0 else { return }
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
-            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room, Self.batchMax),
-            waiting: ready)
+            claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room), waiting: ready)
         let grant = budget.withBudget { $0[outlet.app, boot].take(claim, now: boot) }
         let sentBefore = lanes.counters.sent
         lanes.dispatch(outlet, atMost: grant.count, now: now)
@@ -251,20 +245,33 @@ public final class Sender {
         }
     }
 
+    /// Spreads the requests that the lanes have chosen over the route's connections.
+    private func sendChosen(_ count: Int, on route: Int, _ departure: Departure, _ now: Moment) {
+        let pool: ConnectionPool = routes[route].pool
+        let runLength: Int = count < Self.runLength ? 1 : Self.runLength
+        var (connection, left): (ConnectionID?, Int) = (nil, 0)
+        effects.reserveCapacity(effects.count + count)
+        for effect in lanes.takeEffects() {
+            switch effect {
+            case .report(let report): reports.append(report)
+            case .send(let id, let destination, let item):
+                if left == 0 || connection.map(pool.hasRoom) != true { (connection, left) = (pool.choose(), runLength) }
+                left -= 1
+                send(id, destination, item, connection.map { LinkID(route: route, connection: $0) }, departure, now)
+            }
+        }
+    }
+
     private func send(
-        _ send: SendID, _ destination: Destination, _ item: PushItem, _ route: Int, _ departure: Departure,
+        _ send: SendID, _ destination: Destination, _ item: PushItem, _ link: LinkID?, _ departure: Departure,
         _ now: Moment
     ) {
-        var body: [UInt8] = []
-        guard item.layout.render(item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
-        else {
+        guard let body = bodies.body(of: item) else {
             let answer = Answer(status: 400, reason: Reason(AnswerClassifier.layoutMismatch))
             return lanes.answered(send, AnswerClassifier.classify(.device, answer), now: now)
         }
-        let pool = routes[route].pool
-        guard let connection = pool.choose() else { return lanes.failed(send, .unprocessed, now: now) }
-        pool.requestStarted(connection, now: now)
-        let link = LinkID(route: route, connection: connection)
+        guard let link else { return lanes.failed(send, .unprocessed, now: now) }
+        routes[link.route].pool.requestStarted(link.connection, now: now)
         let id = flights.insert(
             FlightTable.Flight(
                 send: send, operation: Operation(destination.kind), link: link, departure: departure,

@@ -13,6 +13,7 @@ struct PushForm {
     /// Nil: the destination is in the path.
     private let channelSlot: Int?
     private var collapseSlot: Int?
+    private var collapseID: UInt64?
     private var expirationSeconds: Int64 = -1
     private var identifier = [UInt8](repeating: 0, count: RequestIdentifiers.length)
 
@@ -77,7 +78,10 @@ struct PushForm {
             if let base = buffer.baseAddress { RequestIdentifiers.write(halves, to: base) }
         }
         request[identifierSlot] = identifier
-        if let collapseSlot { request[collapseSlot] = Array(String(item.collapseID, radix: 16).utf8) }
+        if let collapseSlot, item.collapseID != collapseID {
+            collapseID = item.collapseID
+            request[collapseSlot] = Array(String(item.collapseID, radix: 16).utf8)
+        }
         if let channelSlot {
             request[channelSlot] = destination.address
         } else {

@@ -5,7 +5,7 @@ internal import Loops
 
 /// Requests: from the sender to a connection, and the outcome back.
 extension SendWorker {
-    /// Sends as much as the pools have room for.
+    /// Sends the next batch.
     func dispatch() {
         sender.dispatch(now: now) { route in
             guard origins[route].prepare(now) else { return nil }

@@ -111,7 +111,18 @@ final class SendWorker {
             lastTurnNanoseconds = Clock.monotonicNanoseconds()
             isUnpublished = true
         }
-        if isUnpublished, now.bootMilliseconds - publishedAt >= Self.publishMilliseconds { publish() }
+        guard isUnpublished, now.bootMilliseconds - publishedAt >= Self.publishMilliseconds else { return }
+        publish()
+        trim()
+    }
+
+    /// Frees the buffers that a burst has left on idle connections.
+    private func trim() {
+        sender.trim()
+        for link in links.values where link.connection.openStreams == 0 {
+            link.connection.trim()
+            if link.events.isEmpty { link.events = [] }
+        }
     }
 
     private func readClocks() {

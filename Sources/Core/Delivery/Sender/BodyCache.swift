@@ -1,0 +1,35 @@
+internal import LiveActivity
+
+/// Renders request bodies. Consecutive requests for the same item share one array.
+struct BodyCache {
+    private struct Source: Equatable {
+        let stampSeconds: Int64
+        let isQuiet: Bool
+        let layout: PayloadLayout
+        let payload: [UInt8]
+    }
+
+    private var source: Source?
+    private var body: [UInt8] = []
+
+    /// Returns nil if the item's layout does not fit its payload.
+    mutating func body(of item: PushItem) -> [UInt8]? {
+        guard item.isBulk else { return Self.render(item) }
+        let wanted: Source = Source(
+            stampSeconds: item.stampSeconds, isQuiet: item.quiet, layout: item.layout, payload: item.payload)
+        if wanted != source {
+            guard let rendered = Self.render(item) else { return nil }
+            body = rendered
+        }
+        // Keep the latest array even if it is equal, because identical arrays are compared without being read.
+        source = wanted
+        return body
+    }
+
+    private static func render(_ item: PushItem) -> [UInt8]? {
+        var body: [UInt8] = []
+        let fits: Bool = item.layout.render(
+            item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
+        return fits ? body : nil
+    }
+}
