@@ -29,6 +29,15 @@ import Wire
         #expect(stadium.driver.show()?.funnel == funnel)
     }
 
+    @Test mutating func aFollowerWithActivitiesOffDoesNotMakeARepeatedStartNew() {
+        var off = Stadium.fan("off")
+        off.activitiesEnabled = false
+        stadium.add([Stadium.fan("a"), off])
+        stadium.publish(Stadium.start())
+        stadium.run()
+        #expect(stadium.publish(Stadium.start("again")) == ["superseded"])
+    }
+
     @Test mutating func laterStartsAddToTheAudienceAndLeaveTheStateAlone() {
         stadium.add((0..<100).map { Stadium.fan("u\($0)") })
         stadium.publish(Stadium.start("s0", user: "u0"))

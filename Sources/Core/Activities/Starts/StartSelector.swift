@@ -12,7 +12,7 @@ final class StartSelector {
     }
 
     /// The reason in the record of a device that has Live Activities turned off.
-    private static let activitiesOff: String = "activities-off"
+    static let activitiesOff: String = "activities-off"
     /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
     /// user has closed an activity.
     private static let runningMilliseconds: Int64 = 600_000
@@ -66,12 +66,13 @@ final class StartSelector {
         }
     }
 
-    /// Whether a follower whose start has failed has a usable token now. Only the first failures are looked at.
+    /// Whether a follower whose start has failed can be started now. Only the first failures are looked at.
     private func hasFailedFollower(of topics: [[UInt8]], _ attributesType: [UInt8], in ledger: StartLedger) -> Bool {
         guard ledger.totals.contains(where: \.status.state.hasFailed) else { return false }
         return ledger.indices.lazy.filter { ledger.status(at: $0).state.hasFailed }.prefix(20_000).contains { place in
             let device = ledger.device(at: place)
-            guard let token = registry.table.startToken(of: device, for: attributesType) else { return false }
+            let candidate: StartCandidate? = registry.table.candidate(device, attributesType: attributesType)
+            guard let token = candidate?.token, candidate?.activitiesEnabled != false else { return false }
             return token.fault == nil
                 && registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
         }
