@@ -36,6 +36,16 @@ import Testing
         }
     }
 
+    @Test func aRejectionSaysWhichEnvironmentWasTried() throws {
+        var driver = makeDriver()
+        let effects = register(.sandbox, &driver)
+        let (item, tokens) = try #require(effects.offers.first)
+        let out = driver.report(item, tokens[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
+        let notice = Notice.tokenQuarantined(
+            app: 0, fault: .wrongEnvironment, reason: "BadDeviceToken", isInOtherEnvironment: true)
+        #expect(out.notices == [notice])
+    }
+
     @Test func aLateRefusalDoesNotUndoACorrection() throws {
         var driver: CoreDriver = makeDriver()
         let first: [OwnerEffect] = register(nil, &driver)

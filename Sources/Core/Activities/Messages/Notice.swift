@@ -31,7 +31,7 @@ package enum Notice: Hashable, Sendable {
     /// A token was removed because APNs said that it is dead.
     case tokenGone(app: UInt16, status: UInt16, reason: String)
     /// A token is kept but not sent to any more: it is not of this app's environment or topic.
-    case tokenQuarantined(app: UInt16, fault: TokenFault, reason: String)
+    case tokenQuarantined(app: UInt16, fault: TokenFault, reason: String, isInOtherEnvironment: Bool = false)
     /// APNs reports most previously served tokens as dead. They are kept in case APNs is wrong.
     case tokensDied(app: UInt16)
     /// APNs accepted a token that it had refused, so other refused tokens are tried too.

@@ -67,7 +67,10 @@ final class TokenRejections {
         case .wrongTopic: outbox.counters.tokensWrongTopic += 1
         case .dead, .environmentUnavailable: break
         }
-        outbox.emit(.notice(.tokenQuarantined(app: destination.app, fault: fault, reason: reason)))
+        let notice: Notice = .tokenQuarantined(
+            app: destination.app, fault: fault, reason: reason,
+            isInOtherEnvironment: context.settings.isInOtherEnvironment(destination))
+        outbox.emit(.notice(notice))
     }
 
     /// Takes a token out of use and keeps it with what is known of its refusal.

@@ -94,8 +94,10 @@ final class NoticeLog {
             log.info(
                 "token removed", stage: .settle,
                 ["app": app(index), "apns.status": .count(status), "apns.reason": .string(reason)])
-        case .tokenQuarantined(let index, let fault, let reason):
-            let environment = settings.apps[Int(index)].environment
+        case .tokenQuarantined(let index, let fault, let reason, let isInOtherEnvironment):
+            let own: AppSettings = settings.apps[Int(index)]
+            let other: AppSettings? = isInOtherEnvironment ? settings.inOtherEnvironment(own) : nil
+            let environment: PushEnvironment = (other ?? own).environment
             log.warning(
                 "token quarantined", stage: .settle,
                 [
