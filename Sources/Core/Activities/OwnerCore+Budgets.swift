@@ -5,6 +5,11 @@ extension OwnerCore {
     /// How many keys of the app are due and not yet released.
     package func keysWaitingForBudget(app: UInt16) -> Int { scheduler.admission.queuedCount(app: app) }
 
+    /// How many followers wait for the app's topic starts, apart from those in the lanes.
+    package func waitingStarts(app: UInt16, now: Moment) -> Int {
+        starts.index.waitingCount(app: app, in: registry.table, now: now)
+    }
+
     /// The app's events of priority 10.
     package func priorityUse(app: UInt16, now: Moment) -> PriorityUse {
         scheduler.priorities.use(of: app, now: now.bootMilliseconds)

@@ -3,7 +3,9 @@ package import LiveActivity
 
 /// Combines the nodes' status documents into what `carillon budget` and `GET /v1/budget` show.
 package enum BudgetReport {
-    private static let summed: [String] = ["used_per_second", "waiting_requests", "waiting_keys", "demoted"]
+    private static let summed: [String] = [
+        "used_per_second", "waiting_requests", "waiting_keys", "waiting_starts", "demoted",
+    ]
     private static let highest: [String] = ["cluster_per_second", "priority_10_hour_max"]
 
     /// An object with `apps`, each with its totals and `nodes`, and the `missing` nodes with the reason.

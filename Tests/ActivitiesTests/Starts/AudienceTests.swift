@@ -38,6 +38,20 @@ import Wire
         #expect(stadium.publish(Stadium.start("again")) == ["superseded"])
     }
 
+    @Test mutating func followersCountAsWaitingUntilTheirStartsAreOffered() {
+        stadium.add((0..<1_500).map { Stadium.fan("u\($0)", topics: [$0 % 3 == 0 ? "blue" : "red"]) })
+        stadium.publish(Stadium.start(topics: ["red", "blue"]))
+        stadium.wait(100)
+        #expect(stadium.inLanes.count == 64)
+        for _ in 0..<10 {
+            let waiting = stadium.driver.core.waitingStarts(app: 0, now: stadium.driver.now)
+            #expect(waiting == 1_500 - stadium.inLanes.count - stadium.starts.count)
+            stadium.respond()
+            stadium.wait(100)
+        }
+        #expect(stadium.starts.count == 1_500)
+    }
+
     @Test mutating func laterStartsAddToTheAudienceAndLeaveTheStateAlone() {
         stadium.add((0..<100).map { Stadium.fan("u\($0)") })
         stadium.publish(Stadium.start("s0", user: "u0"))

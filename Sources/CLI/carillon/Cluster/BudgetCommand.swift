@@ -11,7 +11,8 @@ enum BudgetCommand {
             Rates are requests per second. LIMIT is the lowest of `per_second`, the node's share of \
             `cluster_per_second` and the reduced rate after 429 responses. WAITING counts requests, and KEYS the \
             channels and activities that are due behind them. P10/HOUR is the most events of priority 10 that one \
-            key has sent in its current hour; `-o wide` names it. Exits with status 1 if a node does not report.
+            key has sent in its current hour; `-o wide` names it. STARTS counts the followers that topic starts \
+            have not reached yet, once for each topic. Exits with status 1 if a node does not report.
             """,
         options: Program.askingOptions,
         examples: [
@@ -27,7 +28,7 @@ enum BudgetCommand {
         let report = BudgetReport.document(answers)
         var table = Table([
             .text("APP"), .text("NODE"), .number("LIMIT"), .text("SET BY"), .number("SHARE"), .number("USED"),
-            .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"),
+            .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"), .number("STARTS"),
             .text("P10 KEY", wide: true),
         ])
         for app in report["apps"]?.array ?? [] {
@@ -48,7 +49,9 @@ enum BudgetCommand {
     }
 
     private static func cells(_ first: [String], _ row: JSONValue) -> [Table.Cell] {
-        let fields = ["used_per_second", "waiting_requests", "waiting_keys", "priority_10_hour_max", "demoted"]
+        let fields = [
+            "used_per_second", "waiting_requests", "waiting_keys", "priority_10_hour_max", "demoted", "waiting_starts",
+        ]
         let counts: [String] = fields.map { count(row, $0) }
         return (first + counts + [row["priority_10_key"]?.string ?? ""]).map { Table.Cell($0) }
     }

@@ -71,6 +71,13 @@ struct SlotSet {
         if runs[run].isEmpty { runs.remove(at: run) }
     }
 
+    /// The number of slots from `first` on.
+    func count(from first: Int) -> Int {
+        guard count > 0, first > 0 else { return count }
+        let (run, place) = position(of: first)
+        return runs[run...].reduce(-place) { $0 + $1.count }
+    }
+
     /// The lowest slots from `first` on, and the one that follows them.
     func page(from first: Int, atMost most: Int) -> (slots: [Int], next: Int?) {
         guard count > 0 else { return ([], nil) }

@@ -35,6 +35,27 @@ final class AudienceIndex {
         return profile.topics.flatMap { requests(topic: $0, app: name.app) }
     }
 
+    /// The plans whose first pass has the device still ahead of it.
+    func plans(awaitedBy name: DeviceName, in table: DeviceTable) -> [StartPlan] {
+        var plans: [StartPlan] = []
+        for request in requests(naming: name) + requests(followedBy: name, in: table) where !request.outcome.isFinal {
+            let plan: StartPlan = request.plan
+            if plan.ledger.place(of: name) == nil, !plans.contains(where: { $0 === plan }) { plans.append(plan) }
+        }
+        return plans
+    }
+
+    /// How many followers the app's due topic starts have not reached. A device counts once for each topic.
+    func waitingCount(app: UInt16, in table: DeviceTable, now: Moment) -> Int {
+        var count: Int = 0
+        for (topic, requests) in byTopic.all where topic.app == app {
+            for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
+                count += request.walk.remaining(of: topic.name, among: request.targets, app: app, in: table)
+            }
+        }
+        return count
+    }
+
     private func change(_ request: StartRequest, by count: Int, _ body: (inout [StartRequest]) -> Void) {
         let app = request.name.account.app
         if request.hasTopics { topicRequestCount += count }

@@ -10,6 +10,7 @@ final class PushToStart {
     /// Most open requests of one activity. A failover loads them in one turn.
     private static let requestsMax: Int = 200_000
 
+    let index: AudienceIndex = AudienceIndex()
     let records: StartRecords
     let limits: StartLimits
     let fallbacks: FallbackSender
@@ -34,7 +35,6 @@ final class PushToStart {
         scheduler: SendScheduler, settler: Settler
     ) {
         (self.context, self.buffer, self.keys, self.registry) = (context, buffer, keys, registry)
-        let index = AudienceIndex()
         records = StartRecords(context: context, shards: shards, buffer: buffer)
         limits = StartLimits(
             context: context, shards: shards, buffer: buffer, registry: registry, records: records, index: index)

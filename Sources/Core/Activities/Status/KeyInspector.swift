@@ -124,12 +124,14 @@ final class KeyInspector {
     }
 
     /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
-    /// has accepted a state, `counted` the starts scanned, and `known` all starts.
+    /// has accepted a state, `counted` the starts scanned, and `known` all starts. `activities-off` is a part of
+    /// `refused`.
     func startCounts(of key: Key) -> [String: Int] {
         guard let name = keys.names[key], let all = starts.records[name]?.ledger, !all.isEmpty else { return [:] }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
         for start in all.suffix(Self.lookMax) {
             counts[start.state.name, default: 0] += 1
+            if start.reason == StartSelector.activitiesOff { counts[start.reason, default: 0] += 1 }
             guard start.state == .joined else { continue }
             if let token = tokens.reportedToken(of: start, name), tokens.active[token]?.wasServed == true {
                 counts["updated", default: 0] += 1

@@ -82,12 +82,23 @@ final class PhoneLookup {
         for (name, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
             rows.append(PhoneRow(app: start.name.app, name: inspector.nameRow(name, now), start: ActivityStart(start)))
         }
+        rows += search.sortedDevices.prefix(Self.phonesMax).flatMap { waitingStarts(of: $0, now) }
         if shards.owns(Shard.registry) {
             for device in search.sortedDevices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
         let isWhole =
             inUse.isWhole && max(tokens.quarantine.count, started.count, registry.table.count) <= Self.phoneLookMax
         return (Array(rows.prefix(Self.phonesMax)), isWhole && rows.count <= Self.phonesMax)
+    }
+
+    /// Starts that are scheduled or queued, and so have no record of the device yet.
+    private func waitingStarts(of device: DeviceName, _ now: Moment) -> [PhoneRow] {
+        starts.index.plans(awaitedBy: device, in: registry.table).map { plan in
+            let start: ActivityStart = ActivityStart(
+                name: device, instance: plan.instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,
+                reason: "")
+            return PhoneRow(app: device.app, name: inspector.nameRow(plan.name, now), start: start)
+        }
     }
 
     private func tokens(of device: DeviceName) -> [PhoneRow] {

@@ -128,6 +128,7 @@ struct StatusDocument {
                 app: app.0.name, perSecond: settings.budgets.app.perSecond,
                 clusterPerSecond: settings.clusterPerSecond(of: app.0), usage: app.1.budget,
                 waitingKeys: core.owner.keysWaitingForBudget(app: UInt16(index)),
+                waitingStarts: core.owner.waitingStarts(app: UInt16(index), now: now),
                 priority: core.owner.priorityUse(app: UInt16(index), now: now))
         }
         Figures.budgets.write(each: budgets, &json) { budget, json in

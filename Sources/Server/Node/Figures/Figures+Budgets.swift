@@ -9,6 +9,7 @@ struct BudgetReading {
     let clusterPerSecond: Double
     let usage: BudgetUsage
     let waitingKeys: Int
+    let waitingStarts: Int
     let priority: PriorityUse
 }
 
@@ -40,6 +41,10 @@ extension Figures {
             .gauge(
                 "waiting_keys", "Keys that are due and not yet released.", metric: "carillon_budget_waiting_keys"
             ) { $0.waitingKeys },
+            .gauge(
+                "waiting_starts", "Followers that due topic starts have not reached, counted once for each topic.",
+                metric: "carillon_budget_waiting_starts"
+            ) { $0.waitingStarts },
             .counter(
                 "slowdowns", "Rate reductions after 429 responses.", metric: "carillon_budget_slowdowns_total"
             ) { $0.usage.slowdowns },

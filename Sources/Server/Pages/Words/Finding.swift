@@ -10,6 +10,9 @@ struct Finding {
 }
 
 extension Finding {
+    /// The reason of a `refused` start that was never sent to APNs.
+    private static let activitiesOff: String = "activities-off"
+
     /// The status of a channel or activity as a whole. `events` is its timeline, if that was fetched.
     init(key: NameRow, events: [JSONValue], now: Int64) {
         if let problem = Self.failedStart(of: key, events: events) ?? Self.problem(of: key)
@@ -45,7 +48,7 @@ extension Finding {
 
     /// The status of a push-to-start. `lacksToken` means that a complete search found no update token for it.
     init(start: JSONValue, key: NameRow, lacksToken: Bool) {
-        let state = start.text("state")
+        let state: String = start.text("reason") == Self.activitiesOff ? Self.activitiesOff : start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
             self = problem
         } else if key.event == "end", state == "channel" || state == "pending" {
@@ -139,6 +142,11 @@ extension Finding {
                 fact: "No device followed the topics of \(key.link) when its start was due.",
                 advice: "Check each topic with `carillon topic show`. Devices that follow one later are still started.")
         }
+        if key.miss != nil, let off = starts(of: key, in: activitiesOff),
+            key.details.figure("start_counts", activitiesOff) == key.details.figure("start_counts", "known")
+        {
+            return off
+        }
         if let miss = key.miss {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return Finding(
@@ -171,7 +179,8 @@ extension Finding {
     }
 
     private static func starts(of key: NameRow, in state: String) -> Finding? {
-        let count = key.details.figure("start_counts", state)
+        let unsent: Int64 = state == "refused" ? key.details.figure("start_counts", activitiesOff) : 0
+        let count: Int64 = key.details.figure("start_counts", state) - unsent
         guard count > 0 else { return nil }
         let words = Words.start(state)
         return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)

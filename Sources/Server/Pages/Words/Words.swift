@@ -121,7 +121,13 @@ enum Words {
         case "ended": ("The activity has ended on the phone.", "")
         case "signed-out":
             ("The user signed out, which ended the activity.", "Register the device again to restart it.")
-        case "wanted": ("The start is waiting to be sent again.", "")
+        case "wanted":
+            ("The start is waiting to be sent.", "It is scheduled or queued. `carillon budget` shows the rate limits.")
+        case "activities-off":
+            (
+                "The start was not sent because Live Activities are turned off on the device.",
+                "The user can turn them on in Settings. The app must then register with `activities_enabled` true."
+            )
         default: (state, "")
         }
     }
