@@ -108,8 +108,8 @@ extension Code {
 
     /// The ID of an event came again with something else in it.
     public static let reusedID = Code(
-        "CRL-P124", "reused-id", "This event ID was already used with a different payload.",
-        "Give each event a unique ID, and retry only with the original payload.")
+        "CRL-P124", "reused-id", "This event ID was already used with a different payload or audience.",
+        "Give each event a unique ID, and retry only with the original request.")
 
     /// Requests that the coordinator answers were not carried out.
     public static let noCoordinator = Code(
