@@ -1,6 +1,7 @@
 import Loops
-import Messaging
 import Testing
+
+@testable import Messaging
 
 /// Whatever strangers send, an honest producer on the same port notices nothing.
 @Suite struct HostilePeerTests {
@@ -170,6 +171,8 @@ import Testing
         let client = try Socket(.dealer, context: world.context)
         try client.connect(world.port.endpoint)
         for _ in 0..<3000 { #expect(wait { client.send([[UInt8](repeating: 0x41, count: 1000)]) == .sent }) }
+        // Before the first message is queued, the bytes of the handshake would count.
+        #expect(wait { world.port.socket.isReadable })
         #expect(wait { world.port.loads().contains { $0.connection == nil } })
         let end = Clock.bootMilliseconds() + 200
         #expect(wait { world.port.loads().contains { $0.waitingBytes > 0 } || Clock.bootMilliseconds() > end })
