@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs ShellCheck and ruff on every shell and Python file that lint-exempt.txt does not list, and mypy on those
-# Python files that are outside Tests/. Installs the tools if they are missing.
+# Python files that are outside Tests/. libraries.sh type-checks the Python client. Installs the tools if they are
+# missing.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages shellcheck python3-venv
@@ -31,7 +32,7 @@ status=0
 shellcheck "${shell[@]}" || status=1
 if [ ${#python[@]} -gt 0 ]; then "$tools/bin/ruff" check --quiet "${python[@]}" || status=1; fi
 for file in "${python[@]}"; do
-    if [[ $file == Tests/* ]]; then continue; fi
+    if [[ $file == Tests/* || $file == Sources/Clients/Python/* ]]; then continue; fi
     # One file a run, because stand-alone scripts in different folders may share a name.
     "$tools/bin/mypy" --disallow-untyped-defs --ignore-missing-imports --follow-imports=silent --no-error-summary \
         --cache-dir .build/mypy "$file" || status=1

@@ -1,0 +1,32 @@
+"""Client for Carillon, a server that delivers iOS Live Activity updates."""
+
+from . import events
+from ._client import AsyncCarillon, Carillon
+from ._devices import Device, DevicePage
+from ._errors import BatchError, CarillonError, RefusedError, UnavailableError, WebhookError
+from ._phones import sign_phone_jwt
+from ._results import Ack, Finding, Outcome
+from ._webhooks import WebhookMessage, verify_webhook
+from .events import Alert, Channel, Event
+
+__all__ = [
+    "Ack",
+    "Alert",
+    "AsyncCarillon",
+    "BatchError",
+    "Carillon",
+    "CarillonError",
+    "Channel",
+    "Device",
+    "DevicePage",
+    "Event",
+    "Finding",
+    "Outcome",
+    "RefusedError",
+    "UnavailableError",
+    "WebhookError",
+    "WebhookMessage",
+    "events",
+    "sign_phone_jwt",
+    "verify_webhook",
+]

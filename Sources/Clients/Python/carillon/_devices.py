@@ -1,0 +1,59 @@
+"""Devices as they are registered and listed."""
+
+from typing import Literal, Required, TypeAlias, TypedDict
+
+Environment: TypeAlias = Literal["sandbox", "production", "development"]
+
+
+class _Card(TypedDict, total=False):
+    activity: Required[str]
+    instance: int
+    generation: int
+
+
+class Device(TypedDict, total=False):
+    """A change to a device. Absent fields stay as they are."""
+
+    user: str
+    device: Required[str]
+    os_version: str
+    language: str
+    activities_enabled: bool
+    frequent_updates: bool
+    topics: list[str]
+    add_topics: list[str]
+    remove_topics: list[str]
+    topic_prefixes: list[str]
+    cards: list[_Card]
+    start_token: str
+    attributes_type: str
+    ordinary_token: str
+    environment: Environment
+
+
+class _ListedToken(TypedDict):
+    kind: str
+    token: str
+    """Abbreviated."""
+    attributes_type: str
+    registered_at_ms: int
+    quarantine: str
+    environment: str
+
+
+class _ListedDevice(TypedDict):
+    user: str
+    device: str
+    os_version: str
+    language: str
+    activities_enabled: bool | None
+    frequent_updates: bool | None
+    topics: list[str]
+    tokens: list[_ListedToken]
+
+
+class DevicePage(TypedDict):
+    devices: list[_ListedDevice]
+    total: int
+    next: str | None
+    """The `cursor` of the next page, or None after the last."""

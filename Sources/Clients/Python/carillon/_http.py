@@ -1,0 +1,150 @@
+"""Carries requests over the HTTP API."""
+
+import json
+import os
+import re
+import ssl
+from collections.abc import Sequence
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from ._encoding import encode
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
+from ._transport import Attempt, Request, Response
+
+_CONNECT_S: float = 3
+_ROUTES: dict[tuple[str, str | None], tuple[str, str]] = {
+    ("publish", None): ("POST", "events"),
+    ("register", None): ("POST", "activities/{activity}/tokens"),
+    ("unregister", None): ("POST", "activities/{activity}/tokens/remove"),
+    ("status", "activity"): ("GET", "activities/{activity}/events/{id}"),
+    ("status", "channel"): ("GET", "channels/{channel}/events/{id}"),
+    ("devices", "update"): ("POST", "devices"),
+    ("devices", "remove"): ("POST", "devices/remove"),
+    ("devices", "list"): ("GET", "devices"),
+    ("devices", "topic"): ("GET", "topics/{topic}"),
+    ("channel", "create"): ("PUT", "channels/{channel}"),
+    ("channel", "delete"): ("DELETE", "channels/{channel}"),
+}
+
+
+class Endpoints:
+    """Converts requests to HTTP and back."""
+
+    def __init__(self, urls: Sequence[str], token: str | None, ca_file: str | os.PathLike[str] | None) -> None:
+        self._urls: list[str] = [_base_url(url) for url in urls]
+        self._headers: dict[str, str] = {}
+        if token is not None:
+            if not re.fullmatch(r"[!-~]+", token.strip()):
+                raise ValueError("token must be an HTTP token, such as the contents of data/token")
+            self._headers["Authorization"] = f"Bearer {token.strip()}"
+        self.verify: ssl.SSLContext | bool = True if ca_file is None else ssl.create_default_context(cafile=ca_file)
+
+    def request(self, attempt: Attempt) -> httpx.Request:
+        first = attempt.requests[0]
+        fields = dict(first.fields)
+        variant = fields.pop("action", None)
+        if first.command == "status":
+            variant = "channel" if "channel" in fields else "activity"
+        method, route = _ROUTES[first.command, variant]
+        path = re.sub(r"{(\w+)}", lambda match: _segment(match[1], fields.pop(match[1], "")), "{app}/" + route)
+        timeout = httpx.Timeout(attempt.timeout_s, connect=min(_CONNECT_S, attempt.timeout_s))
+        headers = dict(self._headers)
+        body = b"".join(map(_event_line, attempt.requests)) if first.command == "publish" else first.body
+        if body is not None:
+            headers["Content-Type"] = "application/x-ndjson"
+        elif method == "POST":
+            headers["Content-Type"], body = "application/json", encode(fields)
+        return httpx.Request(
+            method, f"{self._urls[attempt.node]}/v1/apps/{path}", params=fields if body is None else None,
+            headers=headers, content=body, extensions={"timeout": timeout.as_dict()},
+        )
+
+    def responses(self, attempt: Attempt, result: httpx.Response | httpx.RequestError) -> list[Response]:
+        url, count = self._urls[attempt.node], len(attempt.requests)
+        if isinstance(result, httpx.RequestError):
+            return [UnavailableError(f"{url} did not respond: {str(result) or type(result).__name__}")] * count
+        try:
+            if attempt.requests[0].command != "publish" or not result.is_success:
+                return [_read(result.status_code, json.loads(result.content), result)] * count
+            lines = [json.loads(line) for line in result.content.splitlines()]
+            if len(lines) == count:
+                return [_read(line["status"], line["answer"], result) for line in lines]
+        except (ValueError, KeyError, TypeError):
+            pass
+        message = f"{url} returned status {result.status_code} without a Carillon response. Check the URL and proxies."
+        wait_s = _retry_after(result.status_code, result)
+        return [RefusedError(message) if wait_s is None else UnavailableError(message, "", wait_s)] * count
+
+
+class HTTPTransport:
+    def __init__(self, endpoints: Endpoints) -> None:
+        self._endpoints: Endpoints = endpoints
+        self._client: httpx.Client = httpx.Client(verify=endpoints.verify)
+
+    def send(self, attempt: Attempt) -> list[Response]:
+        try:
+            return self._endpoints.responses(attempt, self._client.send(self._endpoints.request(attempt)))
+        except httpx.RequestError as error:
+            return self._endpoints.responses(attempt, error)
+
+    def close(self) -> None:
+        self._client.close()
+
+
+class AsyncHTTPTransport:
+    def __init__(self, endpoints: Endpoints) -> None:
+        self._endpoints: Endpoints = endpoints
+        self._client: httpx.AsyncClient = httpx.AsyncClient(verify=endpoints.verify)
+
+    async def send(self, attempt: Attempt) -> list[Response]:
+        try:
+            return self._endpoints.responses(attempt, await self._client.send(self._endpoints.request(attempt)))
+        except httpx.RequestError as error:
+            return self._endpoints.responses(attempt, error)
+
+    async def close(self) -> None:
+        await self._client.aclose()
+
+
+def _base_url(url: str) -> str:
+    # The message does not quote the URL, because a wrong one may hold a secret.
+    if not re.fullmatch(r"https?://(\[[\w:.]+\]|[\w.-]+)(:\d+)?(/[^\s?#]*)?", url):
+        raise ValueError("A node's URL must look like http://HOST:PORT or https://HOST/PATH, without credentials")
+    return url.rstrip("/")
+
+
+def _segment(name: str, value: str) -> str:
+    if not isinstance(value, str) or value in ("", ".", ".."):
+        raise ValueError(f"{value!r} is not a valid {name}")
+    return quote(value, safe="")
+
+
+def _event_line(request: Request) -> bytes:
+    fields = {name: value for name, value in request.fields.items() if name != "app"}
+    return b'%b,"payload":%b}\n' % (encode(fields)[:-1], request.body or b"")
+
+
+def _read(status: int, document: Any, response: httpx.Response) -> Response:
+    """Raises TypeError or KeyError if the document is not Carillon's."""
+    if not isinstance(document, dict):
+        raise TypeError("not a JSON object")
+    if 200 <= status < 300:
+        return temporary_line_error(document) or document
+    if not str(document["code"]).startswith("CRL-"):
+        raise KeyError("code")
+    error = read_error(document, _retry_after(status, response))
+    # A device batch of which every line was refused has the status of its first error.
+    if isinstance(error, RefusedError) and document.get("errors") and "resume_line" not in document:
+        return temporary_line_error(document) or document
+    return error
+
+
+def _retry_after(status: int, response: httpx.Response) -> float | None:
+    """The seconds to wait, or None if a retry cannot help."""
+    if status < 500 and status not in (408, 429):
+        return None
+    seconds = response.headers.get("Retry-After", "")
+    return int(seconds) if seconds.isdecimal() else 0

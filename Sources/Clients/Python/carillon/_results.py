@@ -1,0 +1,73 @@
+"""What a node reports about an event."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from .events import Channel, Event
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A lint error, or a warning about an accepted event."""
+
+    rule: str
+    severity: str
+    path: str
+    text: str
+
+    def __str__(self) -> str:
+        return f"{self.path}: {self.text} ({self.rule})" if self.path else f"{self.text} ({self.rule})"
+
+
+@dataclass(frozen=True)
+class Ack:
+    """The event is stored. `Carillon.outcome` tells whether APNs accepted it."""
+
+    target: str | Channel
+    id: str
+    instance: int
+    repeated: bool
+    """The ID was already known, so nothing new is sent."""
+    warnings: tuple[Finding, ...]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The delivery status of an event."""
+
+    target: str | Channel
+    id: str
+    instance: int
+    outcome: str
+    """accepted, deferred, apns_accepted, superseded, expired, failed or unknown."""
+    reason: str
+    destinations: int
+    reached: int
+    fallbacks: int
+
+    @property
+    def final(self) -> bool:
+        return self.outcome not in ("accepted", "deferred")
+
+
+def read_findings(entries: list[dict[str, Any]]) -> tuple[Finding, ...]:
+    return tuple(Finding(*(entry.get(name, "") for name in ("rule", "severity", "path", "text"))) for entry in entries)
+
+
+def read_ack(event: Event, fields: Mapping[str, Any]) -> Ack:
+    warnings = read_findings(fields.get("warnings", []))
+    return Ack(event.target, event.id, fields["instance"], fields.get("repeated", False), warnings)
+
+
+def read_outcome(fields: Mapping[str, Any]) -> Outcome:
+    return Outcome(
+        target=Channel(fields["channel"]) if "channel" in fields else fields["activity"],
+        id=fields["id"],
+        instance=fields.get("instance", 0),
+        outcome=fields["outcome"],
+        reason=fields.get("reason", ""),
+        destinations=fields.get("destinations", 0),
+        reached=fields.get("reached", 0),
+        fallbacks=fields.get("fallbacks", 0),
+    )

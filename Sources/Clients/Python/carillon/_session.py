@@ -1,0 +1,211 @@
+"""One ZeroMQ connection to one node. It never reconnects: after a failure, the transport opens a new session."""
+
+import asyncio
+import itertools
+import json
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import zmq
+import zmq.asyncio
+from zmq.utils.monitor import parse_monitor_message
+
+from ._encoding import encode
+from ._errors import RefusedError, UnavailableError, read_error, temporary_line_error
+from ._results import Outcome, read_outcome
+from ._transport import Request, Response
+
+_TAG: bytes = b"CRL1"
+_FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
+_OTHER_REQUESTS_MAX: int = 256
+_SILENCE_S: float = 3
+_FAILURES: int = (
+    zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED | zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL
+    | zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL
+)
+
+
+@dataclass(frozen=True, repr=False)
+class CurveKeys:
+    public: bytes
+    secret: bytes
+    node: bytes
+
+
+@dataclass(repr=False)
+class _Call:
+    seq: int
+    frames: list[bytes]
+    response: asyncio.Future[Response]
+
+
+@dataclass
+class _Window:
+    """Limits the unanswered requests of one kind. An abandoned request keeps its slot until the node responds."""
+
+    size: int = 0
+    queued: deque[_Call] = field(default_factory=deque)
+    sent: dict[int, _Call] = field(default_factory=dict)
+
+
+class Session:
+    def __init__(
+        self, context: zmq.asyncio.Context, endpoint: str, keys: CurveKeys | None,
+        on_receipt: Callable[[Outcome], object] | None,
+    ) -> None:
+        self.is_closed: bool = False
+        self._endpoint: str = endpoint
+        self._on_receipt: Callable[[Outcome], object] | None = on_receipt
+        self._loop: asyncio.AbstractEventLoop = asyncio.get_running_loop()
+        self._numbers: Iterator[int] = itertools.count(1)
+        self._publishes: _Window = _Window()
+        self._others: _Window = _Window()
+        self._is_ready: bool = False
+        self._is_draining: bool = False
+        self._heard_at: float = 0
+        self._socket: zmq.asyncio.Socket = _dealer(context, keys)
+        self._socket.ipv6 = endpoint.startswith("tcp://[")
+        self._monitor: zmq.asyncio.Socket = self._socket.get_monitor_socket(_FAILURES)
+        self._reader: asyncio.Task[None] = self._loop.create_task(self._read())
+
+    async def send(self, requests: Sequence[Request], timeout_s: float) -> list[Response]:
+        began = self._loop.time()
+        futures = [self._submit(request) for request in requests]
+        self._flush()
+        try:
+            await asyncio.wait(futures, timeout=timeout_s)
+        finally:
+            for future in futures:
+                future.cancel()
+        silence = UnavailableError(f"{self._endpoint} did not respond within {timeout_s:.1f} s")
+        if self._loop.time() - max(began, self._heard_at) >= _SILENCE_S:
+            self.close(silence)
+        return [silence if future.cancelled() else future.result() for future in futures]
+
+    def close(self, error: RefusedError | UnavailableError) -> None:
+        """Fails all open requests, and discards what libzmq has not sent, so that it cannot arrive late."""
+        if self.is_closed:
+            return
+        self.is_closed = True
+        self._reader.cancel()
+        self._socket.disable_monitor()
+        self._monitor.close(linger=0)
+        self._socket.close(linger=0)
+        for window in (self._publishes, self._others):
+            for call in (*window.sent.values(), *window.queued):
+                _resolve(call, error)
+
+    def _submit(self, request: Request) -> asyncio.Future[Response]:
+        seq, body, is_publish = next(self._numbers), request.body or b"", request.command == "publish"
+        header = {"command": request.command, "seq": seq, "strict": True, **request.fields}
+        if is_publish and self._on_receipt:
+            header["receipts"] = True
+        cuts = range(0, len(body), _FRAME_BYTES_MAX)
+        parts = [body] if is_publish else [body[start : start + _FRAME_BYTES_MAX] for start in cuts]
+        call = _Call(seq, [_TAG, encode(header), *parts], self._loop.create_future())
+        if max(map(len, call.frames)) > _FRAME_BYTES_MAX:  # The node would disconnect without a response.
+            _resolve(call, RefusedError(f"The request exceeds {_FRAME_BYTES_MAX:,} bytes", "too-large"))
+        elif self._is_draining:
+            _resolve(call, UnavailableError(f"{self._endpoint} is stopping", "draining"))
+        else:
+            (self._publishes if is_publish else self._others).queued.append(call)
+        return call.response
+
+    def _flush(self) -> None:
+        for window in (self._publishes, self._others):
+            while window.queued and len(window.sent) < window.size and not self.is_closed:
+                call = window.queued.popleft()
+                if not call.response.done():
+                    window.sent[call.seq] = call
+                    self._write(call.frames)
+
+    def _write(self, frames: list[bytes]) -> None:
+        if error := self._socket.send_multipart(frames, zmq.DONTWAIT).exception():  # type: ignore[attr-defined]
+            self.close(UnavailableError(f"Cannot send to {self._endpoint}: {error}"))
+
+    async def _read(self) -> None:
+        poller = zmq.asyncio.Poller()
+        poller.register(self._socket, zmq.POLLIN)
+        poller.register(self._monitor, zmq.POLLIN)
+        try:
+            self._socket.connect(self._endpoint)
+            self._write([_TAG, encode({"command": "hello", "seq": 0, "client": "carillon-client/python"})])
+            while not self.is_closed:
+                if self._socket in dict(await poller.poll()):
+                    self._receive(await self._socket.recv_multipart())
+                    self._flush()
+                else:
+                    self.close(self._failure(parse_monitor_message(await self._monitor.recv_multipart())["event"]))
+        except (zmq.ZMQError, ValueError, LookupError, TypeError) as error:
+            self.close(UnavailableError(f"The connection to {self._endpoint} failed: {error!r}"))
+
+    def _failure(self, event: int) -> UnavailableError:
+        if self._is_ready or event == zmq.EVENT_CLOSED:
+            return UnavailableError(f"{self._endpoint} did not respond: the connection was closed or refused")
+        if event == zmq.EVENT_HANDSHAKE_FAILED_AUTH:
+            return UnavailableError(f"{self._endpoint} rejected this client's key, or has too many of its connections")
+        return UnavailableError(f"The handshake with {self._endpoint} failed. Check the port and the node's key file.")
+
+    def _receive(self, frames: list[bytes]) -> None:
+        self._heard_at = self._loop.time()
+        header: dict[str, Any] = json.loads(frames[1])
+        match header["command"]:
+            case "ready" if "audiences" not in header.get("capabilities", []):
+                self.close(RefusedError(f"{self._endpoint} must run Carillon 0.3 or later", "unsupported-version"))
+            case "ready" | "credit":
+                self._is_ready = True
+                self._publishes.size, self._others.size = header.get("credit", 0), _OTHER_REQUESTS_MAX
+            case "receipt" if self._on_receipt:
+                self._loop.call_soon(self._on_receipt, read_outcome(header))
+            case "goaway":
+                self._drain(header.get("after_ms", 0) / 1000)
+            case "nack" if header.get("slug") == "hello-required":
+                self.close(read_error(header, retry_after_s=0))
+            case "nack" if not self._is_ready or "seq" not in header:
+                self.close(read_error(header))
+            case _:
+                seq = header.get("seq", 0)
+                if call := self._publishes.sent.pop(seq, None) or self._others.sent.pop(seq, None):
+                    _resolve(call, _response(header, frames))
+
+    def _drain(self, after_s: float) -> None:
+        self._is_draining = True
+        error = UnavailableError(f"{self._endpoint} is stopping", "draining")
+        for window in (self._publishes, self._others):
+            while window.queued:
+                _resolve(window.queued.popleft(), error)
+        self._loop.call_later(after_s + _SILENCE_S, self.close, error)
+
+
+def _dealer(context: zmq.asyncio.Context, keys: CurveKeys | None) -> zmq.asyncio.Socket:
+    socket = context.socket(zmq.DEALER)
+    # The windows bound both queues, so neither needs a high-water mark.
+    options = {
+        zmq.SNDHWM: 0, zmq.RCVHWM: 0, zmq.RECONNECT_IVL: -1, zmq.CONNECT_TIMEOUT: 3000, zmq.TCP_MAXRT: 8000,
+        zmq.HEARTBEAT_IVL: 5000, zmq.HEARTBEAT_TIMEOUT: 15_000,
+    }
+    for option, value in options.items():
+        socket.set(option, value)
+    if keys:
+        socket.curve_publickey, socket.curve_secretkey, socket.curve_serverkey = keys.public, keys.secret, keys.node
+    return socket
+
+
+def _resolve(call: _Call, response: Response) -> None:
+    if not call.response.done():
+        call.response.set_result(response)
+
+
+def _response(header: dict[str, Any], frames: list[bytes]) -> Response:
+    """Gives a response the form that it has over HTTP."""
+    match header["command"]:
+        case "nack":
+            return read_error(header)
+        case "devices":
+            document: dict[str, Any] = json.loads(frames[2])
+            return temporary_line_error(document) or document
+        case "channel" if header.get("channels"):
+            return dict(header["channels"][0])
+    return header

@@ -1,0 +1,40 @@
+"""What the operations ask of a transport."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Protocol, TypeAlias
+
+from ._errors import RefusedError, UnavailableError
+
+
+@dataclass(frozen=True)
+class Request:
+    """A request of the producer protocol. It can hold push tokens, so its repr has only the command."""
+
+    command: str
+    fields: Mapping[str, Any] = field(repr=False)
+    body: bytes | None = field(default=None, repr=False)
+
+
+@dataclass(frozen=True)
+class Attempt:
+    """One request, or several publishes, for the node with this index."""
+
+    node: int
+    requests: Sequence[Request]
+    timeout_s: float
+
+
+Response: TypeAlias = dict[str, Any] | RefusedError | UnavailableError
+
+
+class Transport(Protocol):
+    """`send` returns a response for each request. It reports network errors as responses too."""
+
+    def send(self, attempt: Attempt) -> list[Response]: ...
+    def close(self) -> None: ...
+
+
+class AsyncTransport(Protocol):
+    async def send(self, attempt: Attempt) -> list[Response]: ...
+    async def close(self) -> None: ...

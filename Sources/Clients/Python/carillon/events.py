@@ -1,0 +1,160 @@
+"""Creates events without publishing them. Pass a list of them to `Carillon.publish`."""
+
+import threading
+import time
+import uuid
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, ClassVar, Literal, NotRequired, Protocol, TypeAlias, TypedDict, Unpack
+
+from ._encoding import encode, unix_microseconds, without_none
+
+__all__ = ["Alert", "Channel", "EndOptions", "Event", "StartOptions", "UpdateOptions", "end", "start", "update"]
+
+
+class _Dataclass(Protocol):
+    __dataclass_fields__: ClassVar[dict[str, Any]]
+
+
+_Object: TypeAlias = Mapping[str, object] | _Dataclass
+_LocalizedText = TypedDict("_LocalizedText", {"loc-key": str, "loc-args": NotRequired[list[str]]})
+
+
+class Alert(TypedDict):
+    title: str | _LocalizedText
+    body: str | _LocalizedText
+    sound: NotRequired[str]
+
+
+@dataclass(frozen=True)
+class Channel:
+    """Names a channel where a plain string would name an activity."""
+
+    name: str
+
+
+class _DeviceName(TypedDict):
+    user: NotRequired[str]
+    device: str
+
+
+class _Options(TypedDict, total=False):
+    id: str
+    """Default: a random ID. Use your own if you may publish the same event again."""
+    instance: int | None
+    """Default: 1, so that a late event cannot reopen an ended activity. None means the latest."""
+    revision: int | datetime
+    """Default for updates: the current time. A datetime counts as microseconds since 1970."""
+    priority: Literal[5, 10]
+    important: bool
+    fallback: bool
+    no_store: bool
+    not_before: datetime
+    expires_at: datetime
+    relevance_score: float
+
+
+class _RunningOptions(_Options, total=False):
+    stale_after_s: int
+    end_after_idle_s: int
+    dismiss_after_s: int
+
+
+class StartOptions(_RunningOptions, total=False):
+    topics: list[str]
+    users: list[str]
+    devices: list[_DeviceName]
+    localized_alerts: Mapping[str, Alert]
+    channel_id: str
+    """Subscribes the cards to this channel instead of an automatic one."""
+    channel_storage: Literal["newest", "none"]
+    start_expiration_s: int
+
+
+class UpdateOptions(_RunningOptions, total=False):
+    begin: bool
+    """Begins the next instance if the latest has ended. `instance` then defaults to None."""
+    conflate: bool
+
+
+class EndOptions(_Options, total=False):
+    dismiss_after_s: int
+
+
+@dataclass(frozen=True)
+class Event:
+    """A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry."""
+
+    target: str | Channel
+    id: str
+    _fields: Mapping[str, object]
+    _payload: bytes
+
+
+def start(
+    activity: str, state: _Object, *, attributes_type: str, attributes: _Object, alert: Alert,
+    **options: Unpack[StartOptions],
+) -> Event:
+    """Starts the activity on the devices of `topics`, `users` and `devices`. A later start adds devices."""
+    aps = {
+        "event": "start", "content-state": state, "alert": alert, "attributes-type": attributes_type,
+        "attributes": attributes,
+    }
+    return _event(activity, aps, options, StartOptions.__optional_keys__)
+
+
+def update(
+    target: str | Channel, state: _Object, *, alert: Alert | None = None, **options: Unpack[UpdateOptions]
+) -> Event:
+    """Replaces the state of an activity or channel."""
+    if options.get("revision") is None:
+        options["revision"] = _clock.next_revision()
+    aps = {"event": "update", "content-state": state, "alert": alert}
+    return _event(target, aps, options, UpdateOptions.__optional_keys__)
+
+
+def end(
+    target: str | Channel, state: _Object | None = None, *, alert: Alert | None = None, **options: Unpack[EndOptions]
+) -> Event:
+    """Ends an activity or channel. Without `state`, the cards keep their last one."""
+    aps = {"event": "end", "content-state": state, "alert": alert}
+    return _event(target, aps, options, EndOptions.__optional_keys__)
+
+
+_APS_KEYS: dict[str, str] = {
+    "relevance_score": "relevance-score", "localized_alerts": "localized-alerts", "channel_id": "input-push-channel",
+}
+
+
+def _event(
+    target: str | Channel, aps: Mapping[str, object], options: Mapping[str, Any], known: frozenset[str]
+) -> Event:
+    if unknown := sorted(options.keys() - known):
+        raise TypeError(f"{aps['event']}() has no option {unknown[0]!r}. It takes {', '.join(sorted(known))}.")
+    fields = {"instance": None if options.get("begin") else 1, **options}
+    if fields.get("id") is None:
+        fields["id"] = str(uuid.uuid4())
+    if isinstance(revision := fields.get("revision"), datetime):
+        fields["revision"] = unix_microseconds(revision)
+    for name in ("not_before", "expires_at"):
+        if (moment := fields.pop(name, None)) is not None:
+            fields[f"{name}_ms"] = unix_microseconds(moment) // 1000
+    payload = {"aps": without_none({**aps, **{key: fields.pop(name, None) for name, key in _APS_KEYS.items()}})}
+    return Event(target, fields["id"], without_none(fields), encode(payload))
+
+
+class _Clock:
+    """Microseconds since 1970 that increase with every reading, even if the system clock steps back."""
+
+    def __init__(self) -> None:
+        self._lock: threading.Lock = threading.Lock()
+        self._last: int = 0
+
+    def next_revision(self) -> int:
+        with self._lock:
+            self._last = max(self._last + 1, time.time_ns() // 1000)
+            return self._last
+
+
+_clock: _Clock = _Clock()

@@ -1,0 +1,88 @@
+"""Connects a client over ZeroMQ instead of HTTP. Needs the extra `zeromq`."""
+
+import os
+import re
+from collections.abc import Callable, Mapping
+from typing import TypeAlias
+
+try:
+    import zmq.asyncio
+    import zmq.auth
+except ModuleNotFoundError as error:
+    raise ModuleNotFoundError("carillon.zeromq needs pyzmq. Install carillon-client[zeromq].") from error
+
+from ._errors import UnavailableError
+from ._results import Outcome
+from ._session import CurveKeys, Session
+from ._transport import AsyncTransport, Attempt, Response
+
+__all__ = ["ZeroMQ"]
+
+_Path: TypeAlias = str | os.PathLike[str]
+
+
+class ZeroMQ:
+    """Pass this to `Carillon` or `AsyncCarillon` in place of URLs.
+
+    `nodes` maps each node's `producers` endpoint to its public NAME.key, and `key_file` is the producer's
+    NAME.key_secret. For an insecure cluster, pass None for all of them.
+
+    With `on_receipt`, every event requests receipts. The function runs on the client's event loop, so it must not
+    block. Receipts are lost when a connection breaks.
+    """
+
+    def __init__(
+        self, nodes: Mapping[str, _Path | None], *, key_file: _Path | None,
+        on_receipt: Callable[[Outcome], object] | None = None,
+    ) -> None:
+        if not isinstance(nodes, Mapping):
+            raise TypeError("nodes must map each node's endpoint to its public key file")
+        for endpoint in nodes:
+            if not re.fullmatch(r"tcp://\S+:\d+|ipc://.+", endpoint):
+                raise ValueError(f"{endpoint!r} is not a ZeroMQ endpoint such as tcp://127.0.0.1:7701")
+        self._nodes: list[tuple[str, CurveKeys | None]] = [
+            (endpoint, _load_keys(key_file, node_file)) for endpoint, node_file in nodes.items()
+        ]
+        self._on_receipt: Callable[[Outcome], object] | None = on_receipt
+
+    def _open(self) -> AsyncTransport:
+        return _Transport(self._nodes, self._on_receipt)
+
+
+class _Transport:
+    """Connects to a node when it is first used, and again after a failure."""
+
+    def __init__(
+        self, nodes: list[tuple[str, CurveKeys | None]], on_receipt: Callable[[Outcome], object] | None
+    ) -> None:
+        self._nodes: list[tuple[str, CurveKeys | None]] = nodes
+        self._on_receipt: Callable[[Outcome], object] | None = on_receipt
+        self._sessions: dict[int, Session] = {}
+        self._is_closed: bool = False
+
+    async def send(self, attempt: Attempt) -> list[Response]:
+        if self._is_closed:
+            raise RuntimeError("The client is closed")
+        session = self._sessions.get(attempt.node)
+        if session is None or session.is_closed:
+            session = Session(zmq.asyncio.Context.instance(), *self._nodes[attempt.node], self._on_receipt)
+            self._sessions[attempt.node] = session
+        return await session.send(attempt.requests, attempt.timeout_s)
+
+    async def close(self) -> None:
+        self._is_closed = True
+        for session in self._sessions.values():
+            session.close(UnavailableError("The client is closed"))
+
+
+def _load_keys(own_file: _Path | None, node_file: _Path | None) -> CurveKeys | None:
+    if own_file is None and node_file is None:
+        return None
+    if own_file is None or node_file is None:
+        raise ValueError("Give both key_file and a key file for each node, or neither for an insecure cluster")
+    if not os.path.isfile(own_file):  # Not quoted, in case it is the key itself.
+        raise FileNotFoundError("key_file does not exist. It must be the path of the producer's NAME.key_secret.")
+    public, secret = zmq.auth.load_certificate(own_file)
+    if secret is None:
+        raise ValueError(f"{own_file} has no secret key. Use the producer's NAME.key_secret.")
+    return CurveKeys(public, secret, zmq.auth.load_certificate(node_file)[0])

@@ -1,0 +1,126 @@
+import { encode, unixMilliseconds } from "./encoding.js";
+
+/** An activity's name, or a channel. */
+export type Target = string | { channel: string };
+
+type Text = string | { "loc-key": string; "loc-args"?: readonly string[] };
+
+export interface Alert {
+  title: Text;
+  body: Text;
+  sound?: string;
+}
+
+interface Options {
+  alert?: Alert;
+  /** Default: a random ID. Use your own if you may publish the same event again. */
+  id?: string;
+  /** Default: 1, so that a late event cannot reopen an ended activity. null means the latest. */
+  instance?: number | null;
+  /** Default for updates: the current time. A Date counts as microseconds since 1970. */
+  revision?: number | Date;
+  priority?: 5 | 10;
+  important?: boolean;
+  fallback?: boolean;
+  no_store?: boolean;
+  not_before?: Date;
+  expires_at?: Date;
+  relevance_score?: number;
+  dismiss_after_s?: number;
+}
+
+interface RunningOptions extends Options {
+  stale_after_s?: number;
+  end_after_idle_s?: number;
+}
+
+export interface StartOptions extends RunningOptions {
+  attributes_type: string;
+  attributes: object;
+  alert: Alert;
+  topics?: readonly string[];
+  users?: readonly string[];
+  devices?: readonly { user?: string; device: string }[];
+  localized_alerts?: Readonly<Record<string, Alert>>;
+  /** Subscribes the cards to this channel instead of an automatic one. */
+  channel_id?: string;
+  channel_storage?: "newest" | "none";
+  start_expiration_s?: number;
+}
+
+export interface UpdateOptions extends RunningOptions {
+  /** Begins the next instance if the latest has ended. `instance` then defaults to null. */
+  begin?: boolean;
+  conflate?: boolean;
+}
+
+export interface EndOptions extends Options {}
+
+/** A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry. */
+export interface CarillonEvent {
+  readonly target: Target;
+  readonly id: string;
+  /** The event as a line of the HTTP API's batches. */
+  readonly line: string;
+}
+
+/** Creates events without publishing them. Pass a list of them to `Carillon.publish`. */
+export const events = {
+  start(activity: string, state: object, options: StartOptions): CarillonEvent {
+    return createEvent("start", activity, state, options);
+  },
+  update(target: Target, state: object, options: UpdateOptions = {}): CarillonEvent {
+    return createEvent("update", target, state, { ...options, revision: options.revision ?? nextRevision() });
+  },
+  end(target: Target, state?: object, options: EndOptions = {}): CarillonEvent {
+    return createEvent("end", target, state, options);
+  },
+};
+
+function createEvent(
+  event: string,
+  target: Target,
+  state: object | undefined,
+  options: Partial<StartOptions & UpdateOptions>,
+): CarillonEvent {
+  if (typeof target !== "string" && typeof target?.channel !== "string") {
+    throw new TypeError("The target must be an activity's name, or { channel: name }");
+  }
+  const { alert, attributes_type, attributes, localized_alerts, channel_id, relevance_score, ...header } = options;
+  // The node checks the remaining options, and refuses unknown ones.
+  const { id = crypto.randomUUID(), instance = header.begin ? null : 1, revision, ...rest } = header;
+  const { not_before, expires_at, ...fields } = rest;
+  for (const name of ["not_before", "expires_at"]) {
+    if (`${name}_ms` in fields) throw new TypeError(`Instead of ${name}_ms, pass a Date as ${name}`);
+  }
+  const line = encode({
+    ...fields,
+    ...(typeof target === "string" ? { activity: target } : { channel: target.channel }),
+    id,
+    instance: instance ?? undefined,
+    revision: revision instanceof Date ? 1000 * unixMilliseconds(revision, "revision") : revision,
+    not_before_ms: not_before ? unixMilliseconds(not_before, "not_before") : undefined,
+    expires_at_ms: expires_at ? unixMilliseconds(expires_at, "expires_at") : undefined,
+    payload: {
+      aps: {
+        event,
+        "content-state": state ?? undefined,
+        alert: alert ?? undefined,
+        "attributes-type": attributes_type,
+        attributes,
+        "localized-alerts": localized_alerts,
+        "input-push-channel": channel_id,
+        "relevance-score": relevance_score,
+      },
+    },
+  });
+  return { target, id, line };
+}
+
+let lastRevision = 0;
+
+/** Microseconds since 1970 that increase with every call, even if the system clock steps back. */
+function nextRevision(): number {
+  lastRevision = Math.max(lastRevision + 1, 1000 * Date.now());
+  return lastRevision;
+}

@@ -1,0 +1,116 @@
+import { type Failure, type Problem, RefusedError, readError, UnavailableError } from "./errors.js";
+
+export interface Request {
+  method: "GET" | "POST" | "PUT" | "DELETE";
+  /** Below the app, with the query. */
+  path: string;
+  json?: string;
+  lines?: readonly string[];
+}
+
+/** The refused lines of a device batch. */
+export interface LineErrors {
+  errors?: (Problem & { line: number })[];
+  resume_line?: number;
+}
+
+export type Result = object | Failure;
+
+/** One node's HTTP API for one app. It reports network errors as results too. */
+export class Endpoint {
+  readonly #url: string;
+  readonly #base: string;
+  readonly #headers: Record<string, string> = {};
+
+  constructor(url: string, app: string, token: string | undefined) {
+    // The messages quote neither value, because a wrong one may hold a secret.
+    if (!/^https?:\/\/(\[[\w:.]+\]|[\w.-]+)(:\d+)?(\/[^\s?#]*)?$/.test(url)) {
+      throw new TypeError("A node's URL must look like http://HOST:PORT or https://HOST/PATH, without credentials");
+    }
+    if (token !== undefined && !/^[!-~]+$/.test(token.trim())) {
+      throw new TypeError("token must be an HTTP token, such as the contents of data/token");
+    }
+    this.#url = url.replace(/\/+$/, "");
+    this.#base = `${this.#url}/v1/apps/${segment("app", app)}/`;
+    if (token !== undefined) this.#headers.Authorization = `Bearer ${token.trim()}`;
+  }
+
+  /** Returns a result for each line of `POST events`, and otherwise one. */
+  async send({ method, path, json, lines }: Request, timeoutMs: number): Promise<Result[]> {
+    const count = path === "events" && lines ? lines.length : 1;
+    const body = lines ? `${lines.join("\n")}\n` : json;
+    const type = lines ? "application/x-ndjson" : "application/json";
+    const headers = body === undefined ? this.#headers : { ...this.#headers, "Content-Type": type };
+    let response: Response;
+    let text: string;
+    const controller = new AbortController();
+    const { signal } = controller;
+    const timer = setTimeout(() => controller.abort(`timed out after ${Math.round(timeoutMs)} ms`), timeoutMs);
+    try {
+      response = await fetch(this.#base + path, { method, headers, body, signal, redirect: "manual" });
+      text = await response.text();
+    } catch (error) {
+      const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+      return Array(count).fill(new UnavailableError(`${this.#url} did not respond: ${cause}`));
+    } finally {
+      clearTimeout(timer);
+    }
+    if (path !== "events" || !response.ok) {
+      return Array(count).fill(read(response.status, parse(text), response) ?? this.#foreign(response));
+    }
+    const results = text.trimEnd().split("\n");
+    if (results.length !== count) return Array(count).fill(this.#foreign(response));
+    return results.map((line) => {
+      const { status = 0, answer } = (parse(line) ?? {}) as { status?: number; answer?: unknown };
+      return read(status, answer, response) ?? this.#foreign(response);
+    });
+  }
+
+  #foreign(response: Response): Failure {
+    const advice = "Check the URL and proxies.";
+    const message = `${this.#url} returned status ${response.status} without a Carillon response. ${advice}`;
+    const seconds = retryAfter(response.status, response);
+    return seconds === undefined ? new RefusedError(message) : new UnavailableError(message, "", seconds);
+  }
+}
+
+export function segment(name: string, value: string): string {
+  if (typeof value !== "string" || ["", ".", ".."].includes(value)) {
+    throw new TypeError(`${JSON.stringify(value)} is not a valid ${name}`);
+  }
+  return encodeURIComponent(value);
+}
+
+export function query(fields: object): string {
+  const pairs = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
+  return pairs.map(([name, value], index) => `${index ? "&" : "?"}${name}=${encodeURIComponent(value)}`).join("");
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns undefined if the document is not Carillon's. */
+function read(status: number, json: unknown, response: Response): Result | undefined {
+  if (typeof json !== "object" || json === null) return undefined;
+  const document: Problem & LineErrors = json;
+  if (status < 200 || status >= 300) {
+    if (!String(document.code).startsWith("CRL-")) return undefined;
+    const error = readError(document, retryAfter(status, response));
+    // A device batch of which every line was refused has the status of its first error.
+    if (error instanceof UnavailableError || !document.errors?.length || document.resume_line) return error;
+  }
+  // If a line of a device batch can succeed later, the whole batch is repeated, to keep its order.
+  const temporary = document.errors?.find((line) => line.retry_ms !== undefined);
+  return temporary ? readError(temporary) : document;
+}
+
+/** The seconds to wait, or undefined if a retry cannot help. */
+function retryAfter(status: number, response: Response): number | undefined {
+  if (status < 500 && status !== 408 && status !== 429) return undefined;
+  return Number(response.headers.get("Retry-After")) || 0;
+}

@@ -1,0 +1,15 @@
+export { Carillon, type ClientOptions } from "./client.js";
+export type { Device, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
+export { BatchError, CarillonError, RefusedError, UnavailableError, WebhookError } from "./errors.js";
+export {
+  type Alert,
+  type CarillonEvent,
+  type EndOptions,
+  events,
+  type StartOptions,
+  type Target,
+  type UpdateOptions,
+} from "./events.js";
+export { type PhoneJwtOptions, signPhoneJwt } from "./phones.js";
+export type { Ack, Finding, Outcome } from "./results.js";
+export { verifyWebhook, type WebhookMessage } from "./webhooks.js";
