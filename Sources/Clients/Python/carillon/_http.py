@@ -40,7 +40,11 @@ class Endpoints:
             if not re.fullmatch(r"[!-~]+", token.strip()):
                 raise ValueError("token must be an HTTP token, such as the contents of data/token")
             self._headers["Authorization"] = f"Bearer {token.strip()}"
-        self.verify: ssl.SSLContext | bool = True if ca_file is None else ssl.create_default_context(cafile=ca_file)
+        self.verify: ssl.SSLContext | bool = True
+        if ca_file is not None:
+            self.verify = ssl.create_default_context(cafile=ca_file)
+        elif not any(url.startswith("https:") for url in self._urls):
+            self.verify = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # Loading the root certificates is slow.
 
     def request(self, attempt: Attempt) -> httpx.Request:
         first = attempt.requests[0]

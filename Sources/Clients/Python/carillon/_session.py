@@ -140,6 +140,8 @@ class Session:
                     self.close(self._failure(parse_monitor_message(await self._monitor.recv_multipart())["event"]))
         except (zmq.ZMQError, ValueError, LookupError, TypeError) as error:
             self.close(UnavailableError(f"The connection to {self._endpoint} failed: {error!r}"))
+        finally:
+            self.close(UnavailableError("The event loop has stopped"))
 
     def _failure(self, event: int) -> UnavailableError:
         if self._is_ready or event == zmq.EVENT_CLOSED:

@@ -1,0 +1,44 @@
+"""How the Python client encodes values that JSON does not have. encoding.test.mjs covers the TypeScript client."""
+
+import json
+import unittest
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta, timezone
+from enum import Enum
+from unittest import mock
+from uuid import UUID
+
+from carillon import events
+
+
+class Phase(Enum):
+    LIVE = "live"
+
+
+@dataclass
+class State:
+    phase: Phase
+    period: tuple[datetime, datetime]
+    match: UUID
+    note: str | None = None
+
+
+class Encoding(unittest.TestCase):
+    def test_encodes_values_as_swift_decodes_them(self):
+        period = (datetime(2001, 1, 1, tzinfo=UTC), datetime(2001, 1, 1, 3, tzinfo=timezone(timedelta(hours=2))))
+        event = events.update("a", State(Phase.LIVE, period, UUID(int=1)))
+        state = {"phase": "live", "period": [0, 3600], "match": "00000000-0000-0000-0000-000000000001", "note": None}
+        self.assertEqual(json.loads(event._payload), {"aps": {"event": "update", "content-state": state}})
+
+    def test_refuses_values_that_a_phone_would_misread(self):
+        naive = datetime.fromisoformat("2026-01-01T12:00")
+        for value, message in [(naive, "no time zone"), (date(2026, 1, 1), "type date"), (float("nan"), "JSON")]:
+            with self.assertRaisesRegex((TypeError, ValueError), message):
+                events.update("a", {"value": value})
+        with self.assertRaisesRegex(TypeError, "Expected a datetime"):
+            events.end("a", not_before=1790000000)
+
+    def test_revisions_increase_when_the_clock_steps_back(self):
+        first = events.update("a", {})
+        with mock.patch("time.time_ns", return_value=0):
+            self.assertEqual(events.update("a", {})._fields["revision"], first._fields["revision"] + 1)
