@@ -5,11 +5,13 @@
 # already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
-need_packages python3 python3-jwt openssl curl jq
+need_packages python3 openssl curl jq
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
 PATH="$(dirname "$carillon"):$PATH"
 export PATH
+source Tests/Clients/tools.sh
+use_clients_from_source
 if [ $# -eq 0 ]; then set -- Docs/Guides/*.md Docs/Recipes.md; fi
 
 for page in "$@"; do
