@@ -111,3 +111,80 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: CarillonAlertsCutShort}
       - {eval_time: 50m, alertname: CarillonAlertsCutShort}
+  - name: one pod disappears, then all
+    interval: 1m
+    input_series:
+      - {series: 'up{job="carillon",instance="n1"}', values: "1x10 stale"}
+      - {series: 'up{job="carillon",instance="n2"}', values: "1x2 stale"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="node-silent",about="n2"}', values: "_x3 1x7 stale"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: CarillonNodeMissing}
+      - eval_time: 6m
+        alertname: CarillonNodeMissing
+        exp_alerts:
+          - exp_labels: {job: carillon, about: n2, severity: critical}
+            exp_annotations: {summary: "n2 does not respond to the other nodes"}
+      - {eval_time: 10m, alertname: CarillonClusterGone}
+      - eval_time: 12m
+        alertname: CarillonClusterGone
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: critical}
+            exp_annotations: {summary: "Prometheus finds no node of carillon"}
+  - name: one node of two is short of memory, then the cluster refuses new data
+    interval: 1m
+    input_series:
+      - {series: 'carillon_memory_used_bytes{job="carillon",instance="n1"}', values: "850x10"}
+      - {series: 'carillon_memory_limit_bytes{job="carillon",instance="n1"}', values: "1000x10"}
+      - {series: 'carillon_memory_used_bytes{job="carillon",instance="n2"}', values: "790x10"}
+      - {series: 'carillon_memory_limit_bytes{job="carillon",instance="n2"}', values: "1000x10"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="memory-full"}', values: "_x5 1x5"}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: CarillonMemoryShort
+        exp_alerts:
+          - exp_labels: {job: carillon, instance: n1, severity: warning}
+            exp_annotations: {summary: "n1 uses 85% of its memory limit"}
+      - {eval_time: 4m, alertname: CarillonMemoryFull}
+      - eval_time: 7m
+        alertname: CarillonMemoryFull
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: critical}
+            exp_annotations: {summary: "The cluster is short of memory and refuses new devices, tokens and keys"}
+  - name: a token that all nodes report, a certificate that expires, and refused phones
+    interval: 1m
+    input_series:
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="token-ends",about="server"}', values: "1x20"}
+      - {series: 'carillon_trouble{job="carillon",instance="n2",reason="token-ends",about="server"}', values: "1x20"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="certificate-ends"}', values: "1x12 stale"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="certificate-expired"}', values: "_x13 1x7"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="phones-refused"}', values: "1x20"}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CarillonTokenExpires
+        exp_alerts:
+          - exp_labels: {job: carillon, about: server, severity: warning}
+            exp_annotations: {summary: "The HTTP token server expires within a month, or has expired"}
+      - eval_time: 15m
+        alertname: CarillonCertificateExpires
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: warning}
+            exp_annotations: {summary: "An HTTPS certificate expires soon, or has expired"}
+      - eval_time: 15m
+        alertname: CarillonPhonesRefused
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: warning}
+            exp_annotations: {summary: "The phone listener is turning phones away"}
+  - name: an export through n1 after 10 hours, a restart of n1, and one through n2 after 40 hours
+    interval: 1h
+    input_series:
+      - {series: 'up{job="carillon",instance="n1"}', values: "1x42"}
+      - {series: 'carillon_last_export_timestamp_seconds{job="carillon",instance="n1"}', values: "0x9 36000x2 0x29"}
+      - {series: 'carillon_last_export_timestamp_seconds{job="carillon",instance="n2"}', values: "0x39 144000x2"}
+    alert_rule_test:
+      - {eval_time: 35h, alertname: CarillonBackupOld}
+      - eval_time: 37h
+        alertname: CarillonBackupOld
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: warning}
+            exp_annotations: {summary: "The last complete export of carillon is too old, or there is none"}
+      - {eval_time: 41h, alertname: CarillonBackupOld}

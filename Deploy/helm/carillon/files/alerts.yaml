@@ -19,6 +19,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is down or cannot be scraped"
+      - alert: CarillonNodeMissing
+        # A pod that is pending or deleted is no target and has no `up`, so this asks its peers.
+        expr: count by (job, about) (carillon_trouble{reason="node-silent"} > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.about }} does not respond to the other nodes"
+      - alert: CarillonClusterGone
+        expr: absent(up{job="carillon"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no node of {{ $labels.job }}"
       - alert: CarillonShardsUnserved
         expr: sum by (job) (carillon_cluster_shards_active) < 4097
         for: 1m
@@ -67,6 +80,36 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
+      - alert: CarillonMemoryShort
+        expr: carillon_memory_used_bytes / (carillon_memory_limit_bytes > 0) >= 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
+      - alert: CarillonMemoryFull
+        expr: count by (job) (carillon_trouble{reason="memory-full"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster is short of memory and refuses new devices, tokens and keys"
+      - alert: CarillonPhonesRefused
+        expr: count by (job) (carillon_trouble{reason="phones-refused"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The phone listener is turning phones away"
+      - alert: CarillonTokenExpires
+        expr: count by (job, about) (carillon_trouble{reason="token-ends"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The HTTP token {{ $labels.about }} expires within a month, or has expired"
+      - alert: CarillonCertificateExpires
+        expr: count by (job) (carillon_trouble{reason=~"certificate-ends|certificate-expired"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An HTTPS certificate expires soon, or has expired"
       - alert: CarillonCopiesMissing
         expr: sum by (job) (carillon_cluster_copies_short) > 0
         for: 10m
@@ -120,3 +163,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A crash or handoff interrupted alerts; some devices may have been updated without the alert"
+  # Remove this group if you do not back up with carillon export. The Helm chart includes it with backup.enabled.
+  - name: carillon-backup
+    rules:
+      - alert: CarillonBackupOld
+        # 93600 s is 26 hours. A node forgets the time when it restarts, so look back. A new cluster gets as long.
+        expr: |
+          time() - max by (job) (max_over_time(carillon_last_export_timestamp_seconds{job="carillon"}[93600s])) > 93600
+            and on (job) count by (job) (count_over_time(up{job="carillon"}[1d] offset 93600s))
+        labels: {severity: warning}
+        annotations:
+          summary: "The last complete export of {{ $labels.job }} is too old, or there is none"
