@@ -34,9 +34,10 @@ LABEL org.opencontainers.image.title="Carillon" \
     org.opencontainers.image.description="Delivers iOS Live Activity updates" \
     org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /out/libraries /tmp/libraries
+# The Helm chart's rollout Job calls the Kubernetes API with curl and jq.
 RUN apt-get update -qq \
     && DEBIAN_FRONTEND=noninteractive xargs -a /tmp/libraries apt-get install -y -qq --no-install-recommends \
-        ca-certificates \
+        ca-certificates curl jq \
     && apt-get clean \
     && rm -rf /tmp/libraries /var/lib/apt/lists/* \
     && groupadd --system --gid 900 carillon \

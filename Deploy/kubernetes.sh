@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
 # Tests the Helm chart on a real single-node Kubernetes, which runs in namespaces of its own.
 #
-#     Deploy/kubernetes.sh short    lint, install, helm test, publish, rolling restart
-#     Deploy/kubernetes.sh all      also scaling, a cold restart, administration and production values
+#     Deploy/kubernetes.sh short      lint, install, helm test, publish, rolling restart
+#     Deploy/kubernetes.sh all        also scaling, production values, backups, outages, bad upgrades and alerts
+#     Deploy/kubernetes.sh NAME...    the named scenarios of Tests/Kubernetes/scenarios.py
 #
-# Uses CARILLON_BINARY, or builds a release. Installs its tools from Debian and, with micromamba, from conda-forge.
+# Uses CARILLON_BINARY, or builds a release. With PREVIOUS_CARILLON, the upgrade from the previous chart starts with
+# that binary. Installs its tools from Debian and, with micromamba, from conda-forge.
 # Exits with status 77 if this machine cannot run Kubernetes. The logs of the last run are in .build/kubernetes/run/log.
 if [ -n "${CARILLON_BINARY:-}" ]; then CARILLON_BINARY=$(realpath -e "$CARILLON_BINARY") || exit 66; fi
+if [ -n "${PREVIOUS_CARILLON:-}" ]; then PREVIOUS_CARILLON=$(realpath -e "$PREVIOUS_CARILLON") || exit 66; fi
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
-if [[ $# -ne 1 || ! $1 =~ ^(short|all)$ ]]; then
-    echo "usage: Deploy/kubernetes.sh short|all" >&2
+if [[ $# -eq 0 || $1 == -* ]]; then
+    echo "usage: Deploy/kubernetes.sh short|all|NAME..." >&2
     exit 64
 fi
 tools=$PWD/.build/kubernetes/tools
@@ -47,8 +50,15 @@ unshare --mount --net --pid --cgroup --fork true 2>/dev/null || skip "cannot cre
 
 stage "Kubernetes"
 command -v containerd >/dev/null || need_packages containerd runc # Docker brings its own, which these would replace
-need_packages containernetworking-plugins iptables iproute2 catatonit openssl ca-certificates
+need_packages containernetworking-plugins iptables iproute2 catatonit openssl ca-certificates curl jq
+if [ "$*" != short ] && [ ! -x "$tools/bin/prometheus" ]; then
+    echo "Debian package to unpack into .build/kubernetes/tools: prometheus" # installing it would start a server
+    as_root apt-get update -qq
+    (cd "$tools" && apt-get download -qq prometheus)
+    dpkg-deb --fsys-tarfile "$tools"/prometheus_*.deb | tar -x -C "$tools/bin" --strip-components 3 ./usr/bin/prometheus
+    rm "$tools"/prometheus_*.deb
+fi
 rm -rf "$work"
 mkdir -p "$work"
-Tests/Kubernetes/cluster.sh "$work" "$CARILLON_BINARY" /usr/bin/python3 Tests/Kubernetes/scenarios.py "$work" "$1"
+Tests/Kubernetes/cluster.sh "$work" "$CARILLON_BINARY" /usr/bin/python3 Tests/Kubernetes/scenarios.py "$work" "$@"
 stage "done"

@@ -4,13 +4,15 @@
 #     cluster.sh DIRECTORY BINARY COMMAND...
 #
 # The cluster has its own network, mount, PID and cgroup namespaces, and no route to the outside. BINARY becomes the
-# image localhost/carillon:test. DIRECTORY must be empty, and keeps the logs. Needs root, cgroup v1 and the tools that
-# Deploy/kubernetes.sh installs.
+# image localhost/carillon:test, and PREVIOUS_CARILLON, if set, the tag previous. DIRECTORY must be empty, and keeps the
+# logs. Needs root, cgroup v1 and the tools that Deploy/kubernetes.sh installs.
 set -euo pipefail
 
 address=10.200.0.1
 services=10.96.0.0/16
 pods=10.244.0.0/24
+# What the chart and its manual use of the image of Deploy/Dockerfile.
+tools=(bash cat curl date find jq ls rm sleep test)
 
 await() { # COMMAND...
     local deadline=$((SECONDS + 120))
@@ -157,19 +159,22 @@ END
 END
 }
 
-load_image() { # NAME PROGRAM [ARGUMENT]: an image of the program and its shared libraries
-    local image=images/$1 root=images/$1/files
-    install -D "$2" "$root/usr/local/bin/$1"
+load_image() { # NAME TAG PROGRAM [ARGUMENT]: an image of the program, the tools and their shared libraries
+    local image=images/$1-$2 root=images/$1-$2/files tool
+    install -D "$3" "$root/usr/local/bin/$1"
+    if [ "$1" = carillon ]; then
+        for tool in "${tools[@]}"; do install "$(type -P "$tool")" "$root/usr/local/bin"; done
+    fi
     install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/ca-certificates.crt"
-    { ldd "$2" 2>/dev/null || true; } | awk '/=> \// { print $3 } $1 ~ /^\// { print $1 }' |
-        xargs -r cp -L --parents -t "$root"
+    { ldd "$root"/usr/local/bin/* 2>/dev/null || true; } | awk '/=> \// { print $3 } $1 ~ /^\// { print $1 }' |
+        sort -u | xargs -r cp -L --parents -t "$root"
     tar -C "$root" -cf "$image/layer.tar" .
     cat >"$image/config.json" <<END
 {"architecture": "$(dpkg --print-architecture)", "os": "linux",
- "config": {"Entrypoint": ["/usr/local/bin/$1"${3:+, \"$3\"}], "Env": ["PATH=/usr/local/bin"]},
+ "config": {"Entrypoint": ["/usr/local/bin/$1"${4:+, \"$4\"}], "Env": ["PATH=/usr/local/bin"]},
  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(openssl sha256 -r "$image/layer.tar" | cut -c1-64)"]}}
 END
-    printf '[{"Config": "config.json", "RepoTags": ["localhost/%s:test"], "Layers": ["layer.tar"]}]' "$1" \
+    printf '[{"Config": "config.json", "RepoTags": ["localhost/%s:%s"], "Layers": ["layer.tar"]}]' "$1" "$2" \
         >"$image/manifest.json"
     tar -C "$image" -c manifest.json config.json layer.tar | ctr -n k8s.io images import - >/dev/null
 }
@@ -184,8 +189,9 @@ start() { # BINARY
         --service-account-signing-key-file tls.key --kubelet-preferred-address-types InternalIP \
         --feature-gates PodTopologyLabelsAdmission=true >log/apiserver.log 2>&1 &
     await ctr version
-    load_image pause "$(command -v catatonit)" -P
-    load_image carillon "$1"
+    load_image pause test "$(command -v catatonit)" -P
+    load_image carillon test "$1"
+    if [ -n "${PREVIOUS_CARILLON:-}" ]; then load_image carillon previous "$PREVIOUS_CARILLON"; fi
     await kubectl get --raw /readyz
     kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --root-ca-file tls.crt \
         --service-account-private-key-file tls.key --flex-volume-plugin-dir /var/lib/kubelet/volume-plugins \
@@ -202,25 +208,6 @@ start() { # BINARY
     kubectl label namespace default pod-security.kubernetes.io/enforce=restricted >/dev/null
 }
 
-create_volumes() { # local volumes obey fsGroup, unlike hostPath
-    local number
-    for number in $(seq 16); do
-        mkdir -p "/var/lib/volumes/$number"
-        cat <<END
----
-apiVersion: v1
-kind: PersistentVolume
-metadata: {name: local-$number}
-spec:
-  capacity: {storage: 100Gi}
-  accessModes: [ReadWriteOnce]
-  local: {path: /var/lib/volumes/$number}
-  nodeAffinity:
-    required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}
-END
-    done | kubectl create -f - >/dev/null
-}
-
 if [ "$1" != --inside ]; then
     work=$(realpath "$1")
     enter_namespaces "$work" "$(realpath "$2")" "${@:3}"
@@ -232,7 +219,6 @@ pushd "$work" >/dev/null
 isolate
 configure
 start "$3"
-create_volumes
 popd >/dev/null
 echo "Kubernetes is ready after $SECONDS s"
 "${@:4}"

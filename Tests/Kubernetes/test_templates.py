@@ -22,6 +22,9 @@ EVERYTHING = {
     "networkPolicy": {"enabled": True},
     "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
     "prometheusRule": {"enabled": True},
+    "dashboard": {"enabled": True},
+    "backup": {"enabled": True},
+    "tls": {"existingSecret": "api-tls"},
 }
 
 
@@ -49,6 +52,33 @@ class TemplateTests(unittest.TestCase):
         rules = (CHART / "../../monitoring/alerts.yaml").read_text().replace('job="carillon"', f'job="{job}"')
         advice = "copy Deploy/monitoring/alerts.yaml to Deploy/helm/carillon/files"
         self.assertEqual(objects["PrometheusRule/carillon"]["spec"], yaml.safe_load(rules), advice)
+
+    def test_the_backup_alert_follows_the_values(self) -> None:
+        def rules(**backup: Any) -> str:
+            return json.dumps(render(prometheusRule={"enabled": True}, backup=backup)["PrometheusRule/carillon"])
+
+        self.assertNotIn("CarillonBackupOld", rules())
+        self.assertIn("[7200s])) > 7200", rules(enabled=True, alertAfterSeconds=7200))
+
+    def test_the_dashboard_matches_the_tested_one(self) -> None:
+        shipped = render(**EVERYTHING)["ConfigMap/carillon-dashboard"]
+        advice = "copy Deploy/monitoring/dashboard.json to Deploy/helm/carillon/files"
+        self.assertEqual(
+            shipped["data"]["carillon.json"], (CHART / "../../monitoring/dashboard.json").read_text(), advice
+        )
+        self.assertEqual(shipped["metadata"]["labels"]["grafana_dashboard"], "1")
+
+    def test_the_longest_name_leaves_room_for_jobs(self) -> None:
+        objects = render(**EVERYTHING, fullnameOverride="x" * 52, maintenance=True).values()
+        for kind, most in (("Job", 63), ("CronJob", 52)):
+            self.assertEqual(max(len(item["metadata"]["name"]) for item in objects if item["kind"] == kind), most)
+
+    def test_only_the_rollout_job_has_permissions(self) -> None:
+        objects = render(**EVERYTHING)
+        names = [name for rule in objects["Role/carillon-rollout"]["rules"] for name in rule["resourceNames"]]
+        self.assertEqual(names, ["carillon", *(f"carillon-{ordinal}" for ordinal in range(5))])
+        self.assertEqual(json.dumps(objects).count('"automountServiceAccountToken": true'), 1)
+        self.assertEqual([name for name in render(hooks={"rollout": False}) if "rollout" in name], [])
 
     def test_defaults_include_the_settings_of_init(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
@@ -105,6 +135,7 @@ class TemplateTests(unittest.TestCase):
     def test_invalid_values_are_named(self) -> None:
         for name, values in {
             "replicaCount": {"replicaCount": 2},
+            "keep": {"backup": {"keep": 0}},
             "replicas": {"replicas": 5},
             "teamId": {"apps": {"ride": {"bundleId": "com.example.ride"}}},
             "keys.adminToken": {"keys": {"existingSecret": "keys"}},

@@ -14,8 +14,12 @@ imagePullSecrets: []
 nameOverride: ""
 fullnameOverride: ""
 
-# At least 3. The first three pods are the voters. Change it with helm upgrade, which drains departing nodes.
+# At least 3, or 1 for staging. The first three pods are the voters. Change it with helm upgrade, which drains
+# departing nodes.
 replicaCount: 3
+
+# Stops all nodes, and leaves idle pods on their volumes for commands such as carillon cluster recover.
+maintenance: false
 
 # Your apps by name. Without any, the chart runs the APNs simulator with the app "cricket".
 apps: {}
@@ -65,6 +69,24 @@ keys:
   # Secrets with more keys, such as producer.scores.key for a ZeroMQ producer.
   extraSecrets: []
 
+tls:
+  # Serves the HTTP API over TLS: a Secret with tls.crt, tls.key and ca.crt, for the name FULLNAME.NAMESPACE.svc.
+  existingSecret: ""
+
+# Exports the cluster to a volume on a schedule.
+backup:
+  enabled: false
+  schedule: "17 3 * * *"
+  # How many exports to keep. The volume needs room for one more.
+  keep: 7
+  # The age of the last export at which CarillonBackupOld fires: 26 hours.
+  alertAfterSeconds: 93600
+  size: 10Gi
+  # Empty uses the default class, and "-" uses none.
+  storageClass: ""
+  # A claim of your own, instead of the two values above.
+  existingClaim: ""
+
 # An HTTP CONNECT proxy toward APNs.
 proxy:
   url: ""
@@ -87,6 +109,10 @@ hooks:
   # When an upgrade drains and resumes nodes. "auto" does so if the replica count changes, which helm template cannot
   # detect. The other values are "always" and "never".
   scaling: auto
+  # Checks the new configuration and its Secrets before an upgrade or rollback changes anything.
+  check: true
+  # Replaces crashed pods during a rollout, which would otherwise wait for them. Creates a Role for this release's pods.
+  rollout: true
   timeoutSeconds: 600
   resources:
     requests: {cpu: 10m, memory: 32Mi}
@@ -101,7 +127,7 @@ resources:
   requests: {cpu: 100m, memory: 256Mi}
 
 service:
-  # HTTP is unencrypted: terminate TLS in front of it before you expose it.
+  # Before you expose HTTP, set tls.existingSecret or terminate TLS in front of it.
   type: ClusterIP
   annotations: {}
 
@@ -112,9 +138,12 @@ ingress:
   host: ""
   tlsSecret: ""
 
-# The listener at which phones register directly (Docs/Protocol/Phones.md). Terminate TLS in front of it.
+# The listener at which phones register directly (Docs/Protocol/Phones.md).
 phones:
   enabled: false
+  tls:
+    # A Secret with tls.crt and tls.key. Without it, terminate TLS in front of the listener.
+    existingSecret: ""
   # The keys that verify JWTs, by app. List two during a rotation.
   keys: {}
   #  ride:
@@ -148,6 +177,12 @@ serviceMonitor:
 
 prometheusRule:
   enabled: false
+  labels: {}
+
+# The Grafana dashboard, as a ConfigMap for Grafana's sidecar.
+dashboard:
+  enabled: false
+  # Defaults to grafana_dashboard: "1".
   labels: {}
 
 podDisruptionBudget:

@@ -20,14 +20,27 @@
 {{- end }}
 {{- end }}
 
-{{/* The settings that the chart derives, as YAML. They must not depend on replicaCount, or scaling restarts pods. */}}
+{{/* The value config with the reader that takes the backups, as YAML. */}}
+{{- define "carillon.config" -}}
+{{- $config := deepCopy .Values.config }}
+{{- if (.Values.backup).enabled }}
+{{- $_ := set $config "reader" (merge ($config.reader | default dict) (dict "backup-job" (dict "export" true))) }}
+{{- end }}
+{{- toYaml $config }}
+{{- end }}
+
+{{/* The settings that the chart derives, as YAML. They are the same from three pods up, or scaling restarts pods. */}}
 {{- define "carillon.settings" -}}
-{{- $name := include "carillon.fullname" . -}}
+{{- $name := include "carillon.fullname" . }}
+{{- $voters := min 3 .Values.replicaCount | int | until -}}
 config_version: 1
 cluster:
-  voters: [{{ $name }}-0, {{ $name }}-1, {{ $name }}-2]
+  voters:
+    {{- range $voters }}
+    - {{ $name }}-{{ . }}
+    {{- end }}
   seeds:
-    {{- range until 3 }}
+    {{- range $voters }}
     - {{ $name }}-{{ . }}=tcp://{{ $name }}-{{ . }}.{{ $name }}-peers:7711
     {{- end }}
     - tcp://{{ $name }}-join:7711
@@ -39,11 +52,11 @@ this_node:
   control: tcp://*:7711
   data: tcp://*:7721
   http: tcp://*:7781
-  http_unencrypted_for_everyone: true
+  {{- include "carillon.listener" (list "http" .Values.tls) | nindent 2 }}
   probes: tcp://*:7791
   {{- if .Values.phones.enabled }}
   phones: tcp://*:7771
-  phones_unencrypted_for_everyone: true
+  {{- include "carillon.listener" (list "phones" .Values.phones.tls) | nindent 2 }}
   {{- end }}
   data_dir: /data/node
   shutdown_delay_ms: {{ mul .Values.shutdownDelaySeconds 1000 }}
@@ -96,6 +109,16 @@ simulator:
 {{- end }}
 {{- end }}
 
+{{/* The TLS settings of a listener. Takes a list of its name and its tls values. */}}
+{{- define "carillon.listener" -}}
+{{- if (last .).existingSecret -}}
+{{ first . }}_certificate_file: /etc/carillon/secrets/{{ first . }}.crt
+{{ first . }}_key_file: /etc/carillon/secrets/{{ first . }}.key
+{{- else -}}
+{{ first . }}_unencrypted_for_everyone: true
+{{- end }}
+{{- end }}
+
 {{/* A map as a TOML table. Takes a list of its path and the map. Helm's toToml would write integers as floats. */}}
 {{- define "carillon.table" -}}
 {{- $path := first . }}
@@ -114,7 +137,7 @@ simulator:
 
 {{/* The data of the ConfigMap. */}}
 {{- define "carillon.files" -}}
-{{- $settings := mergeOverwrite (include "carillon.settings" . | fromYaml) (deepCopy .Values.config) }}
+{{- $settings := mergeOverwrite (include "carillon.settings" . | fromYaml) (include "carillon.config" . | fromYaml) }}
 {{- $toml := print (include "carillon.table" (list list $settings)) "\n" .Values.extraConfig | trim }}
 {{- merge (dict "cluster.toml" (print $toml "\n")) .Values.extraFiles | toYaml }}
 {{- end }}

@@ -28,6 +28,18 @@ labels:
   helm.sh/chart: {{ $root.Chart.Name }}-{{ $root.Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{/* Like carillon.metadata, but shortens the name to the length in a fourth item, and keeps its suffix. */}}
+{{- define "carillon.shortMetadata" -}}
+{{- $suffix := index . 1 }}
+{{- $name := include "carillon.fullname" (first .) | trunc (sub (last .) (len $suffix) | int) | trimSuffix "-" }}
+{{- set (include "carillon.metadata" (initial .) | fromYaml) "name" (print $name $suffix) | toYaml }}
+{{- end }}
+
+{{/* The name of the API that a certificate must cover. */}}
+{{- define "carillon.host" -}}
+{{ include "carillon.fullname" . }}.{{ .Release.Namespace }}.svc
+{{- end }}
+
 {{- define "carillon.simulatorSecret" -}}
 {{ .Values.simulator.existingSecret | default (printf "%s-simulator" (include "carillon.fullname" .)) }}
 {{- end }}

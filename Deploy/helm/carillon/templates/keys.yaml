@@ -1,36 +1,35 @@
-{{- /* Generates only what the installed Secrets lack. Like the volumes, they outlive helm uninstall. */}}
+{{- /*
+The Secrets are hooks, so that they belong to no revision: a rollback cannot revive a revoked token, and they outlive
+helm uninstall like the volumes. Helm replaces a hook by deleting it, so a Secret is rendered only if it must change.
+With helm template they are plain resources, because a tool that runs hooks would replace them at every sync.
+*/}}
 {{- if not .Values.keys.existingSecret }}
-{{- $name := include "carillon.fullname" . }}
-{{- $oldKeys := (lookup "v1" "Secret" .Release.Namespace (print $name "-keys")).data | default dict }}
-{{- $oldTokens := (lookup "v1" "Secret" .Release.Namespace (print $name "-tokens")).data | default dict }}
-{{- $nodeKey := "node.cluster.private_key" }}
-{{- $keys := dict $nodeKey (get $oldKeys $nodeKey | default (randAlphaNum 40 | b64enc)) }}
-{{- $tokens := dict }}
-{{- $year2100 := 4102444800000 }}
-{{- range $role, $owners := pick .Values.config "producer" "reader" "admin" }}
-{{- range $owner, $section := $owners }}
-{{- if kindIs "map" $section }}
-{{- $key := print $role "." $owner }}
-{{- $token := get $oldTokens $key | b64dec | default (print "crl_" (randAlphaNum 64 | sha256sum)) }}
-{{- $file := printf "sha256 = %q\nexpires_at_ms = %d\n" (sha256sum $token) $year2100 }}
-{{- $_ := set $tokens $key (b64enc $token) }}
-{{- $_ := set $keys (print $key ".token") (b64enc $file) }}
-{{- end }}
-{{- end }}
-{{- end }}
+{{- $generated := include "carillon.generated" . | fromYaml }}
 {{- with .Values.keys.adminToken }}
-{{- if not (or .existingSecret (hasKey $tokens .secretKey)) }}
+{{- if not (or .existingSecret (hasKey $generated.tokens .secretKey)) }}
 {{- fail (printf "config.%s is missing: add it, or set keys.adminToken.secretKey to another admin.NAME" .secretKey) }}
 {{- end }}
 {{- end }}
-{{- range $suffix, $data := dict "-keys" $keys "-tokens" $tokens }}
+{{- range $suffix, $data := $generated }}
+{{- $old := lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" (include "carillon.fullname" $) $suffix) }}
+{{- if ne (toJson $old.data) (toJson $data) }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "carillon.metadata" (list $ $suffix "node") | nindent 2 }}
+  {{- include "carillon.metadata" (list $ (print "-" $suffix) "node") | nindent 2 }}
   annotations:
     helm.sh/resource-policy: keep
+    {{- if include "carillon.isConnected" $ }}
+    helm.sh/hook: pre-install,pre-upgrade
+    # After the hooks that can refuse an upgrade, and that need the admin token which the nodes know.
+    helm.sh/hook-weight: "10"
+    # Lets a chart that has the Secrets in its revisions, as 0.3 does, adopt them.
+    meta.helm.sh/release-name: {{ $.Release.Name | quote }}
+    meta.helm.sh/release-namespace: {{ $.Release.Namespace | quote }}
+    {{- end }}
+type: {{ include "carillon.secretType" $ }}
 data: {{- toYaml $data | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -25,5 +25,20 @@ metadata:
   {{- include "carillon.metadata" (list . "" "node") | nindent 2 }}
     {{- with .Values.prometheusRule.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | replace `job="carillon"` (printf "job=%q" $job) | nindent 2 }}
+  {{- $rules := .Files.Get "files/alerts.yaml" | replace `job="carillon"` (printf "job=%q" $job) }}
+  {{- if (.Values.backup).enabled }}
+  {{- $rules | replace "93600" (int .Values.backup.alertAfterSeconds | toString) | trim | nindent 2 }}
+  {{- else }}
+  {{- $rules | splitList "  - name: carillon-backup" | first | trim | nindent 2 }}
+  {{- end }}
+{{- end }}
+{{- if (.Values.dashboard).enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "carillon.metadata" (list . "-dashboard" "node") | nindent 2 }}
+    {{- .Values.dashboard.labels | default (dict "grafana_dashboard" "1") | toYaml | nindent 4 }}
+data:
+  carillon.json: {{ .Files.Get "files/dashboard.json" | quote }}
 {{- end }}

@@ -15,7 +15,12 @@ spec:
   type: {{ .Values.phones.service.type }}
   selector: {{- include "carillon.selector" (list . "node") | nindent 4 }}
   ports:
-    - {name: phones, port: 7771, targetPort: phones}
+    - name: phones
+      port: 7771
+      targetPort: phones
+      {{- if (.Values.phones.tls).existingSecret }}
+      appProtocol: https
+      {{- end }}
 {{- if .Values.phones.ingress.enabled }}
 {{- $service := dict "suffix" "-phones" "component" "phones" "port" "phones" "path" "phones.ingress" }}
 ---

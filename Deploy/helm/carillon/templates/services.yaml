@@ -8,7 +8,7 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{- include "carillon.selector" (list . "node") | nindent 4 }}
   ports:
-    - {name: http, port: 7781, targetPort: http}
+    - {name: http, port: 7781, targetPort: http{{ if (.Values.tls).existingSecret }}, appProtocol: https{{ end }}}
     - {name: producers, port: 7701, targetPort: producers}
 ---
 # A DNS name for each pod. Nodes must find each other before they can become ready.

@@ -57,15 +57,11 @@ spec:
 apiVersion: v1
 kind: Secret
 metadata: {{- $metadata | nindent 2 }}
+{{- $old := lookup "v1" "Secret" .Release.Namespace $secret }}
+type: {{ $old.type | default (include "carillon.secretType" .) }}
 data:
-  {{- with (lookup "v1" "Secret" .Release.Namespace $secret).data }}{{ toYaml . | nindent 2 }}{{ else }}
-  {{- $ca := genCAWithKey "Carillon APNs simulator" 3650 (genPrivateKey "ecdsa") }}
-  {{- $server := genSignedCertWithKey "localhost" nil (list "localhost") 3650 $ca (genPrivateKey "ecdsa") }}
-  ca.pem: {{ b64enc $ca.Cert }}
-  ca-key.pem: {{ b64enc $ca.Key }}
-  server.pem: {{ b64enc $server.Cert }}
-  server-key.pem: {{ b64enc $server.Key }}
-  AuthKey_SIMKEY0001.p8: {{ genPrivateKey "ecdsa" | b64enc }}
+  {{- with $old.data }}{{ toYaml . | nindent 2 }}{{ else }}
+  {{- include "carillon.simulatorCredentials" . | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -2,6 +2,18 @@
 {{- $selector := include "carillon.selector" (list . "node") }}
 {{- if lt (sub .Values.terminationGracePeriodSeconds .Values.shutdownDelaySeconds) 20 }}
 {{- fail "terminationGracePeriodSeconds must be at least shutdownDelaySeconds + 20, to leave time for the handoff" }}
+{{- end }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and (eq (int $.Values.replicaCount) 1) (gt (int .spec.replicas) 1) }}
+{{- fail "replicaCount cannot be lowered to 1, because three pods are voters: import into a new release" }}
+{{- end }}
+{{- $size := (first .spec.volumeClaimTemplates).spec.resources.requests.storage }}
+{{- /* Kubernetes rewrites quantities, so only those in the same unit can be compared. */}}
+{{- $wanted := $.Values.persistence.size }}
+{{- if and (ne $size $wanted) (eq (trimAll "0123456789" $size) (trimAll "0123456789" $wanted)) }}
+{{- $steps := printf "resize the claims, run kubectl delete statefulset %s --cascade=orphan, and upgrade again" $name }}
+{{- fail (printf "persistence.size cannot change from %s to %s in a StatefulSet: %s" $size $wanted $steps) }}
+{{- end }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -12,7 +24,8 @@ spec:
   serviceName: {{ $name }}-peers
   # No node becomes ready without a quorum, so the pods cannot start one by one.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  # Without a partition, Kubernetes can recreate a deleted pod from the old template, which a repair must leave behind.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:
@@ -20,10 +33,18 @@ spec:
       labels: {{- merge (fromYaml $selector) .Values.podLabels | toYaml | nindent 8 }}
       annotations:
         checksum/config: {{ include "carillon.files" . | sha256sum | quote }}
+        {{- if and (not .Values.keys.existingSecret) (include "carillon.isConnected" .) }}
+        # The kubelet takes a minute to update a volume. A restart revokes a token before helm upgrade --wait returns.
+        checksum/tokens: {{ (include "carillon.generated" . | fromYaml).tokens | toJson | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "carillon.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      {{- if (.Values.tls).existingSecret }}
+      # Commands run with kubectl exec reach their own node by the name in the certificate, even while it is not ready.
+      hostAliases: [{ip: 127.0.0.1, hostnames: [{{ include "carillon.host" . }}]}]
+      {{- end }}
       affinity:
         {{- with .Values.affinity }}{{ toYaml . | nindent 8 }}{{ else }}
         podAntiAffinity:
@@ -45,26 +66,12 @@ spec:
       containers:
         - name: carillon
           {{- include "carillon.container" . | nindent 10 }}
+          {{- if .Values.maintenance }}
+          command: [bash, -c, "trap 'exit 0' TERM; sleep infinity & wait"]
+          {{- else }}
           args: {{ prepend .Values.extraArgs "node" | toJson }}
-          env:
-            - name: CARILLON_CONFIG
-              value: /etc/carillon/config/cluster.toml
-            - name: CARILLON_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: CARILLON_THIS_NODE_ADVERTISE_HOST
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            - name: CARILLON_THIS_NODE_ZONE
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.zones.label }}']"}}
-            # These two are for commands run with kubectl exec.
-            - name: CARILLON_URL
-              value: http://127.0.0.1:7781
-            - name: CARILLON_TOKEN_FILE
-              value: /etc/carillon/secrets/admin-token
-            {{- with .Values.proxy.existingSecret }}
-            - name: CARILLON_NETWORK_PROXY_CREDENTIALS
-              valueFrom: {secretKeyRef: {name: {{ quote . }}, key: {{ quote $.Values.proxy.secretKey }}}}
-            {{- end }}
-            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- end }}
+          env: {{- include "carillon.nodeEnvironment" (list . "") | nindent 12 }}
           ports:
             - {name: producers, containerPort: 7701}
             - {name: control, containerPort: 7711}
@@ -74,6 +81,7 @@ spec:
             {{- if .Values.phones.enabled }}
             - {name: phones, containerPort: 7771}
             {{- end }}
+          {{- if not .Values.maintenance }}
           # A large database gets 15 minutes to load.
           startupProbe:
             httpGet: {path: /live, port: probes}
@@ -89,56 +97,10 @@ spec:
             httpGet: {path: /ready, port: probes}
             periodSeconds: 2
             timeoutSeconds: 5
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: config, mountPath: /etc/carillon/config, readOnly: true}
-            - {name: keys, mountPath: /etc/carillon/keys, readOnly: true}
-            - {name: secrets, mountPath: /etc/carillon/secrets, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      volumes:
-        - name: config
-          configMap: {name: {{ $name }}}
-        - name: keys
-          projected:
-            defaultMode: 0440
-            sources:
-              {{- range prepend .Values.keys.extraSecrets (.Values.keys.existingSecret | default (print $name "-keys")) }}
-              - secret: {name: {{ quote . }}}
-              {{- end }}
-        - name: secrets
-          projected:
-            defaultMode: 0440
-            sources:
-              - secret:
-                  name: {{ include "carillon.adminTokenSecret" . | quote }}
-                  items: [{key: {{ quote .Values.keys.adminToken.secretKey }}, path: admin-token}]
-              {{- range $key, $app := include "carillon.apps" . | fromYaml }}
-              - secret:
-                  name: {{ quote $app.existingSecret }}
-                  items: [{key: {{ quote $app.secretKey }}, path: {{ $key }}.p8}]
-              {{- with $app.otherEnvironmentKeyId }}
-              - secret:
-                  name: {{ quote $app.existingSecret }}
-                  items: [{key: AuthKey_{{ . }}.p8, path: {{ $key }}.other.p8}]
-              {{- end }}
-              {{- end }}
-              {{- range $app, $entries := .Values.phones.keys }}
-              {{- range $index, $entry := $entries }}
-              - secret:
-                  name: {{ quote $entry.existingSecret }}
-                  items: [{key: {{ quote $entry.secretKey }}, path: {{ $app }}.phone-{{ $index }}}]
-              {{- end }}
-              {{- end }}
-              {{- if include "carillon.simulated" . }}
-              - secret:
-                  name: {{ include "carillon.simulatorSecret" . | quote }}
-                  items: [{key: ca.pem, path: simulator-ca.pem}]
-              {{- end }}
-        - name: tmp
-          emptyDir: {}
-        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+          volumeMounts: {{- include "carillon.nodeMounts" . | nindent 12 }}
+      volumes: {{- include "carillon.nodeVolumes" (list . false) | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -5,4 +5,5 @@ metadata:
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
-spec: {{- include "carillon.adminPod" (list . (list "status" "--exit-when-healthy")) | nindent 2 }}
+{{- $container := dict "args" (list "status" "--exit-when-healthy") }}
+spec: {{- include "carillon.clientPod" (dict "root" . "container" $container) | nindent 2 }}

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# rollout.sh NAMESPACE STATEFULSET SECONDS: until the rollout is over, deletes the outdated pods that it would wait for.
+# A running node is never deleted.
+set -euo pipefail
+trap 'exit 0' TERM
+
+namespace=$1 name=$2 deadline=$3
+account=/var/run/secrets/kubernetes.io/serviceaccount
+host=${KUBERNETES_SERVICE_HOST:?}
+if [[ $host == *:* ]]; then host="[$host]"; fi
+
+call() { # PATH [CURL OPTION]...: prints the object, or the error as a Status object
+    curl --silent --show-error --max-time 30 --cacert "$account/ca.crt" --header @- "${@:2}" \
+        "https://$host:${KUBERNETES_SERVICE_PORT:?}/$1" < <(echo "Authorization: Bearer $(<"$account/token")") |
+        jq --compact-output 'if .kind == "Status" and .code != 404 and .code != 409 then error(.message) else . end'
+}
+
+while ((SECONDS < deadline)); do
+    set=$(call "apis/apps/v1/namespaces/$namespace/statefulsets/$name")
+    count=$(jq 'select(.status.observedGeneration == .metadata.generation) | .spec.replicas // empty' <<<"$set")
+    if [ -n "$count" ]; then
+        # A pod that is absent is about to be created from the new template.
+        plan=$({
+            echo "$set"
+            for ((index = 0; index < count; index++)); do call "api/v1/namespaces/$namespace/pods/$name-$index"; done
+        } | jq --slurp '
+            def is_idle: .spec.containers[0].readinessProbe == null;
+            def node: (.status.containerStatuses // [] | map(select(.name == "carillon")))[0];
+            .[0] as $set
+            | map(select(.kind == "Pod" and .metadata.deletionTimestamp == null))
+            | map(select(.metadata.labels["controller-revision-hash"] != $set.status.updateRevision)) as $old
+            # Wait for proof that the new template starts: a crashed pod may still recover with the old one.
+            | (. - $old | any(node.started)) as $starts
+            | {left: ($old | length), blocking: [$old[] | select(is_idle or ($starts and node.state.running == null))]}
+        ')
+        if [ "$(jq .left <<<"$plan")" -eq 0 ]; then
+            echo "No pod has an old template."
+            exit 0
+        fi
+        jq --raw-output '.blocking[].metadata | "\(.name) \(.uid)"' <<<"$plan" | while read -r pod uid; do
+            echo "Replacing $pod, which has an old template and runs no node."
+            call "api/v1/namespaces/$namespace/pods/$pod" --request DELETE --header 'Content-Type: application/json' \
+                --data "{\"preconditions\": {\"uid\": \"$uid\"}}" >/dev/null
+        done
+    fi
+    sleep 5
+done
+echo "The rollout is still going on after $deadline s. Delete any crashed pod that it waits for."
