@@ -31,9 +31,9 @@ def backup_and_restore() -> None:
     env = {"CARILLON_URL": f"http://{release.address()}:7781", "CARILLON_TOKEN": release.token("reader.backup-job")}
     run(CARILLON, "export", "own.ndjson", env=env)
     for command in ("import own.ndjson", "user erase user-1 --app cricket", "rebalance pause", "reload"):
-        with refused("forbidden"):
+        with refused("not-allowed"):
             run(CARILLON, *command.split(), env=env)
-    with refused("forbidden"):
+    with refused("not-allowed"):
         run(CARILLON, "export", env=env | {"CARILLON_TOKEN": release.token("reader.eyes")})
 
     step("three backups, the first by the schedule")

@@ -1,5 +1,6 @@
 """Checks of the Helm chart that need no cluster."""
 
+import functools
 import json
 import tempfile
 import tomllib
@@ -28,9 +29,17 @@ EVERYTHING = {
 }
 
 
+def render_anew(values: str) -> dict[str, Any]:
+    text = run("helm", "template", "carillon", CHART, "--namespace", "push", "-f", "-", stdin=values)
+    items = yaml.load_all(text, yaml.CSafeLoader)
+    return {f"{item['kind']}/{item['metadata']['name']}": item for item in items if item}
+
+
+render_once = functools.cache(render_anew)
+
+
 def render(**values: Any) -> dict[str, Any]:
-    text = run("helm", "template", "carillon", CHART, "--namespace", "push", "-f", "-", stdin=json.dumps(values))
-    return {f"{item['kind']}/{item['metadata']['name']}": item for item in yaml.safe_load_all(text) if item}
+    return render_once(json.dumps(values))
 
 
 def settings(**values: Any) -> dict[str, Any]:
@@ -129,7 +138,7 @@ class TemplateTests(unittest.TestCase):
     def test_existing_secrets_render_reproducibly(self) -> None:
         values = {"apps": {"ride": RIDE}, "keys": {"existingSecret": "k", "adminToken": {"existingSecret": "t"}}}
         objects = render(**values)
-        self.assertEqual(objects, render(**values))
+        self.assertEqual(objects, render_anew(json.dumps(values)))
         self.assertEqual([name for name in objects if "Secret" in name or "simulator" in name], [])
 
     def test_invalid_values_are_named(self) -> None:
