@@ -52,11 +52,9 @@ stage "Kubernetes"
 command -v containerd >/dev/null || need_packages containerd runc # Docker brings its own, which these would replace
 need_packages containernetworking-plugins iptables iproute2 catatonit openssl ca-certificates curl jq
 if [ "$*" != short ] && [ ! -x "$tools/bin/prometheus" ]; then
-    echo "Debian package to unpack into .build/kubernetes/tools: prometheus" # installing it would start a server
-    as_root apt-get update -qq
-    (cd "$tools" && apt-get download -qq prometheus)
-    dpkg-deb --fsys-tarfile "$tools"/prometheus_*.deb | tar -x -C "$tools/bin" --strip-components 3 ./usr/bin/prometheus
-    rm "$tools"/prometheus_*.deb
+    # Debian builds it without Kubernetes discovery.
+    echo "conda-forge package to install into .build/kubernetes/tools: prometheus"
+    micromamba install --yes --quiet --prefix "$tools" --override-channels --channel conda-forge prometheus=2.34.0
 fi
 rm -rf "$work"
 mkdir -p "$work"

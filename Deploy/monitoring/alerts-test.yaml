@@ -116,14 +116,14 @@ tests:
     input_series:
       - {series: 'up{job="carillon",instance="n1"}', values: "1x10 stale"}
       - {series: 'up{job="carillon",instance="n2"}', values: "1x2 stale"}
-      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="node-silent",about="n2"}', values: "_x3 1x7 stale"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="node-silent"}', values: "_x3 1x7 stale"}
     alert_rule_test:
       - {eval_time: 4m, alertname: CarillonNodeMissing}
       - eval_time: 6m
         alertname: CarillonNodeMissing
         exp_alerts:
-          - exp_labels: {job: carillon, about: n2, severity: critical}
-            exp_annotations: {summary: "n2 does not respond to the other nodes"}
+          - exp_labels: {job: carillon, severity: critical}
+            exp_annotations: {summary: "A node does not respond to its peers; carillon status names it"}
       - {eval_time: 10m, alertname: CarillonClusterGone}
       - eval_time: 12m
         alertname: CarillonClusterGone
@@ -133,17 +133,15 @@ tests:
   - name: one node of two is short of memory, then the cluster refuses new data
     interval: 1m
     input_series:
-      - {series: 'carillon_memory_used_bytes{job="carillon",instance="n1"}', values: "850x10"}
-      - {series: 'carillon_memory_limit_bytes{job="carillon",instance="n1"}', values: "1000x10"}
-      - {series: 'carillon_memory_used_bytes{job="carillon",instance="n2"}', values: "790x10"}
-      - {series: 'carillon_memory_limit_bytes{job="carillon",instance="n2"}', values: "1000x10"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="memory-short"}', values: "1x4 stale"}
+      - {series: 'carillon_trouble{job="carillon",instance="n2",reason="memory-flooded"}', values: "1x10"}
       - {series: 'carillon_trouble{job="carillon",instance="n1",reason="memory-full"}', values: "_x5 1x5"}
     alert_rule_test:
       - eval_time: 4m
         alertname: CarillonMemoryShort
         exp_alerts:
           - exp_labels: {job: carillon, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 uses 85% of its memory limit"}
+            exp_annotations: {summary: "n1 is close to its memory limit"}
       - {eval_time: 4m, alertname: CarillonMemoryFull}
       - eval_time: 7m
         alertname: CarillonMemoryFull
@@ -153,8 +151,8 @@ tests:
   - name: a token that all nodes report, a certificate that expires, and refused phones
     interval: 1m
     input_series:
-      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="token-ends",about="server"}', values: "1x20"}
-      - {series: 'carillon_trouble{job="carillon",instance="n2",reason="token-ends",about="server"}', values: "1x20"}
+      - {series: 'carillon_trouble{job="carillon",instance="n1",reason="token-ends"}', values: "1x20"}
+      - {series: 'carillon_trouble{job="carillon",instance="n2",reason="token-ends"}', values: "1x20"}
       - {series: 'carillon_trouble{job="carillon",instance="n1",reason="certificate-ends"}', values: "1x12 stale"}
       - {series: 'carillon_trouble{job="carillon",instance="n1",reason="certificate-expired"}', values: "_x13 1x7"}
       - {series: 'carillon_trouble{job="carillon",instance="n1",reason="phones-refused"}', values: "1x20"}
@@ -162,8 +160,8 @@ tests:
       - eval_time: 15m
         alertname: CarillonTokenExpires
         exp_alerts:
-          - exp_labels: {job: carillon, about: server, severity: warning}
-            exp_annotations: {summary: "The HTTP token server expires within a month, or has expired"}
+          - exp_labels: {job: carillon, severity: warning}
+            exp_annotations: {summary: "An HTTP token expires within a month, or has expired; carillon status names it"}
       - eval_time: 15m
         alertname: CarillonCertificateExpires
         exp_alerts:

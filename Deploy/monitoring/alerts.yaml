@@ -21,11 +21,11 @@ groups:
           summary: "{{ $labels.instance }} is down or cannot be scraped"
       - alert: CarillonNodeMissing
         # A pod that is pending or deleted is no target and has no `up`, so this asks its peers.
-        expr: count by (job, about) (carillon_trouble{reason="node-silent"} > 0)
+        expr: count by (job) (carillon_trouble{reason="node-silent"} > 0)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.about }} does not respond to the other nodes"
+          summary: "A node does not respond to its peers; carillon status names it"
       - alert: CarillonClusterGone
         expr: absent(up{job="carillon"})
         for: 1m
@@ -81,11 +81,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open"
       - alert: CarillonMemoryShort
-        expr: carillon_memory_used_bytes / (carillon_memory_limit_bytes > 0) >= 0.8
+        expr: count by (job, instance) (carillon_trouble{reason=~"memory-short|memory-full"} > 0)
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
+          summary: "{{ $labels.instance }} is close to its memory limit"
       - alert: CarillonMemoryFull
         expr: count by (job) (carillon_trouble{reason="memory-full"} > 0)
         for: 1m
@@ -99,11 +99,11 @@ groups:
         annotations:
           summary: "The phone listener is turning phones away"
       - alert: CarillonTokenExpires
-        expr: count by (job, about) (carillon_trouble{reason="token-ends"} > 0)
+        expr: count by (job) (carillon_trouble{reason="token-ends"} > 0)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The HTTP token {{ $labels.about }} expires within a month, or has expired"
+          summary: "An HTTP token expires within a month, or has expired; carillon status names it"
       - alert: CarillonCertificateExpires
         expr: count by (job) (carillon_trouble{reason=~"certificate-ends|certificate-expired"} > 0)
         for: 10m

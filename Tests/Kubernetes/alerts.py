@@ -30,8 +30,8 @@ def firing() -> set[str]:
     return {result["metric"]["alertname"] for result in query('ALERTS{alertstate="firing"}')}
 
 
-def wait_for_alert(name: str, labels: str = "") -> None:
-    wait_for(name, lambda: query(f'ALERTS{{alertname="{name}",alertstate="firing",{labels}}}'))
+def wait_for_alert(name: str) -> None:
+    wait_for(name, lambda: name in firing())
 
 
 @contextlib.contextmanager
@@ -92,7 +92,7 @@ def alerts() -> None:
     release.wait_until_healthy(3)
     with prometheus(release):
         step("a token expires tomorrow")
-        wait_for_alert("CarillonTokenExpires", 'about=~".*server"')
+        wait_for_alert("CarillonTokenExpires")
         assert not firing() & {"CarillonNodeMissing", "CarillonMemoryShort", "CarillonMemoryFull"}
         deliver(release.api(token=tokens["producer.server"]), "watched", *release.simulator)
 
@@ -106,6 +106,7 @@ def alerts() -> None:
         step("devices fill the memory")
         with refused("memory"):
             release.load_devices(range(600_000))
+        wait_for_alert("CarillonMemoryShort")
         wait_for_alert("CarillonMemoryFull")
         assert not any(container(pod)["restartCount"] for pod in release.pods())
 
@@ -114,7 +115,7 @@ def alerts() -> None:
         try:
             release.delete_pods(2)
             wait_for("its target to go", lambda: len(query("up")) == 2)
-            wait_for_alert("CarillonNodeMissing", f'about="{release.name}-2"')
+            wait_for_alert("CarillonNodeMissing")
             assert "CarillonClusterGone" not in firing()
             release.delete_pods()
             wait_for_alert("CarillonClusterGone")
