@@ -65,5 +65,10 @@ def backup_and_restore() -> None:
     in_restore_pod("carillon", "import", kept[-1], "--dry-run")
     in_restore_pod("carillon", "import", kept[-1])
     assert release.records() == records
+
+    step("a new installation finds the backups")
+    run("kubectl", "delete", "job", "restore", "--cascade=foreground")
     run("helm", "uninstall", release.name)
-    assert "deletionTimestamp" not in get("pvc", f"{release.name}-backups")["metadata"]
+    release.upgrade()
+    start_restore_pod(release)
+    assert in_restore_pod("ls").split() == kept
