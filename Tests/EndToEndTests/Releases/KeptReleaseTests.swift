@@ -24,7 +24,9 @@ extension EndToEnd {
         }
 
         /// With CARILLON_WRITE_GOLDEN=1 this also packs the data directory of a release that has none yet.
-        @Test(.timeLimit(.minutes(1)), arguments: ["0.2"]) func itsSessionGetsTheSameAnswers(release: String) throws {
+        @Test(.timeLimit(.minutes(1)), arguments: ["0.2", "0.3"]) func itsSessionGetsTheSameAnswers(release: String)
+            throws
+        {
             let trial = try Trial()
             defer { trial.end() }
             try SessionScript(path: Self.releases + release + "/session.txt").play(try RawProducer(trial))
@@ -35,7 +37,7 @@ extension EndToEnd {
             _ = try run("/bin/tar", ["-czf", archive] + options + ["n1"], trial)
         }
 
-        @Test(.timeLimit(.minutes(1)), arguments: [("0.2", "data"), ("0.2", "data-layout-4")])
+        @Test(.timeLimit(.minutes(1)), arguments: [("0.2", "data"), ("0.2", "data-layout-4"), ("0.3", "data")])
         func aNodeGoesOnFromItsDirectory(release: String, archive: String) throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }

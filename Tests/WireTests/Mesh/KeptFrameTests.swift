@@ -33,10 +33,11 @@ import Wire
         return (header, write)
     }
 
-    @Test func everyFrameOf02IsReadAndWrittenAsItWas() throws {
-        for (name, frame) in try frames(of: "0.2") {
+    @Test(arguments: [("0.2", 1), ("0.3", 2)] as [(String, UInt8)])
+    func everyReleasedFrameIsReadAndWrittenAsItWas(release: String, minor: UInt8) throws {
+        for (name, frame) in try frames(of: release) {
             let (header, write) = try read(frame, as: MeshHeader.minor)
-            #expect(header.release == ProgramVersion(0, 2, 0) && write(header) == frame, "\(name)")
+            #expect(header == MeshSamples.header(minor: minor) && write(header) == frame, "\(name)")
         }
     }
 
