@@ -91,6 +91,43 @@ import Testing
         client.close(into: &events)
     }
 
+    /// The default connection window of 64 KiB splits bodies. The rest of one must not wait behind newer requests.
+    @Test(.enabled(if: nghttpd != nil)) func bodiesFinishInOrderUnderTheDefaultWindow() throws {
+        let files = try Files()
+        defer { files.remove() }
+        let port = try Listener(host: "127.0.0.1", port: 0).port
+        let server = try ChildProcess(
+            program: try #require(Self.nghttpd),
+            arguments: [
+                "-m", "1000", "-d", files.directory, "-a", "127.0.0.1", "\(port)", files.key, files.certificate,
+            ],
+            output: files.output, errors: files.output)
+        defer { server.end() }
+        let client = try #require(try connect(port))
+        let (poller, template, total) = (Poller(), makeTemplate(), 10_000)
+        poller.add(client.descriptor, tag: 0)
+        var (events, sent, answered, overtaken): ([ClientEvent], Int, Int, Int) = ([], 0, 0, 0)
+        let deadline = Clock.bootMilliseconds() + 60_000
+        while answered < total, Clock.bootMilliseconds() < deadline, !client.isClosed {
+            while sent < total, client.canSubmit {
+                let body = [UInt8](repeating: 120, count: 700)
+                #expect(
+                    client.submit(ClientRequest(template: template, path: [47, 97], body: body), tag: UInt64(sent)))
+                sent += 1
+            }
+            client.flush(into: &events)
+            poller.change(client.descriptor, tag: 0, writable: client.wantsWrite)
+            poller.wait(milliseconds: 50) { client.ready(readable: $0.readable, writable: $0.writable, into: &events) }
+            for case .response(let response) in events {
+                overtaken = max(overtaken, answered - Int(response.tag))
+                answered += 1
+            }
+            events.removeAll()
+        }
+        #expect(answered == total && overtaken < 200, "\(answered) responses; one was overtaken by \(overtaken)")
+        client.close(into: &events)
+    }
+
     /// Tries until the server listens.
     private func connect(_ port: UInt16) throws -> ClientConnection? {
         let settings = TLSClientSettings(authorities: .bytes(try TestIdentity.pair.get().authority))

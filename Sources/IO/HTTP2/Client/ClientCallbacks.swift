@@ -33,6 +33,9 @@ func submitClientSettings(_ session: OpaquePointer, _ options: ClientOptions) {
         setting(NGHTTP2_SETTINGS_ENABLE_PUSH, 0),
         setting(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, options.streamWindow),
         setting(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, options.maxHeaderBytes),
+        // With this, nghttp2 sends bodies in the order of their requests. Its older scheduler puts a body that flow
+        // control has split behind all newer streams. Servers that do not know the setting ignore it (RFC 9113 6.5.2).
+        setting(NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1),
     ]
     nghttp2_submit_settings(session, FrameFlag.none, entries, entries.count)
     nghttp2_session_set_local_window_size(
