@@ -35,6 +35,23 @@ import Testing
         #expect(ready == 49)
     }
 
+    @Test func aMessageThatIsRefusedWith410IsNotRetried() {
+        var queue = queue(messages: 2)
+        #expect(answer(&queue, [410, 200, 200]).count == 2)
+        #expect(queue.counters.gone == 1 && queue.counters.sent == 1 && queue.counters.queued == 0)
+    }
+
+    @Test func messagesThatFailedTogetherAreRetriedAtDifferentTimes() throws {
+        var queue = queue(messages: 8)
+        for random: UInt8 in 0..<8 {
+            let entry = queue.take(now: 0)
+            _ = queue.finish(try #require(entry), status: 400, retryAfterSeconds: 0, now: 0, random: random)
+        }
+        var times: Set<Int64> = []
+        while let now = queue.nextAttempt, queue.take(now: now) != nil { times.insert(now) }
+        #expect(times.count == 8 && times.allSatisfy { (1_000...1_250).contains($0) })
+    }
+
     @Test func retryAfterPausesAllMessagesForAtMostTenMinutes() {
         var queue = queue(messages: 2)
         let times: [Int64] = answer(&queue, [429, 200], retryAfter: .max)

@@ -16,7 +16,9 @@ extension Figures {
             ) { $0.counters.failed },
             .counters(
                 "dropped", by: "reason", "Webhook messages that were lost.", metric: "carillon_webhook_dropped_total"
-            ) { [("queue_full", $0.counters.overflowed), ("expired", $0.counters.expired)] },
+            ) {
+                [("queue_full", $0.counters.overflowed), ("expired", $0.counters.expired), ("gone", $0.counters.gone)]
+            },
             .gauge(
                 "queued", "Webhook messages waiting or in flight.", metric: "carillon_webhook_queued"
             ) { $0.counters.queued },

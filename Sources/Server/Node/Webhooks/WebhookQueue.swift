@@ -7,6 +7,8 @@ struct WebhookCounters: Sendable {
     fileprivate(set) var failed: Int = 0
     fileprivate(set) var overflowed: Int = 0
     fileprivate(set) var expired: Int = 0
+    /// Messages that the receiver refused for good with 410.
+    fileprivate(set) var gone: Int = 0
     /// Messages that wait or are in flight.
     fileprivate(set) var queued: Int = 0
 }
@@ -17,18 +19,20 @@ struct WebhookQueue<Message> {
         let message: Message
         fileprivate let expiresAt: Int64
         fileprivate var dueAt: Int64
-        fileprivate var level: Int = 0
+        fileprivate var failures: Int = 0
     }
 
     /// The pause before an attempt, by the number of failures. The last one repeats.
     private let pauses: [Int64] = [0, 1_000, 5_000, 30_000, 120_000, 600_000]
+    /// Each pause is lengthened by one of these percentages, so that messages that failed together spread out.
+    private let jitters: [Int64] = [0, 3, 6, 9, 12, 15, 18, 21]
     /// After this many server or network errors in a row, the receiver gets one request a second.
     private let errorsMax: Int = 16
     private let retryAfterSecondsMax: Int = 600
 
     private let capacity: Int
     private let lifetime: Int64
-    /// One queue for each pause, so each is ordered by due time.
+    /// One queue for each pause and jitter, so each is ordered by due time.
     private var levels: [FIFO<Entry>]
     private var errorsInARow: Int = 0
     private var lastAttemptAt: Int64 = 0
@@ -38,7 +42,7 @@ struct WebhookQueue<Message> {
     init(capacity: Int, lifetimeMilliseconds: Int64) {
         self.capacity = capacity
         lifetime = lifetimeMilliseconds
-        levels = Array(repeating: FIFO(), count: pauses.count)
+        levels = Array(repeating: FIFO(), count: pauses.count * jitters.count)
     }
 
     /// When `take` will return an entry; nil if none waits.
@@ -70,7 +74,9 @@ struct WebhookQueue<Message> {
     }
 
     /// Records a response, or status 0 for none. Returns whether the message is delivered.
-    mutating func finish(_ entry: Entry, status: Int, retryAfterSeconds: Int, now: Int64) -> Bool {
+    mutating func finish(
+        _ entry: Entry, status: Int, retryAfterSeconds: Int, now: Int64, random: UInt8 = 0
+    ) -> Bool {
         errorsInARow = status == 0 || status == 429 || status >= 500 ? errorsInARow + 1 : 0
         if (200..<300).contains(status) {
             counters.sent += 1
@@ -78,11 +84,17 @@ struct WebhookQueue<Message> {
             return true
         }
         counters.failed += 1
+        guard status != 410 else {
+            counters.gone += 1
+            counters.queued -= 1
+            return false
+        }
         pausedUntil = max(pausedUntil, now + Int64(min(max(retryAfterSeconds, 0), retryAfterSecondsMax)) * 1_000)
         var retry: Entry = entry
-        retry.level = min(entry.level + 1, pauses.count - 1)
-        retry.dueAt = now + pauses[retry.level]
-        levels[retry.level].append(retry)
+        retry.failures = min(entry.failures + 1, pauses.count - 1)
+        let jitter: Int = Int(random) % jitters.count
+        retry.dueAt = now + pauses[retry.failures] * (100 + jitters[jitter]) / 100
+        levels[retry.failures * jitters.count + jitter].append(retry)
         return false
     }
 

@@ -81,7 +81,9 @@ final class WebhookSender: Sendable {
             for (entry, result) in posts.wait(milliseconds: wakeAt - now, wakeup: thread.wakeup) {
                 let time: Int64 = Clock.bootMilliseconds()
                 let isSent: Bool = queue.withLock {
-                    $0.finish(entry, status: result.status, retryAfterSeconds: result.retryAfterSeconds, now: time)
+                    $0.finish(
+                        entry, status: result.status, retryAfterSeconds: result.retryAfterSeconds, now: time,
+                        random: .random(in: .min ... .max))
                 }
                 if !isSent { lastError = result.summary }
             }
