@@ -65,4 +65,12 @@ import Testing
         #expect(first.events == second.events)
         #expect(Simulation.run(seed: 8, options: options(nodes: 3)).traceHash != first.traceHash)
     }
+
+    /// In both runs an owner loses a shard with an event that it has not committed, and the producer sends it again.
+    @Test(arguments: [(1_200_238, 3, NemesisPlan.links), (36_732_550, 5, .none)] as [(UInt64, Int, NemesisPlan)])
+    func aRetriedEventHasOneFinalOutcome(seed: UInt64, nodes: Int, plan: NemesisPlan) {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (nodes, plan)
+        #expect(Simulation.run(seed: seed, options: options).violations.isEmpty)
+    }
 }

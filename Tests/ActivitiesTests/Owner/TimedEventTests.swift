@@ -1,10 +1,11 @@
-import Activities
 import Codes
 import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing
 import Wire
+
+@testable import Activities
 
 /// Events that are not to be sent before a time, and the state that stands until then.
 @Suite struct TimedEventTests {
@@ -144,5 +145,15 @@ import Wire
         for _ in 0..<3 { offers += driver.wait(milliseconds: 1_000).offers }
         #expect(offers.map(\.item.eventName) == ["e"], "nobody follows the next one yet")
         #expect(offers.map(\.destinations) == [[CoreDriver.token("t1")]])
+    }
+
+    /// `unknown` would send no webhook.
+    @Test(arguments: [1_000, 90_000] as [Int64]) func anUnsentEventStillExpiresAfterARestart(pause: Int64) {
+        var driver = CoreDriver()
+        driver.publishDurably(CoreDriver.event("a", expiresAt: CoreDriver.start + 60_000))
+        driver.restart(afterMilliseconds: pause)
+        driver.commit()
+        for _ in 0..<70 { driver.wait(milliseconds: 1_000) }
+        #expect(driver.core.keys.names[CoreDriver.activity()]?.recent.outcome(ofSequence: 1) == .expired)
     }
 }

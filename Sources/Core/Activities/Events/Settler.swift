@@ -124,8 +124,9 @@ final class Settler {
         if sending.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
             let told = context.mutant == .receiptUntrue && sending !== name.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(name.receipt(for: sending, told))
-            // Until such an outcome is committed, the next owner could send the event after all.
-            if outcome.deniesArrival, sending.origin != nil {
+            // Until such an outcome is committed, the next owner could send the event after all. An event that is not
+            // committed itself may yet be refused, and its retry then gets an outcome of its own.
+            if sending.origin != nil, outcome.deniesArrival || !buffer.isCommitted(sending.firstBatch, in: name.shard) {
                 buffer.afterWrites(of: name, receipt)
             } else {
                 outbox.emit(receipt)

@@ -50,6 +50,8 @@ final class WriteBuffer {
         afterWrites(shard, .reply(origin: origin, reply))
     }
 
+    func isCommitted(_ batch: UInt64, in shard: UInt16) -> Bool { batch <= shards[shard].committed }
+
     func raiseBatchNumber(to least: UInt64) { openBatch.raiseNumber(to: least) }
 
     /// The effects that wait for a commit of the shard.

@@ -96,8 +96,9 @@ final class Sending {
     var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
     /// Whether followers that it has not reached lose something if another owner has to finish it.
     var isFragile: Bool { !isStart && (record.layout.hasAlert || keepsPlace) }
-    /// Whether it leaves only after an intent is stored, so that a record without one was never sent.
-    var needsIntent: Bool { isStart || record.layout.hasAlert }
+    /// Whether it leaves only after an intent is stored, so that a record without one was never sent. That lets a
+    /// later owner tell whether an event has expired unsent.
+    var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }
     var isReleased: Bool { release != nil }
     var isDeferred: Bool { !deferral.isEmpty }
     /// Whether it has yet to be handed to the lane of a follower that counts.
