@@ -4,7 +4,7 @@
 #     Deploy/package.sh [deb | chart]
 #
 # The .deb is for this machine's distribution and architecture. CARILLON_BINARY names a release build to package;
-# otherwise one is made. DEBFULLNAME and DEBEMAIL set the maintainer.
+# otherwise one is made. DEBFULLNAME and DEBEMAIL set the maintainer, whose default address is a placeholder.
 source "$(dirname "${BASH_SOURCE[0]}")/install.sh"
 
 if [[ $# -gt 1 || ! ${1:-deb} =~ ^(deb|chart)$ ]]; then
@@ -20,6 +20,27 @@ mkdir -p "$output"
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 
+maintainer="${DEBFULLNAME:-Carillon maintainers} <${DEBEMAIL:-maintainers@carillon.example}>"
+
+write_notices() { # DIRECTORY: the two files that Debian's policy requires
+    cat >"$1/copyright" <<EOF
+Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
+Upstream-Name: carillon
+
+Files: *
+Copyright: The Carillon authors
+License: Apache-2.0
+ The full text is in /usr/share/common-licenses/Apache-2.0.
+EOF
+    gzip -9n >"$1/changelog.gz" <<EOF
+carillon ($version) unstable; urgency=medium
+
+  * See CHANGELOG.md in this directory.
+
+ -- $maintainer  $(date -Ru -d "@$SOURCE_DATE_EPOCH")
+EOF
+}
+
 install_files() {
     local share="$tree/usr/share"
     install -D "$carillon" "$tree/usr/bin/carillon"
@@ -31,22 +52,21 @@ install_files() {
     "$carillon" completion zsh >"$share/zsh/vendor-completions/_carillon"
     "$carillon" completion fish >"$share/fish/vendor_completions.d/carillon.fish"
     cp -r --parents --no-preserve=mode README.md CHANGELOG.md cluster.toml Docs Deploy/monitoring "$share/doc/carillon"
-    install -m 644 LICENSE "$share/doc/carillon/copyright"
+    write_notices "$share/doc/carillon"
     install -D -t "$tree/DEBIAN" Deploy/debian/{postinst,prerm,postrm}
     echo /etc/default/carillon >"$tree/DEBIAN/conffiles"
     (cd "$tree" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
 }
 
 write_control() {
-    local version libraries
-    version=$("$carillon" --version | awk '{ print $2 }')
+    local libraries
     touch "$work/debian/control" # dpkg-shlibdeps requires one
     libraries=$(cd "$work" && dpkg-shlibdeps -O "$tree/usr/bin/carillon")
     cat >"$tree/DEBIAN/control" <<EOF
 Package: carillon
 Version: $version
 Architecture: $(dpkg --print-architecture)
-Maintainer: ${DEBFULLNAME:-Carillon maintainers}${DEBEMAIL:+ <$DEBEMAIL>}
+Maintainer: $maintainer
 Installed-Size: $(du -sk --apparent-size "$tree/usr" | cut -f 1)
 Depends: ${libraries#shlibs:Depends=}, ca-certificates, passwd
 Recommends: curl
@@ -72,6 +92,7 @@ if [ "${1:-deb}" = deb ]; then
         echo "$carillon needs the Swift toolchain at run time. Package the binary that Deploy/build.sh builds." >&2
         exit 65
     fi
+    version=$("$carillon" --version | awk '{ print $2 }')
     install_files
     write_control
     rm -f "$output"/carillon_*.deb
