@@ -114,6 +114,11 @@ class OneNodeTests(unittest.TestCase):
             for wrong in (sign("other", algorithm).rsplit(".", 1)[1], signature[:20], ""):
                 self.expect(401, f"{signed}.{wrong}")
 
+    def test_eddsa_may_be_named_by_its_curve(self) -> None:
+        header = jwt.utils.base64url_encode(b'{"alg":"Ed25519"}').decode()
+        signed = f"{header}.{sign('curve').split('.')[1]}"
+        self.expect(200, f"{signed}.{jwt.utils.base64url_encode(KEYS['EdDSA'].sign(signed.encode())).decode()}")
+
     def test_invalid_jwts_are_refused_with_the_reason(self) -> None:
         now = time.time()
         for reason, token in [

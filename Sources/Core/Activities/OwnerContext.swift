@@ -18,6 +18,7 @@ final class OwnerContext {
     var lanesAreFull = false
     /// Whether every member understands the rows and messages that were added after 0.2. None is written before that.
     var isClusterUpgraded: Bool = true
+    var memoryRoom: MemoryRoom = .unlimited
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// `settings.mutant`, which is read on the way of every event.

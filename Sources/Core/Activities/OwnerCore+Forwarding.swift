@@ -22,6 +22,10 @@ extension OwnerCore {
         get { context.isClusterUpgraded }
         set { context.isClusterUpgraded = newValue }
     }
+    package var memoryRoom: MemoryRoom {
+        get { context.memoryRoom }
+        set { context.memoryRoom = newValue }
+    }
     package var lanesAreFull: Bool {
         get { context.lanesAreFull }
         set { context.lanesAreFull = newValue }

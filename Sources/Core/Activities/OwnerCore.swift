@@ -166,9 +166,9 @@ package final class OwnerCore {
     /// When a turn is due even if nothing happens, in milliseconds since boot.
     package var nextDeadline: Int64? {
         if registrar.devices.hasWork || registrar.signOuts.hasWork { return now.bootMilliseconds }
-        guard !registry.hasMoreToFree, !tokens.active.hasMoreToFree, !handoff.hasRecalled else {
-            return now.bootMilliseconds + 1
-        }
+        guard !registry.hasMoreToFree, !tokens.active.hasMoreToFree, !handoff.hasRecalled,
+            !starts.reconciler.isBehindRegistry
+        else { return now.bootMilliseconds + 1 }
         let next = min(
             dispatcher.mayRelease ? scheduler.admission.nextDeadline ?? .max : .max, retention.remainsDeadline ?? .max,
             dispatcher.mayRelease ? min(retention.idleEnds.deadline(now: now), starts.eventFallbacks.deadline) : .max,

@@ -1,6 +1,8 @@
 package import Activities
 package import Codes
+import Coordination
 package import Delivery
+import Replication
 package import Wire
 
 /// The core of a node: it joins membership, consensus, placement, replication and the keys that the node owns. It is
@@ -26,6 +28,7 @@ package final class NodeCore {
     package let description: NodeDescription
     /// The part that serves the shards this node owns.
     package let owner: OwnerCore
+    package private(set) var memory: MemoryWatch = MemoryWatch()
     let log: ClusterLog
     private let outbox: Outbox
     private let seed: UInt64
@@ -108,8 +111,26 @@ package final class NodeCore {
     /// Takes one input.
     package func handle(_ input: NodeInput, now: Moment) {
         guard case .running(let run) = lifecycle else { return }
+        switch input {
+        case .control(_, let header), .replication(_, let header): hearRoom(in: header, now: now)
+        default: break
+        }
         run.inputs.handle(input, now: now)
         if run.directory.isOver { lifecycle = .ended(run) }
+    }
+
+    /// Takes a measurement of the process's memory, in bytes. Call it several times a second.
+    package func noteMemory(used: Int, limit: Int, now: Moment) {
+        let load = MemoryLoad(used: used, failoverReserve: run?.shards.failoverBytes ?? 0, limit: limit)
+        memory.measure(load, now: now.bootMilliseconds)
+        owner.memoryRoom = memory.room
+    }
+
+    private func hearRoom(in header: MeshHeader, now: Moment) {
+        guard header.cluster == log.charter?.cluster, log.state.members[header.sender]?.isRemoved == false,
+            memory.hear(header.roomMebibytes, from: header.sender, now: now.bootMilliseconds)
+        else { return }
+        owner.memoryRoom = memory.room
     }
 
     /// Ends a turn: advances everything that waits for time, releases what is due, sends the copies that are due
@@ -155,6 +176,11 @@ package final class NodeCore {
     /// Where to send a request about a shard.
     package func route(shard: UInt16, now: Moment) -> Routing {
         run?.router.routeRequest(shard: shard, now: now) ?? RequestRouter.beforeJoining
+    }
+
+    /// Where to ask for a page of an export. Unlike other requests it needs no working disks.
+    package func routeExport(at cursor: ExportCursor, now: Moment) -> Routing {
+        run?.router.routeExport(at: cursor, now: now) ?? RequestRouter.beforeJoining
     }
 
     /// Where to send a request about the tokens of devices: to the registry's owner.

@@ -12,8 +12,8 @@ extension Gateway {
         let way = core.routeCoordinator()
         // An older coordinator would ignore the ID and create a second channel.
         if case .node = way, !core.isClusterUpgraded {
-            let detail = "Adopting a channel needs every node to be upgraded; finish the rolling upgrade"
-            let nack = Nack(.overloaded, sequence: channel.sequence, detail: detail)
+            let detail = "Adopting a channel needs every node to be upgraded"
+            let nack = Nack(.upgradeIncomplete, sequence: channel.sequence, detail: detail)
             return finish(pending(channel.sequence, .channel(channel), call), .nack(nack))
         }
         let id = Array(channel.channelID.utf8)

@@ -170,10 +170,14 @@ extension Gateway {
     }
 
     private mutating func take(_ request: ProducerMessage, from session: Session, _ core: NodeCore, now: Moment) {
-        guard let role = session.role, role.has(request.right) else {
+        guard let role = session.role,
+            role.has(request.right) || settings.access.isReadersExport(request, user: session.user, role: role)
+        else {
             effects.append(.command(AuditedCommand(request, of: session), refusal: Code.notAllowed.slug))
             let detail =
-                "\(session.user) has the role \(session.role?.rawValue ?? ""), which does not allow this request"
+                request.isExport && session.role == .reader
+                ? "\(session.user) may not export: set `export = true` in [reader.\(session.user)]"
+                : "\(session.user) has the role \(session.role?.rawValue ?? ""), which does not allow this request"
             return answer(
                 .nack(Nack(.notAllowed, sequence: request.sequence, detail: detail, field: "role")),
                 to: session.connection)

@@ -50,8 +50,8 @@ extension Gateway {
         let subject: String =
             publish.lifecycle.isEmpty
             ? "A start with topics, several recipients or localized alerts" : "An event with lifecycle fields"
-        let detail: String = "\(subject) needs every node to be newer than 0.2. Finish the upgrade"
-        return Nack(.overloaded, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
+        let detail: String = "\(subject) needs every node to be newer than 0.2"
+        return Nack(.upgradeIncomplete, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
     }
 }
 

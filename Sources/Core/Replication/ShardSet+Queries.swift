@@ -91,6 +91,27 @@ extension ShardSet {
     /// The approximate memory used by the rows of all shards, in bytes.
     package var byteCount: Int { shards.reduce(0) { $0 + $1.table.byteCount } }
 
+    /// An estimate of the memory that it would take to serve the shards of the peer with most rows here, and to load
+    /// or copy the registry, which every node has ready to serve.
+    package var failoverBytes: Int {
+        var bytes: [(owner: NodeID, count: Int)] = []
+        for held in shards.dropLast() where !held.table.rows.isEmpty {
+            guard let owner = held.entry.owner, owner != me else { continue }
+            let count: Int = held.table.byteCount + held.table.rows.count * Self.servedRowBytes
+            if let known = bytes.firstIndex(where: { $0.owner == owner }) {
+                bytes[known].count += count
+            } else {
+                bytes.append((owner, count))
+            }
+        }
+        return (bytes.map(\.count).max() ?? 0) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
+    }
+
+    /// What an owner keeps for a row besides its bytes.
+    private static var servedRowBytes: Int { 400 }
+    /// What a row takes in addition while its shard is loaded at a start, or copied to another node.
+    private static var loadedRowBytes: Int { 64 }
+
     /// Shards that are placed here and not served yet.
     package var closedCount: Int {
         led.count { $0.stage != nil && $0.stage != .active }

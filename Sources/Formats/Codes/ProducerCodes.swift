@@ -140,12 +140,22 @@ extension Code {
         "CRL-P135", "channel-other-environment", "The app's channels do not exist in the device's APNs environment.",
         "Start the activity with a push token on this device, and register the token with its `environment`.")
 
+    /// A node of the cluster has no memory for more data.
+    public static let memoryLimit: Code = Code(
+        "CRL-P136", "memory-limit", "The cluster is short of memory and accepts no new devices, tokens or keys.",
+        "Retry later, or give the nodes more memory.", retryable: true, exit: .temporary)
+
+    /// The request needs a feature that an older member lacks.
+    public static let upgradeIncomplete: Code = Code(
+        "CRL-P137", "upgrade-incomplete", "The request needs every node to be upgraded.",
+        "Finish the rolling upgrade, then send the request again.", retryable: true, exit: .temporary)
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
         superseded, ended, unknownKey, unknownCommand, badField, draining, notStored, channelFailed,
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
-        inputPushChannelUnknown, channelOtherEnvironment,
+        inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete,
     ]
 }

@@ -381,6 +381,18 @@ extension Code {
     public static let limitNear = trouble(
         181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
         "Raise the setting in [limits] before the limit is reached.", isWarning: true)
+    /// Updates, ends and replacement tokens go on.
+    public static let memoryFull: Code = trouble(
+        187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",
+        "Give the nodes more memory, one at a time, or remove devices and activities.")
+    /// Nothing is refused yet.
+    public static let memoryShort: Code = trouble(
+        188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
+        "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
+    /// Only a warning, because anyone who can reach the listener can cause it.
+    public static let phonesRefused: Code = trouble(
+        189, "phones-refused", "The phone listener has turned phones away in the last minute.",
+        "Raise the limit that the text names, or spread the phones over more nodes.", isWarning: true)
     /// Nodes whose clocks are all equally wrong cannot notice that by comparing them.
     public static let clockUnlikeAPNs = trouble(
         182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
@@ -463,6 +475,7 @@ extension Code {
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,
         tokenEnds, diskSlow, rowsSpoilt, clusterRefounded, dataGivenUp, restoredStart, fileRefused,
+        memoryFull, memoryShort, phonesRefused,
         limitReached, limitNear, clockUnlikeAPNs, stampsAhead, memoryFlooded, tlsUnusable,
         certificateExpired, certificateEnds,
         restartNeeded, configurationsDiffer, configurationsChange, troubleUnknown, warningUnknown,

@@ -48,8 +48,8 @@ extension Code {
         "Check the claims that your backend signs (Docs/Protocol/Phones.md).", exit: .permission)
     /// A device has reached a limit of the phone listener.
     public static let phoneLimit: Code = Code(
-        "CRL-W122", "phone-limit", "The device has reached one of its limits.", "Retry after the time in Retry-After.",
-        retryable: true, exit: .temporary)
+        "CRL-W122", "phone-limit", "The device or its user has reached a limit.",
+        "Retry after the time in Retry-After.", retryable: true, exit: .temporary)
     /// A file in `phone_keys` that cannot verify JWTs.
     public static let phoneKeyUnusable: Code = Code(
         "CRL-W123", "phone-key-unusable", "A key file in phone_keys cannot be used.",

@@ -51,6 +51,8 @@ public enum ProducerProtocol {
     public static let unansweredRequestsMax = 256
     /// Largest sequence number, 2^53 - 1, so that every JSON library can carry it.
     public static let sequenceMax: Int64 = 9_007_199_254_740_991
+    /// The retry time of a refusal that lasts until data expires or an operator adds capacity.
+    package static let capacityRetryMilliseconds: Int64 = 30_000
     /// The caller of all requests from the phone listener. No section of the configuration can have this name.
     package static let phoneCaller: String = "@phones"
 }

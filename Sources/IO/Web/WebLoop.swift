@@ -36,6 +36,8 @@ actor WebLoop {
     nonisolated let stage: Lock<Stage> = Lock(.serving)
     /// Signalled when the stage is `finishing` and no request is left.
     nonisolated let finished: Wakeup = Wakeup()
+    /// Those of the listener for the API or for phones.
+    nonisolated let counts: Lock<ListenerCounts>?
     nonisolated let apiPort: UInt16?
     nonisolated let probePort: UInt16?
     nonisolated let phoneCertificate: Lock<WebService.CertificateState> = Lock((nil, nil))
@@ -77,12 +79,14 @@ actor WebLoop {
             let site: any HTTPHandler =
                 phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
             let listener = try place.listen()
-            apiServer = try HTTPServer(
+            let server = try HTTPServer(
                 listener, settings.limits, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
                 handler: site)
+            counts = server.counts
+            apiServer = server
             (api, apiPort) = (site as? APISite, listener.port)
         } else {
-            (api, apiServer, apiPort) = (nil, nil, nil)
+            (api, apiServer, apiPort, counts) = (nil, nil, nil, nil)
         }
         if let place = settings.probes {
             let site = ProbeSite(node)

@@ -31,6 +31,10 @@ public final class WebService: Sendable {
     package var phoneAnswers: Mailbox<DoorAnswer>? { phoneLoop?.answers }
     package var phoneCertificate: CertificateState? { phoneLoop?.phoneCertificate.withLock { $0 } }
 
+    /// Nil if the node does not have that listener.
+    package var apiCounts: ListenerCounts? { loop.counts?.withLock { $0 } }
+    package var phoneCounts: ListenerCounts? { phoneLoop?.counts?.withLock { $0 } }
+
     /// Replaces the keys that verify the JWTs of phones.
     package func use(_ keys: PhoneKeys) { phoneKeys.withLock { $0 = keys } }
 

@@ -43,6 +43,8 @@ public struct WebSettings: Sendable {
         guard let phones else { return nil }
         var own = WebSettings()
         (own.api, own.identityFiles, own.limits, own.tokens) = (phones.place, phones.identityFiles, limits, [])
+        // A phone seldom sends another request.
+        own.limits.protectsIdle = false
         return own
     }
 }

@@ -65,6 +65,7 @@ actor CoreLoop {
     /// Keeps the callers' sessions, checks their requests and routes them to the owner.
     var gateway: Gateway
     var readiness: Readiness
+    var memory: MemoryMeter = MemoryMeter()
 
     let poll: LoopPoll
     let producers: ProducerListener

@@ -17,6 +17,7 @@ extension CoreLoop {
         wait()
         let now = Moment.now()
         gateway.noteTime(now)
+        memory.measure(for: core, now: now)
 
         if poll.controlWaits { takeControl(now: now) }  // others' pings, votes and leases come first
         if ingest(now: now) { takeControl(now: Moment.now()) }  // Ingest and Route: the gateway gets messages

@@ -307,7 +307,7 @@ public struct ClusterHealth: Sendable {
                 add(Trouble(.copiesMissing, about: stop.node, text))
             case .votes(let voters) where voters > 1:
                 add(Trouble(.votersMissing, about: stop.node, "without \(stop.node), no coordinator could be elected"))
-            case .votes, .unknown: break
+            case .votes, .muteVoters, .unknown: break
             }
         }
     }

@@ -9,6 +9,8 @@ public struct SafeStops: Sendable {
         case copies(Int64)
         /// No coordinator could be elected; the value is the number of voters.
         case votes(Int)
+        /// No coordinator could be elected, because these voters are running but cannot vote.
+        case muteVoters([String])
         /// There is no coordinator, some shards are not served, or the node is the only one.
         case unknown
 
@@ -17,6 +19,8 @@ public struct SafeStops: Sendable {
             switch self {
             case .copies(let shards): "\(shards) shards would have too few replicas"
             case .votes: "no coordinator could be elected"
+            case .muteVoters(let nodes):
+                "the health conditions of \(nodes.joined(separator: ", ")) must clear before the next election"
             case .unknown: "the remaining nodes might not serve all shards"
             }
         }
@@ -50,7 +54,11 @@ public struct SafeStops: Sendable {
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
             if shards > 0 { return .copies(shards) }
             let left = voters.count { !nodes.contains($0) && able.contains($0) }
-            if left < voters.count / 2 + 1 { return .votes(voters.count) }
+            let running = voters.count { !nodes.contains($0) && names.contains($0) }
+            if running < voters.count / 2 + 1 { return .votes(voters.count) }
+            if left < voters.count / 2 + 1 {
+                return .muteVoters(voters.filter { names.contains($0) && !able.contains($0) })
+            }
             return owned < total ? .unknown : nil
         }
         for name in names {

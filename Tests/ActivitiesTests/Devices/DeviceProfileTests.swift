@@ -149,7 +149,7 @@ import Wire
     @Test mutating func noNewKindOfRowIsWrittenDuringARollingUpgrade() {
         send(.updating([DeviceUpdate("u/d", token: "s")]))
         owner.core.isClusterUpgraded = false
-        #expect(send(.signingOut("u/d", ends: true)).refusals == ["overloaded"])
+        #expect(send(.signingOut("u/d", ends: true)).refusals == ["upgrade-incomplete"])
         let move = DeviceTokenInput(
             origin: 1, name: DeviceName("v/d"), destination: CoreDriver.startToken("s"), attributesType: [1])
         #expect(Set(send(.registerDevice(move)).writes.map(\.kind)) == [StoredKind.deviceToken.rawValue])

@@ -15,7 +15,12 @@ import Wire
             if count == 1 { (profile.cards, profile.cardsReportedAt) = ([ReportedCard(activity: [97])], 5) }
             let row = profile.row(of: DeviceName(app: 0, user: [117], device: [100]), app: "shop")
             #expect(DeviceProfile.decode(row) == profile)
-            let candidate = DeviceProfile.candidate(inRow: row.bytes)
+            let table = DeviceTable()
+            table.put(profile: row, profile, app: 0)
+            let name = DeviceName(app: 0, user: [117], device: [100])
+            let candidate = table.candidate(name, attributesType: []) ?? StartCandidate()
+            profile.topics = []
+            #expect(table.profileWithoutTopics(of: name) == profile)
             #expect(candidate.activitiesEnabled == enabled)
             #expect(candidate.frequentUpdates == frequent)
         }

@@ -59,7 +59,7 @@ import Testing
     @Test func noEnvironmentIsStoredDuringAnUpgrade() {
         var driver: CoreDriver = makeDriver()
         driver.core.isClusterUpgraded = false
-        #expect(register(.sandbox, &driver).refusals == ["overloaded"])
+        #expect(register(.sandbox, &driver).refusals == ["upgrade-incomplete"])
         #expect(register(.production, &driver).offers.count == 1)
         #expect(driver.core.tokens.environment(of: CoreDriver.token("t")) == nil)
     }

@@ -105,6 +105,6 @@ import Wire
         #expect(record.lifecycle == nil)
         var event: PublishInput = Stadium.event("v")
         event.lifecycle.staleAfterSeconds = 5
-        #expect(stadium.publish(event) == ["overloaded"])
+        #expect(stadium.publish(event) == ["upgrade-incomplete"])
     }
 }

@@ -1,3 +1,4 @@
+import CLinux
 import CarillonClient
 import Codes
 import LiveActivity
@@ -33,6 +34,9 @@ extension EndToEnd {
             try cluster.startNodes()
             #expect(try isHealthy(cluster))
             #expect(try run(cluster, ["status", "--may-stop", "n2"]).status == .success)
+            // A pod has its node's key, but no admin's.
+            let adminKey = cluster.directory + "/data/keys/admin/ops.key_secret"
+            try #require(rename(adminKey, adminKey + "-away") == 0)
             let refused = try run(cluster, ["cluster", "recover", "--name", "n1", "--accept-loss"])
             #expect(refused.status == .temporary && refused.errors.contains("cluster-lives"), "\(refused.errors)")
 
@@ -42,6 +46,7 @@ extension EndToEnd {
             #expect(plan.status == .usage && plan.output.contains("4097 shards"), "\(plan.output)\(plan.errors)")
             let done = try run(cluster, ["cluster", "recover", "--name", "n1", "--accept-loss"])
             #expect(done.status == .success && done.errors.contains("shard recover --all"), "\(done.errors)")
+            try #require(rename(adminKey + "-away", adminKey) == 0)
             try cluster.startNodes(["n1", "n2", "n3"])
             // The command comes before the coordinator knows what is stuck, and has to wait for that.
             let recovered = try run(

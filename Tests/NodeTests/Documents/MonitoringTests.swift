@@ -24,6 +24,7 @@ import Testing
         let page = NodeMetrics.text(
             [
                 "apps": [["app": "a"]], "cluster": ["troubles": [["code": "CRL-T100"]]],
+                "listeners": [["name": "phones", "responses": ["200": 1]]],
                 "stages": ["settle": ["starts_by_type": [["app": "a", "type": "Ride"]]]],
             ], withNames: false)
         for path in ["alerts.yaml", "alerts-test.yaml", "dashboard.json"] {

@@ -22,6 +22,7 @@ import Wire
 
     private static let files: [(String, [String])] = [
         ("\u{FEFF}{'device':'a'}\r\n\r\n  \r\n{'device':7}", ["1 a", "4 7"]),
+        ("{'device':'a'}\n\0\0\0", ["1 a", "2 !"]),
         ("{'device':'a'}\r{'device':'}\\\\'}\r", ["1 a", "2 }\\"]),
         ("[\n {'device':'a'}, null,\n\n {\n  'device':'b'\n }\n]\n", ["1 a", "2 !", "3 b"]),
         (
@@ -36,7 +37,7 @@ import Wire
     }
 
     @Test func anOverlongLineIsRefusedAlone() {
-        let text = "{\"device\":\"\(String(repeating: "x", count: 300_000))\"}\n{\"device\":\"b\"}"
+        let text = "{\"device\":\"\(String(repeating: "x", count: 400_000))\"}\n{\"device\":\"b\"}"
         #expect(read(text, chunk: 65_536) == ["1 !", "2 b"])
     }
 

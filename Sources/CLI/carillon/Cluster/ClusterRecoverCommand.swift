@@ -2,6 +2,7 @@ internal import CarillonClient
 internal import Codes
 internal import Configuration
 internal import LiveActivity
+internal import Messaging
 internal import Node
 internal import Overview
 internal import Terminal
@@ -80,6 +81,8 @@ enum ClusterRecoverCommand {
     private static func expectSilence(_ program: Program, _ settings: Settings, stopped: [String]) throws(Fault) {
         var reach = Reach()
         reach.timeoutMilliseconds = 1500
+        // A node that rejects a key is running too, so no admin's key is needed.
+        reach.spareCertificate = try Certificate.generate(name: "recover", role: .admin)
         var entries: [RecoveryRoll.Entry] = []
         let known = settings.nodes.filter { program.hasKey($0, settings) }
         for node in settings.nodes {
@@ -112,9 +115,7 @@ enum ClusterRecoverCommand {
                 program.console.say(
                     Printable.text("Cannot check \(answer.name): the handshake failed. Make sure that it is stopped."))
             case .failure(let fault) where fault.code != .noAnswer:
-                throw Fault(
-                    .clusterLives, "\(answer.name) is still running and rejected the status request: \(fault.code.slug)"
-                )
+                throw Fault(.clusterLives, "\(answer.name) is still running")
             case .failure: break
             }
         }

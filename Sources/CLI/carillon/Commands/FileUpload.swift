@@ -13,7 +13,12 @@ struct FileUpload: Sendable {
 
     func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let console = program.console
-        let result = try program.ask(invocation) { client throws(Refusal) in try await send(client, console) }
+        let (result, failure) = try program.ask(invocation) { client throws(Refusal) in try await send(client, console)
+        }
+        if let failure {
+            Self.show(result, console)
+            throw Fault(failure.code, failure.detail, at: path == "-" ? "standard input" : path)
+        }
         guard result.accepted + result.refused > 0 else {
             throw Fault(.inputUnreadable, "the input is empty; expected one JSON object per line", at: path)
         }
@@ -27,14 +32,16 @@ struct FileUpload: Sendable {
             Table([.number("ACCEPTED"), .number("CREATED"), .number("REFUSED")]).with([cells]), json: result.json)
     }
 
-    private func send(_ client: CarillonProducer, _ console: Console) async throws(Refusal) -> BulkResult {
+    /// Returns the result, and why the file must be loaded again.
+    private func send(_ client: CarillonProducer, _ console: Console) async throws(Refusal) -> (BulkResult, Fault?) {
         let reader: ChunkReader
         do { reader = try ChunkReader(path) } catch { throw Refusal(error) }
         var (splitter, total, isLast) = (RecordSplitter(), BulkResult(), false)
+        var shortage: Fault?
         var progress = ProgressLine(
             "Registered", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
         defer { Descriptor.writeAll(2, progress.finish() ?? "") }
-        while !isLast {
+        while !isLast, splitter.unread == nil {
             var chunk: ArraySlice<UInt8>
             do { chunk = try reader.next()[...] } catch { throw Refusal(error) }
             isLast = chunk.isEmpty
@@ -47,6 +54,10 @@ struct FileUpload: Sendable {
                 }
                 total.add(result, numbers: batch.numbers)
                 for error in result.errors where batch.numbers.indices.contains(error.line - 1) {
+                    guard error.fault.code != .memoryLimit else {
+                        shortage = error.fault
+                        continue
+                    }
                     let place = "\(splitter.isArray ? "item" : "line") \(batch.numbers[error.line - 1])"
                     console.say((progress.finish() ?? "") + Printable.text("\(place): \(error.fault.detail)"))
                 }
@@ -54,6 +65,6 @@ struct FileUpload: Sendable {
                     2, progress.update(done: total.accepted, total: nil, at: Clock.bootMilliseconds()) ?? "")
             }
         }
-        return total
+        return (total, splitter.unread?.fault ?? shortage)
     }
 }

@@ -13,6 +13,8 @@ struct Reach {
     var endpoint: String?
     /// Whose certificate; nil: the first admin's, or the first producer's.
     var user: String?
+    /// Used if the keys directory has no certificate for the command.
+    var spareCertificate: Certificate?
     /// How long an answer may take.
     var timeoutMilliseconds: Int64 = 5000
 
@@ -143,7 +145,11 @@ extension Program {
                 addresses.append(.init(endpoint, serverKey: key))
             }
         }
-        let own = settings.cluster.insecure ? nil : try certificate(settings, reach.user)
+        let own: Certificate?
+        do { own = settings.cluster.insecure ? nil : try certificate(settings, reach.user) } catch {
+            guard let spare = reach.spareCertificate else { throw error }
+            own = spare
+        }
         var connection = CarillonClient.ProducerSettings(nodes: addresses, certificate: own)
         connection.answerMilliseconds = reach.timeoutMilliseconds
         // Split the timeout so that every address is tried before it runs out.

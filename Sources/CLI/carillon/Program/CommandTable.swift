@@ -83,7 +83,8 @@ extension Grammar {
             CommandExample("carillon channel create match/7 --app cricket", "Creates a broadcast channel."),
         ],
         globals: [
-            .path("config", "FILE", "Configuration file.").variable("CARILLON_CONFIG").fallback("cluster.toml"),
+            .path("config", "FILE", "Configuration file. If the default is missing, \(Program.systemConfigPath).")
+                .variable("CARILLON_CONFIG").fallback("cluster.toml"),
             OutputFormat.option,
             .flag("no-color", "Disable colored output. NO_COLOR has the same effect."),
         ],

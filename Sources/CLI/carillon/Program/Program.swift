@@ -1,3 +1,4 @@
+internal import CLinux
 internal import Codes
 internal import Configuration
 internal import LiveActivity
@@ -7,6 +8,9 @@ internal import Terminal
 
 /// What every command works with: the console, the environment, the configuration when it is asked for.
 struct Program {
+    /// Where the Debian package and the image keep the configuration.
+    static let systemConfigPath: String = "/etc/carillon/cluster.toml"
+
     let environment: [String: String]
     let console: Console
     /// The error from writing to standard output, if any.
@@ -21,7 +25,10 @@ struct Program {
             environment["CARILLON_NAME"] = invocation.text("name")
         }
         self.environment = environment
-        configPath = invocation?.text("config") ?? "cluster.toml"
+        let path: String = invocation?.text("config") ?? "cluster.toml"
+        let isDefault: Bool = invocation.map { $0.origin("config") == .fallback && $0.command != "init" } ?? false
+        let usesSystem: Bool = isDefault && access(path, F_OK) != 0 && access(Self.systemConfigPath, F_OK) == 0
+        configPath = usesSystem ? Self.systemConfigPath : path
         let loss = Lock<Fault?>(nil)
         self.loss = loss
         console = Console(

@@ -76,6 +76,7 @@ struct RemoteCluster: Sendable {
     private func send(_ message: ProducerMessage, within timeout: Int64) async throws(Refusal) -> GatewayMessage {
         let body = FrameEnvelope.encode(message.frames())
         let deadline = Clock.bootMilliseconds() + timeout
+        var earlier: Refusal?
         while true {
             let refusal: Refusal
             do throws(Fault) {
@@ -84,8 +85,15 @@ struct RemoteCluster: Sendable {
                 guard case .nack(let nack) = answer else { return answer }
                 refusal = Refusal(nack)
             } catch {
+                guard error.code != .noAnswer || Clock.bootMilliseconds() < deadline - Self.retryMilliseconds else {
+                    // The last attempt had only the time that was left, so an earlier refusal says more. An event is
+                    // different, because that attempt may have been accepted.
+                    if case .publish = message { earlier = nil }
+                    throw earlier ?? Refusal(Fault(.noAnswer, "no response within \(timeout) ms", at: url))
+                }
                 refusal = Refusal(Fault(error.code, error.detail, at: url))
             }
+            earlier = refusal
             let isLost = refusal.nack == nil && refusal.fault.code.retryable
             guard let wait = isLost ? Self.retryMilliseconds : refusal.nack?.retryMilliseconds,
                 wait < deadline - Clock.bootMilliseconds() - Self.retryMilliseconds

@@ -17,7 +17,7 @@ enum ExportCommand {
         details: """
             Writes channels, devices, topics, tokens, audiences, start records and newest states. The output contains \
             push tokens, so only you can read the file. It replaces an existing file once it is complete. Needs an \
-            admin of all apps.
+            admin of all apps, or a reader with `export = true`.
             """,
         arguments: [
             CommandArgument("FILE", "Where to write. Defaults to standard output.", optional: true, path: true)
@@ -62,6 +62,10 @@ enum ExportCommand {
         try locally { () throws(Fault) in
             try output.write(TransferRecord.trailer(trailer).line + [0x0A])
             try output.finish()
+        }
+        // A request with the finished cursor tells the cluster that the backup is stored.
+        do throws(Refusal) { _ = try await client.exportPage(at: cursor) } catch {
+            progress.say("The export is complete, but the cluster's metrics do not show it: \(error.fault.detail)")
         }
         return trailer.records
     }

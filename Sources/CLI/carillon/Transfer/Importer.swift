@@ -51,6 +51,7 @@ final class Importer {
     func add(_ line: [UInt8], number: Int) async throws(Refusal) {
         let kind: TransferRecord.Kind? = try? TransferRecord.Kind(of: line)
         let next: Group = kind == .channel ? .channels : kind == .device ? .devices : .keys
+        if next == .keys, group == .keys, lines.isFull { try await flush(keepingKeyOf: line) }
         if next != group || lines.isFull || group == .channels && lines.count == Self.channelsAtOnce {
             try await flush()
         }
@@ -79,6 +80,21 @@ final class Importer {
             try await add(line, number: number)
         }
         try await flush()
+    }
+
+    /// Sends the batch, except for its last lines if they are of the same key as `next` and not the only ones. A node
+    /// must see all lines of an activity together to tell whether it was an erased user's alone.
+    private func flush(keepingKeyOf next: [UInt8]) async throws(Refusal) {
+        let (all, allNumbers, key) = (lines, numbers, (try? TransferRecord(next))?.key)
+        func isOfKey(_ index: Int) -> Bool { (try? TransferRecord(all[index] ?? []))?.key == key }
+        guard key != nil, !isOfKey(0), let last = (0..<all.count).last(where: { !isOfKey($0) }) else { return }
+        func load(_ range: Range<Int>) {
+            (lines, numbers) = (JSONLines(), Array(allNumbers[range]))
+            for index in range { lines.append(all[index] ?? []) }
+        }
+        load(0..<last + 1)
+        try await flush()
+        load(last + 1..<all.count)
     }
 
     private func flush() async throws(Refusal) {

@@ -8,9 +8,7 @@ extension CarillonProducer {
     @discardableResult
     public func register(device: DeviceRegistration, app: String) async throws(Refusal) -> Bool {
         let result = try await register(devices: [device], app: app)
-        if let fault = result.errors.first?.fault {
-            throw Refusal(Nack(fault.code, sequence: nil, detail: fault.detail, field: fault.place))
-        }
+        if let fault = result.errors.first?.fault { throw Refusal(Nack(line: fault)) }
         return result.created > 0
     }
 

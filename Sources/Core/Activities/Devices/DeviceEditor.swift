@@ -31,6 +31,9 @@ final class DeviceEditor {
         self.recall = recall
     }
 
+    /// How many topics a phone may follow while memory is full.
+    private static let fewTopics: Int = 32
+
     private var table: DeviceTable { registry.table }
 
     /// Returns whether the device is new, and whether its tokens have changed.
@@ -50,8 +53,15 @@ final class DeviceEditor {
         for move in moving { try checkMove(from: move.holder, to: name, by: caller) }
         try checkSize(of: name, isNew: slot == nil, tokens: wanted.count, topics: profile.topics.count)
         // A device that keeps its profile still counts after its token has left.
-        let freed = moving.count { isSwitch(from: $0.holder, to: name) || table.profile(of: $0.holder) == nil }
+        let freed = moving.count { isSwitch(from: $0.holder, to: name) || !table.hasProfile($0.holder) }
         try checkRoom(for: max(1, wanted.count) - (slot == nil ? 0 : max(1, held.count)), freed: freed, by: caller)
+        // A token that moves must be followed, or a former user would go on getting pushes. A phone's later requests
+        // would wait behind a refused topic, so it may have a few.
+        let mayAddTopics: Bool =
+            (caller.producer.isOfPhones || !moving.isEmpty) && profile.topics.count <= Self.fewTopics
+        let addsTopics: Bool = profile.topics.count > stored?.topics.count ?? 0 && !mayAddTopics
+        let grows: Bool = addsTopics || moving.isEmpty && (slot == nil || wanted.count > held.count)
+        if grows, let fault = context.memoryRoom.refusal { throw fault }
 
         for (token, holder) in moving where table.token(token) != nil {
             if isSwitch(from: holder, to: name) {

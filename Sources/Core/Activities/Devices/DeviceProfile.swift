@@ -29,10 +29,10 @@ struct DeviceProfile: Hashable, Sendable {
         activitiesEnabled = update.activitiesEnabled ?? activitiesEnabled
         frequentUpdates = update.frequentUpdates ?? frequentUpdates
         guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
-        if update.topics != nil {
+        if update.topics != nil, !topics.isEmpty {
+            let replaced: PrefixSet? = update.topicPrefixes.map(PrefixSet.init)
             topics.removeAll { topic in
-                topicScope.contains { topic.starts(with: $0) }
-                    && update.topicPrefixes?.contains { topic.starts(with: $0) } != false
+                topicScope.contains { topic.starts(with: $0) } && replaced?.covers(topic) != false
             }
         }
         let wanted: [[UInt8]] = topics + (update.topics ?? []) + update.addedTopics
@@ -59,15 +59,27 @@ struct DeviceProfile: Hashable, Sendable {
         return Coder.decode(part: row.bytes[row.keyCount...]) { profile.code(&$0) } ? profile : nil
     }
 
-    /// Reads only what a start needs from a valid row.
-    static func candidate(inRow bytes: [UInt8]) -> StartCandidate {
+    /// Where the topics of a valid row begin, behind their count.
+    static func topicField(inRow bytes: [UInt8]) -> (start: Int, count: Int) {
         let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
         let language = bytes.field(at: version.upperBound)
         // The time follows, and then the topics behind a count that has the form of a field's length.
         let topics = bytes.field(at: language.upperBound + MemoryLayout<Int64>.size)
-        var end: Int = topics.lowerBound
-        for _ in 0..<topics.count { end += 1 + Int(bytes[end]) }
-        let switches: UInt8 = end < bytes.count ? bytes[end] : 0
+        return (topics.lowerBound, topics.count)
+    }
+
+    /// Decodes a valid row as if it had no topics. They end at `topicsEnd`.
+    static func decode(withoutTopics bytes: [UInt8], topicsEnd: Int) -> DeviceProfile? {
+        let head: ArraySlice<UInt8> = bytes[RegistryKey(bytes).device.upperBound..<topicField(inRow: bytes).start - 2]
+        var profile = DeviceProfile()
+        return Coder.decode(Array(head) + [0, 0] + bytes[topicsEnd...]) { profile.code(&$0) } ? profile : nil
+    }
+
+    /// Reads only what a start needs from a valid row, whose topics end at `topicsEnd`.
+    static func candidate(inRow bytes: [UInt8], topicsEnd: Int) -> StartCandidate {
+        let version = bytes.field(at: RegistryKey(bytes).device.upperBound + 1)
+        let language = bytes.field(at: version.upperBound)
+        let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
         return StartCandidate(
             osMajor: major(of: bytes[version]), language: Array(bytes[language]),
             activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2))

@@ -17,6 +17,7 @@ final class DeviceRegistry {
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the rows that this turn has written.
     private(set) var bytesInTurn: Int = 0
+    private lazy var turnEffort: Effort = Effort(in: table)
     private var unconfirmed: UnconfirmedRows = UnconfirmedRows()
     private var isReplaced: Bool = false
     /// Tables that are not used any more. Freeing a million tokens in one turn would take a second.
@@ -48,6 +49,9 @@ final class DeviceRegistry {
 
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
     private var useMilliseconds: Int64 { context.settings.deviceTokenKeepMilliseconds / 6 }
+
+    /// The work that this turn has put into topics, counted in ordinary devices.
+    var effortInTurn: Int { turnEffort.spent }
 
     var hasMoreToFree: Bool { !formerRegistries.isEmpty }
 
@@ -92,7 +96,7 @@ final class DeviceRegistry {
     }
 
     func removeProfile(of name: DeviceName) {
-        guard table.profile(of: name) != nil else { return }
+        guard table.hasProfile(name) else { return }
         let row = DeviceProfile().row(of: name, app: app(of: name)).tombstone
         table.put(profile: row, DeviceProfile(), app: name.app)
         store(row)
@@ -401,7 +405,7 @@ final class DeviceRegistry {
     }
 
     func endTurn() {
-        bytesInTurn = 0
+        (bytesInTurn, turnEffort) = (0, Effort(in: table))
         if shards.owns(Shard.registry) { unconfirmed.noteCommit(upTo: shards[Shard.registry].committed) }
         if formerRegistries.last?.dismantle(Self.freedPerTurn) == false { formerRegistries.removeLast() }
     }

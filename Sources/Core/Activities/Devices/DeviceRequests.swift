@@ -59,7 +59,9 @@ final class DeviceRequests {
     }
 
     var hasWork: Bool { !waiting.isEmpty }
-    private var hasRoomInTurn: Bool { servedInTurn < Self.devicesPerTurn && registry.bytesInTurn < Self.bytesPerTurn }
+    private var hasRoomInTurn: Bool {
+        servedInTurn + registry.effortInTurn < Self.devicesPerTurn && registry.bytesInTurn < Self.bytesPerTurn
+    }
 
     func submit(_ request: Request) {
         guard waitingDevices < Self.waitingDevicesMax else {
@@ -107,9 +109,7 @@ final class DeviceRequests {
     }
 
     private func answer(_ input: DeviceInput) throws(Fault) -> DeviceAnswer? {
-        guard context.isClusterUpgraded else {
-            throw Fault(.overloaded, "devices and topics need every node to be upgraded; finish the rolling upgrade")
-        }
+        guard context.isClusterUpgraded else { throw Fault(.upgradeIncomplete) }
         switch input.operation {
         case .update(let updates): return try apply(updates, of: input)
         case .signOut(let pattern, let ends): return try editor.signOut(pattern, ends: ends)
@@ -142,7 +142,7 @@ final class DeviceRequests {
                 progress.refused.append(DeviceRefusal(index: index, fault: error))
             }
             progress.next += 1
-            servedInTurn += 1
+            servedInTurn += 1 + updates[index].listedTopicCount / Effort.topicsPerDevice
         }
         let refused = progress.refused
         return .updated(accepted: updates.count - refused.count, created: progress.created, refused: refused)

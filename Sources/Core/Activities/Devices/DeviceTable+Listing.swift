@@ -36,7 +36,7 @@ extension DeviceTable {
         guard !query.user.isEmpty || !query.device.isEmpty else { return following }
         var found = SlotSet()
         for name in devices(matching: DeviceName(app: query.app, user: query.user, device: query.device)) {
-            if let slot = slot(of: name), following.page(from: slot, atMost: 0).next == slot { found.insert(slot) }
+            if let slot = slot(of: name), following.contains(slot) { found.insert(slot) }
         }
         return found
     }

@@ -14,6 +14,8 @@ final class DeviceTable {
         var producer: [UInt8] = []
         var firstToken: Int32 = -1
         var nextOfUser: Int32 = -1
+        /// Where the topics end in `profile`, so that what follows them is found without reading them.
+        var topicsEnd: Int32 = 0
         var app: UInt16 = 0
 
         var isFree: Bool { firstToken < 0 && profile.isEmpty }
@@ -46,6 +48,9 @@ final class DeviceTable {
     private var infrequent: LargeMap<Int, Void> = LargeMap()
     private var changed: [Int] = []
 
+    /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
+    /// over devices charge the growth of this number to their turn; see `Effort`.
+    private(set) var topicsVisited: Int = 0
     /// Each producer's part of `load`, as far as it was registered on this node.
     private(set) var holdings: Holdings = Holdings()
 
@@ -185,15 +190,41 @@ final class DeviceTable {
         let bytes = entries[device].profile
         guard !bytes.isEmpty else { return nil }
         let keyCount = RegistryKey(bytes).device.upperBound
-        return DeviceProfile.decode(
+        let profile: DeviceProfile? = DeviceProfile.decode(
             RowContent(kind: StoredKind.deviceProfile.rawValue, bytes: bytes, keyCount: keyCount))
+        topicsVisited += profile?.topics.count ?? 0
+        return profile
+    }
+
+    /// The profile with an empty list of topics, in a time that does not depend on their number.
+    func profileWithoutTopics(of name: DeviceName) -> DeviceProfile? { slot(of: name).flatMap(profileWithoutTopics) }
+
+    func profileWithoutTopics(at device: Int) -> DeviceProfile? {
+        let entry: Device = entries[device]
+        guard !entry.profile.isEmpty else { return nil }
+        return DeviceProfile.decode(withoutTopics: entry.profile, topicsEnd: Int(entry.topicsEnd))
+    }
+
+    func hasProfile(_ name: DeviceName) -> Bool { slot(of: name).map { !entries[$0].profile.isEmpty } ?? false }
+
+    func topicCount(of name: DeviceName) -> Int {
+        guard let device = slot(of: name), !entries[device].profile.isEmpty else { return 0 }
+        return DeviceProfile.topicField(inRow: entries[device].profile).count
+    }
+
+    func follows(_ name: DeviceName, anyOf wanted: some Sequence<[UInt8]>) -> Bool {
+        guard let device = slot(of: name) else { return false }
+        return wanted.contains { topic in
+            topicsVisited += 1
+            return topics.slots(of: topic, app: name.app).contains(device)
+        }
     }
 
     /// Nil if the device is unknown.
     func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
         guard let device = slot(of: name) else { return nil }
-        let row = entries[device].profile
-        var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row)
+        let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
+        var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
         candidate.token = startToken(ofDevice: device, attributesType)
         return candidate
     }
@@ -211,6 +242,11 @@ final class DeviceTable {
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
         if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
         entries[device].profile = row.hasValue ? row.bytes : []
+        if row.hasValue {
+            let start: Int = DeviceProfile.topicField(inRow: row.bytes).start
+            entries[device].topicsEnd = Int32(new.topics.reduce(start) { $0 + 1 + $1.count })
+            topicsVisited += new.topics.count
+        }
         countIfTokenless(device, 1)
     }
 

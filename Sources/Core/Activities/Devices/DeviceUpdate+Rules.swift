@@ -3,6 +3,11 @@ import Delivery
 
 /// The rules of an update that need no other device.
 extension DeviceUpdate {
+    /// The entries of all its lists of topics and prefixes.
+    var listedTopicCount: Int {
+        (topics?.count ?? 0) + addedTopics.count + removedTopics.count + (topicPrefixes?.count ?? 0)
+    }
+
     func validate(appCount: Int) throws(Fault) {
         guard Int(name.app) < appCount else { throw Fault(.badField, "the app is not configured", at: "app") }
         try Self.check(name.user, 0...DeviceName.bytesMax, "user")

@@ -71,6 +71,12 @@ struct SlotSet {
         if runs[run].isEmpty { runs.remove(at: run) }
     }
 
+    func contains(_ slot: Int) -> Bool {
+        guard count > 0 else { return false }
+        let (run, place) = position(of: slot)
+        return place < runs[run].count && runs[run][place] == slot
+    }
+
     /// The number of slots from `first` on.
     func count(from first: Int) -> Int {
         guard count > 0, first > 0 else { return count }
@@ -93,18 +99,18 @@ struct SlotSet {
     }
 
     private func position(of slot: Int) -> (run: Int, place: Int) {
-        let run = Self.bisect(runs.count - 1) { Int(runs[$0 + 1][0]) > slot }
+        let run = bisect(runs.count - 1) { Int(runs[$0 + 1][0]) > slot }
         let slots = runs[run]
-        return (run, Self.bisect(slots.count) { Int(slots[$0]) >= slot })
+        return (run, bisect(slots.count) { Int(slots[$0]) >= slot })
     }
+}
 
-    /// The first number below `end` from which on `holds` is true, or else `end`.
-    private static func bisect(_ end: Int, _ holds: (Int) -> Bool) -> Int {
-        var (low, high) = (0, end)
-        while low < high {
-            let middle = (low + high) / 2
-            if holds(middle) { high = middle } else { low = middle + 1 }
-        }
-        return low
+/// The first number below `end` from which on `holds` is true, or else `end`.
+func bisect(_ end: Int, _ holds: (Int) -> Bool) -> Int {
+    var (low, high) = (0, end)
+    while low < high {
+        let middle = (low + high) / 2
+        if holds(middle) { high = middle } else { low = middle + 1 }
     }
+    return low
 }

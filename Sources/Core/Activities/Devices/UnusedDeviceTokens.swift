@@ -43,8 +43,14 @@ struct UnusedDeviceTokens {
     /// Returns what is still unused at its second look.
     mutating func takeDue(of table: DeviceTable, atMost count: Int, now: Moment) -> [Unused] {
         guard !found.isEmpty, lookAt <= now.bootMilliseconds else { return [] }
-        defer { found.removeLast(min(count, found.count)) }
-        return found.suffix(count).compactMap { unused(at: $0, of: table, now: now) }
+        var (due, left): ([Unused], Int) = ([], count)
+        while left > 0, let slot = found.popLast() {
+            left -= 1
+            guard let unused = unused(at: slot, of: table, now: now) else { continue }
+            due.append(unused)
+            left -= (unused.profile.map(table.topicCount) ?? 0) / Effort.topicsPerDevice
+        }
+        return due.reversed()
     }
 
     /// A profile stays for as long as its device has a token in use.
@@ -52,7 +58,9 @@ struct UnusedDeviceTokens {
         func isOld(_ milliseconds: Int64) -> Bool { now.age(ofStored: milliseconds) >= keepMilliseconds }
         let tokens = table.tokens(at: slot)
         let old = tokens.filter { isOld($0.registeredAtMilliseconds) }.map(\.destination)
-        if old.count == tokens.count, let profile = table.profile(at: slot), isOld(profile.updatedAtMilliseconds) {
+        if old.count == tokens.count, let profile = table.profileWithoutTopics(at: slot),
+            isOld(profile.updatedAtMilliseconds)
+        {
             return (old, table.name(at: slot))
         }
         return old.isEmpty ? nil : (old, nil)

@@ -133,7 +133,7 @@ final class Publisher {
             guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
             guard context.isClusterUpgraded else {
                 guard !event.lifecycle.isEmpty else { return .success((event, instance)) }
-                return .failure(Fault(.overloaded, "lifecycle fields need all nodes to be upgraded"))
+                return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
             }
             let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds)
             return policy.apply(to: event).flatMap { dated in
@@ -168,6 +168,8 @@ final class Publisher {
         }
         guard Int(event.app) < context.settings.apps.count else { return .failure(Fault(.unknownApp)) }
         if name == nil, let fault = keys.refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
+        // A channel exists before its first event, and may have subscribers.
+        if name == nil, key.kind == .activity, let fault = context.memoryRoom.refusal { return .failure(fault) }
         if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
         if let name, name.deletion.isUnderWay(now: now) {
             return .failure(Fault(.overloaded, "the channel is being deleted"))

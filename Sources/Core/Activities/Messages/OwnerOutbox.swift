@@ -1,4 +1,5 @@
 import Codes
+import Wire
 
 /// Collects an owner's effects in order, with its counters, and words its refusals.
 final class OwnerOutbox {
@@ -21,20 +22,29 @@ final class OwnerOutbox {
     }
 
     func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
-        counters.refused += 1
-        if code == .overloaded { counters.overloaded += 1 }
-        let wait =
-            code == .shardMoves ? context.settings.moveRetryMilliseconds : context.settings.overloadRetryMilliseconds
         // The limits of a producer that are checked here count what is stored, so waiting does not help.
-        let retry = code.retryable && code != .producerLimit ? wait : nil
-        emit(.reply(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: retry)))
+        let retry: Int64? = code.retryable && code != .producerLimit ? retryTime(after: code) : nil
+        refuse(origin, Fault(code, detail, at: place), retry: retry)
     }
 
-    /// For faults that waiting does not cure, such as a limit where only a deletion makes room.
+    /// For faults that waiting does not cure, such as a limit where only a deletion makes room. A lack of memory
+    /// always has a retry time.
     func refuseWithoutRetry(_ origin: UInt64, _ fault: Fault) {
+        refuse(origin, fault, retry: fault.code == .memoryLimit ? retryTime(after: fault.code) : nil)
+    }
+
+    private func refuse(_ origin: UInt64, _ fault: Fault, retry: Int64?) {
         counters.refused += 1
         if fault.code == .overloaded { counters.overloaded += 1 }
-        emit(.reply(origin: origin, .refused(fault, retryMilliseconds: nil)))
+        emit(.reply(origin: origin, .refused(fault, retryMilliseconds: retry)))
+    }
+
+    private func retryTime(after code: Code) -> Int64 {
+        switch code {
+        case .shardMoves: context.settings.moveRetryMilliseconds
+        case .memoryLimit, .phoneLimit: ProducerProtocol.capacityRetryMilliseconds
+        default: context.settings.overloadRetryMilliseconds
+        }
     }
 
     var keyLimit: Fault {

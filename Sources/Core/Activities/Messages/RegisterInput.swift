@@ -38,4 +38,12 @@ package struct RegisterInput: Hashable, Sendable {
         self.user = user
         self.device = device
     }
+
+    /// The device that the token is on.
+    var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
+}
+
+extension [UInt8] {
+    /// Whether this is the producer name under which the phone listener makes its requests.
+    var isOfPhones: Bool { elementsEqual(ProducerProtocol.phoneCaller.utf8) }
 }

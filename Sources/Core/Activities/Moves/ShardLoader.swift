@@ -246,7 +246,11 @@ final class ShardLoader {
         let known = tokens.active[destination]?.registeredAtMilliseconds
         let faulty = tokens.quarantine[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
-        guard prevails(name, over: tokens.active[destination], isNewer: other < row.registeredAtMilliseconds) else {
+        // A card never changes its user, so the later of two users' claims to it is false.
+        let user: [UInt8] = (tokens.active[destination]?.row ?? tokens.quarantine[destination]?.row)?.user ?? []
+        let isDisputed: Bool = !user.isEmpty && !row.user.isEmpty && user != row.user
+        let isNewer: Bool = other < row.registeredAtMilliseconds
+        guard isDisputed ? !isNewer : prevails(name, over: tokens.active[destination], isNewer: isNewer) else {
             buffer.write(name, .token, tokens.tokenKey(destination), nil)
             buffer.write(name, .behind, tokens.tokenKey(destination), nil)
             return false

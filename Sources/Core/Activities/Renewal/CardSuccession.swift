@@ -66,7 +66,7 @@ struct CardSuccession {
 
     /// APNs may have accepted a channel's renewal that never arrived, and only the phone's list of cards shows that.
     private func isNewestListed(_ generation: UInt16?, at place: Int, in plan: StartPlan) -> Bool {
-        guard let generation, let profile = registry.table.profile(of: plan.ledger.device(at: place)),
+        guard let generation, let profile = registry.table.profileWithoutTopics(of: plan.ledger.device(at: place)),
             profile.cardsReportedAt > 0
         else { return false }
         let name: [UInt8] = Array(plan.name.stem.ownNameBytes)

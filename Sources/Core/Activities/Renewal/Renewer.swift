@@ -94,14 +94,15 @@ final class Renewer {
             for (_, plan) in records.plans.all { records.schedule.checkAll(of: plan, at: now) }
         }
         var left: Int = Self.recordsPerTurn
-        while left > Self.recordsPerTurn / 2, let device = changed.removeFirst() {
+        let effort = Effort(in: registry.table)
+        while left - effort.spent > Self.recordsPerTurn / 2, let device = changed.removeFirst() {
             left -= 1
             for request in index.requests(naming: device) + index.requests(followedBy: device, in: registry.table) {
                 left -= 1
                 if let place = request.plan.ledger.place(of: device) { check(place..<place + 1, in: request.plan) }
             }
         }
-        while left > 0, let (plan, places) = records.schedule.takeDue(now) {
+        while left > effort.spent, let (plan, places) = records.schedule.takeDue(now) {
             left -= Self.checkCost + check(places, in: plan)
         }
     }
@@ -139,7 +140,7 @@ final class Renewer {
         guard state.mayHaveCard || state == .sending, card.generation < .max else { return nil }
         let renewal: StartPurpose = .renewal(attempt: min(card.attempts, .max - 1) + 1)
         if state != .joined || card.isRenewing, state != .sending, card.expiresAt < now,
-            registry.table.profile(of: plan.ledger.device(at: place))?.hasMissed(card, of: plan) == true
+            registry.table.profileWithoutTopics(of: plan.ledger.device(at: place))?.hasMissed(card, of: plan) == true
         {
             if card.isRenewing || card.confirmed > 0 { return policy.renews ? renewal : nil }
             return plan.requests[card.request]?.sending.isExpired(now: context.now) == false ? .restart : nil

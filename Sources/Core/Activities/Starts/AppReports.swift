@@ -104,7 +104,7 @@ final class AppReports {
     private func mayAddDismissal(_ name: Name, _ input: RegisterInput, hadToken: Bool) -> Bool {
         guard !shards.hasReached(input.tokensMax, records.countsByCreator[name.creator]) else { return false }
         let count = records.dismissalsByCreator[name.creator]
-        guard hadToken || registry.table.profile(of: input.deviceName) != nil else {
+        guard hadToken || registry.table.hasProfile(input.deviceName) else {
             return count < context.settings.unknownDeviceDismissalsMax
         }
         return !shards.hasReached(input.tokensMax, tokens.tokenCount(of: name.creator) + count)

@@ -37,10 +37,10 @@ final class AudienceIndex {
 
     /// The plans whose first pass has the device still ahead of it.
     func plans(awaitedBy name: DeviceName, in table: DeviceTable) -> [StartPlan] {
-        var plans: [StartPlan] = []
+        var (plans, seen): ([StartPlan], Set<ObjectIdentifier>) = ([], [])
         for request in requests(naming: name) + requests(followedBy: name, in: table) where !request.outcome.isFinal {
             let plan: StartPlan = request.plan
-            if plan.ledger.place(of: name) == nil, !plans.contains(where: { $0 === plan }) { plans.append(plan) }
+            if plan.ledger.place(of: name) == nil, seen.insert(ObjectIdentifier(plan)).inserted { plans.append(plan) }
         }
         return plans
     }

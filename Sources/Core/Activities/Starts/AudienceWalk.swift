@@ -17,7 +17,14 @@ struct AudienceWalk {
 
     mutating func retry(_ device: DeviceName) { retries.append(device) }
 
-    mutating func addLatecomer(_ device: DeviceName) { if hasBegun { latecomers.append(device) } }
+    mutating func addLatecomer(_ device: DeviceName) {
+        if hasBegun, latecomers.all.last != device { latecomers.append(device) }
+    }
+
+    /// Takes back devices that `next` has returned. `wasInPass` is `isInPass` before that call.
+    mutating func putBack(_ devices: ArraySlice<DeviceName>, wasInPass: Bool) {
+        for device in devices { if wasInPass { retries.append(device) } else { latecomers.append(device) } }
+    }
 
     /// How many followers of one of the start's topics the walk has not reached.
     func remaining(of name: [UInt8], among targets: StartTargets, app: UInt16, in table: DeviceTable) -> Int {
@@ -57,7 +64,7 @@ struct AudienceWalk {
 extension StartTargets {
     /// Whether a device that was in the audience has not left it.
     func stillIncludes(_ name: DeviceName, in table: DeviceTable) -> Bool {
-        topics.isEmpty || table.profile(of: name)?.topics.contains(where: topics.contains) == true
+        topics.isEmpty || table.follows(name, anyOf: topics)
             || recipients.contains { $0.user == name.user && ($0.device.isEmpty || $0.device == name.device) }
     }
 }

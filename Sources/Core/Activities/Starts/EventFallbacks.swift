@@ -151,13 +151,21 @@ final class EventFallbacks {
         guard wasStarted || status.state.hasFailed && status.state != .limited else { return nil }
         let device: DeviceName = pass.plan.ledger.device(at: place)
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        let profile: DeviceProfile? = registry.table.profile(of: device)
+        let profile: DeviceProfile? = registry.table.profileWithoutTopics(of: device)
         // The app may have started the activity itself. Turning Live Activities off removes every card.
         let hadCard: Bool = wasStarted || hasReportedCard(device, profile, in: pass.plan)
         guard !hadCard || profile?.activitiesEnabled == false,
-            !status.marks.contains(.ofTopic) || profile?.topics.contains(where: { pass.topics.contains($0) }) == true
+            !status.marks.contains(.ofTopic) || follows(device, pass.topics)
         else { return nil }
         return token
+    }
+
+    /// Goes through the shorter of the two lists of topics.
+    private func follows(_ device: DeviceName, _ topics: Set<[UInt8]>) -> Bool {
+        guard registry.table.topicCount(of: device) < topics.count else {
+            return registry.table.follows(device, anyOf: topics)
+        }
+        return registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
     }
 
     private func hasReportedCard(_ device: DeviceName, _ profile: DeviceProfile?, in plan: StartPlan) -> Bool {

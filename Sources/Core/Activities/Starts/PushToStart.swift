@@ -108,12 +108,22 @@ final class PushToStart {
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
         if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
+        if let fault = context.memoryRoom.refusal(ofStartFor: followerCount(of: event)) { return fault }
         guard let targets = event.targets else { return nil }
-        guard context.isClusterUpgraded else { return Fault(.overloaded, "audiences need all nodes to be upgraded") }
+        guard context.isClusterUpgraded else {
+            return Fault(.upgradeIncomplete, "audiences need all nodes to be upgraded")
+        }
         let most = context.settings.topicStartsMax
         guard !targets.topics.isEmpty, records.topicCount >= most else { return nil }
         return Fault(
             .producerLimit, "this node has reached its limit of \(most) topic starts; raise limits.topic_starts")
+    }
+
+    /// How many records a topic start may add. For a large one, those that earlier starts have yet to add count too.
+    private func followerCount(of event: PublishInput) -> Int {
+        let table: DeviceTable = registry.table
+        let own: Int = (event.targets?.topics ?? []).reduce(0) { $0 + table.slots(following: $1, app: event.app).count }
+        return own < 1_000 ? own : own + index.waitingCount(app: event.app, in: table, now: context.now)
     }
 
     /// The refusal of a start for a running activity; nil if it adds to the audience.

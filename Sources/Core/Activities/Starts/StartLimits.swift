@@ -3,14 +3,12 @@ import Delivery
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {
-    private static let hourMilliseconds: Int64 = 3_600_000
-
     /// Topic starts are not in it, since it costs a row for each device. Their ledgers are asked instead.
     private(set) var history: StartHistory = StartHistory()
     private let context: OwnerContext
     private let shards: OwnedShards
     private let buffer: WriteBuffer
-    private let registry: DeviceRegistry
+    private let topicStarts: RecentTopicStarts
     private let records: StartRecords
     private let index: AudienceIndex
 
@@ -21,7 +19,7 @@ final class StartLimits {
         self.context = context
         self.shards = shards
         self.buffer = buffer
-        self.registry = registry
+        topicStarts = RecentTopicStarts(context: context, shards: shards, registry: registry, index: index)
         self.records = records
         self.index = index
     }
@@ -44,23 +42,24 @@ final class StartLimits {
     /// Whether the device has reached its hourly limit. Starts are counted for each producer, so that one cannot use
     /// up another's allowance, and on each owner.
     func isLimited(_ device: DeviceName, _ producer: UInt32) -> Bool {
-        let most = min(context.settings.startsPerDeviceHourMax, DeviceRows.timesMax)
-        let left = most - history.count(of: producer, on: device, now: now)
+        let left: Int = startsLeft(device, producer)
         guard left > 0, left <= index.topicRequestCount else { return left <= 0 }
-        let followed = index.requests(followedBy: device, in: registry.table)
-        guard left <= followed.count else { return false }
-        let started = followed.filter { request in
-            guard request.name.payer == producer || request.name.creator.isEmpty,
-                let status = request.plan.ledger.place(of: device).map(request.plan.ledger.status)
-            else { return false }
-            return status.marks.contains([.sent, .ofTopic])
-                && now.isWithin(Self.hourMilliseconds, ofStored: status.since)
-        }
-        return Set(started.map(\.name)).count >= left
+        return topicStarts.count(on: device, of: producer) >= left
+    }
+
+    /// Does the costly part of a later `isLimited` now, where the caller can bound it.
+    func prepare(for device: DeviceName, _ producer: UInt32) {
+        if startsLeft(device, producer) <= index.topicRequestCount { topicStarts.prepare(for: device) }
+    }
+
+    /// The device's allowance before topic starts are counted.
+    private func startsLeft(_ device: DeviceName, _ producer: UInt32) -> Int {
+        min(context.settings.startsPerDeviceHourMax, DeviceRows.timesMax)
+            - history.count(of: producer, on: device, now: now)
     }
 
     func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest) {
-        guard !request.hasTopics else { return }
+        guard !request.hasTopics else { return topicStarts.add(request, on: device) }
         let shard = request.name.shard
         dropOldTimes(device)
         history.add(
@@ -86,6 +85,7 @@ final class StartLimits {
     func unload(_ shard: UInt16) { history.letGo(of: shard) }
 
     func dropOldTimes() {
+        topicStarts.dropOld()
         while let device = history.takeDue(now: now) { dropOldTimes(device) }
     }
 

@@ -8,7 +8,11 @@ final class StartReconciler {
     private static let devicesPerTurn: Int = 4_096
     /// What a request's turn costs apart from its devices, counted in devices.
     private static let requestCost: Int = 4
+    /// Pairs of a changed device and a request that one turn follows up.
+    private static let pairsPerTurn: Int = 16_384
 
+    /// Changed devices that have yet to be passed to their requests.
+    private var changed: FIFO<DeviceName> = FIFO()
     /// `DeviceRegistry.generation` as last seen.
     private var generation: Int = 0
     private let shards: OwnedShards
@@ -42,6 +46,9 @@ final class StartReconciler {
         self.channels = channels
         self.renewer = renewer
     }
+
+    /// Whether `followRegistry` has devices left.
+    var isBehindRegistry: Bool { !changed.isEmpty }
 
     /// In milliseconds since boot.
     var deadline: Int64 { min(queue.deadline, renewer.deadline) }
@@ -89,27 +96,33 @@ final class StartReconciler {
 
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
     func followRegistry() {
-        let changed = registry.takeChangedDevices()
-        renewer.noteChanged(changed)
+        let new: [DeviceName] = registry.takeChangedDevices()
+        renewer.noteChanged(new)
         defer { generation = registry.generation }
-        guard !index.isEmpty else { return }
+        guard !index.isEmpty else { return changed = FIFO() }
         for request in generation == registry.generation ? [] : index.all {
             request.walk = AudienceWalk()
             queue.wake(request)
         }
-        for device in changed {
+        for device in new { changed.append(device) }
+        let effort = Effort(in: registry.table)
+        var left: Int = Self.pairsPerTurn
+        while left > effort.spent * Effort.topicsPerDevice, let device = changed.removeFirst() {
+            left -= 1
             for request in index.requests(naming: device) + index.requests(followedBy: device, in: registry.table) {
                 request.walk.addLatecomer(device)
                 queue.wake(request)
+                left -= 1
             }
         }
     }
 
     func takeTurns() {
         renewer.takeTurn()
+        let effort = Effort(in: registry.table)
         var left = Self.devicesPerTurn
         for _ in 0..<queue.wakeDue() {
-            guard left > 0, let request = queue.next() else { return }
+            guard left > effort.spent, let request = queue.next() else { return }
             left -= Self.requestCost
             if maySend(request) { left -= gather(request) }
         }
@@ -157,7 +170,8 @@ final class StartReconciler {
                     max($0, registry.table.slots(following: $1, app: app).count)
                 })
         }
-        let isFirstPass = request.walk.isInPass && !request.outcome.isFinal
+        let wasInPass: Bool = request.walk.isInPass
+        let isFirstPass = wasInPass && !request.outcome.isFinal
         let room = request.window.room
         var (devices, seen): ([DeviceName], Int) = ([], 0)
         // After a failover most devices have a record, and skipping them must not go at the window's pace.
@@ -171,6 +185,9 @@ final class StartReconciler {
                 return status.state.mayBeStarted
             }
         } while devices.isEmpty && room > 0 && request.walk.isInPass && seen < Self.devicesPerTurn / 2
+        let prepared: Int = selector.prepare(devices, for: request, effortMax: Self.devicesPerTurn / 2)
+        request.walk.putBack(devices[prepared...], wasInPass: wasInPass)
+        devices.removeLast(devices.count - prepared)
         if devices.isEmpty {
             review(request)
         } else {

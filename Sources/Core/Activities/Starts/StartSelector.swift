@@ -73,9 +73,18 @@ final class StartSelector {
             let device = ledger.device(at: place)
             let candidate: StartCandidate? = registry.table.candidate(device, attributesType: attributesType)
             guard let token = candidate?.token, candidate?.activitiesEnabled != false else { return false }
-            return token.fault == nil
-                && registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
+            return token.fault == nil && registry.table.follows(device, anyOf: topics)
         }
+    }
+
+    /// How many of the first devices `choose` can decide on with about this much effort; at least one.
+    func prepare(_ devices: [DeviceName], for request: StartRequest, effortMax: Int) -> Int {
+        let (producer, effort) = (StartTime.number(of: request.sending.record.producer), Effort(in: registry.table))
+        let last: Int? = devices.firstIndex { device in
+            limits.prepare(for: device, producer)
+            return effort.spent >= effortMax
+        }
+        return last.map { $0 + 1 } ?? devices.count
     }
 
     /// Returns the devices to start, whose records are then `sending`.

@@ -2,6 +2,8 @@
 package struct OwnerCounters: Hashable, Sendable {
     /// Events accepted into memory.
     package var accepted: UInt64 = 0
+    /// When a complete export was last confirmed here, in milliseconds since 1970; 0 if none was.
+    package var lastExportAt: Int64 = 0
     /// Events whose ID was seen before.
     package var repeated: UInt64 = 0
     /// Requests refused, of all kinds.

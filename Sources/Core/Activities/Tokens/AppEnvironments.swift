@@ -23,7 +23,7 @@ package struct AppEnvironments: Hashable, Sendable {
     package func upgradeRefusal(for environment: Destination.Environment?) -> Fault? {
         guard isOther(environment) else { return nil }
         let detail: String = "Tokens of the app's other environment need every node to be upgraded"
-        return Fault(.overloaded, detail + "; finish the rolling upgrade", at: "environment")
+        return Fault(.upgradeIncomplete, detail, at: "environment")
     }
 }
 

@@ -14,6 +14,8 @@ final class Registrar {
             (fault, isLimit) = (Fault(code, detail, at: place), false)
         }
 
+        init(_ fault: Fault) { (self.fault, isLimit) = (fault, false) }
+
         init(limit: Fault) { (fault, isLimit) = (limit, true) }
     }
 
@@ -31,6 +33,7 @@ final class Registrar {
     private let starts: PushToStart
     private let settler: Settler
     private let retention: Retention
+    private let phones: PhoneRules
 
     init(
         context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
@@ -48,6 +51,7 @@ final class Registrar {
         self.starts = starts
         self.settler = settler
         self.retention = retention
+        phones = PhoneRules(keys: keys, registry: registry, tokens: tokens, records: starts.records)
         signOuts = SignOutEnforcer(
             context: context, shards: shards, buffer: buffer, registry: registry, tokens: tokens, settler: settler,
             reports: starts.reports)
@@ -68,23 +72,8 @@ final class Registrar {
             name, registrant: tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
-    /// Whether a phone names an update token or a start of another user or device.
-    private func belongsToOtherPhone(_ input: RegisterInput) -> Bool {
-        guard input.isFromPhone else { return false }
-        // A report without a user would count for the start of a signed-in user's device with the same ID.
-        if input.user.isEmpty, let name = keys.names[input.key], let plan = starts.records[name],
-            let place = plan.place(meantBy: input.deviceName)
-        {
-            let started: DeviceName = plan.ledger.device(at: place)
-            if !started.user.isEmpty, registry.table.slot(of: started) != nil { return true }
-        }
-        guard let row = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
-        else { return false }
-        return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
-    }
-
     private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
-        if belongsToOtherPhone(input) { throw Refusal(.phoneNotAllowed, "another device has this card", at: "token") }
+        if let fault = phones.refusal(ofOthers: input) { throw Refusal(fault) }
         // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
         guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
         throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
@@ -159,28 +148,20 @@ final class Registrar {
         guard let instance = instance(for: input, keys.names[key]) else {
             throw instanceRefusal(input, keys.names[key])
         }
-        if let detail = confusion(of: destination) { throw Refusal(.badField, detail, at: "token") }
+        if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
         if signOuts.hasWork, let known = tokens.active[destination] { signOuts.stopIfSignedOut(known) }
-        if input.isFromPhone { try checkPhone(input, instance: instance, keys.names[key]) }
+        if input.producer.isOfPhones { try checkPhone(input, instance: instance, keys.names[key]) }
+        let isUnowned: Bool = phones.namesUnownedToken(input)
         if let known = tokens.active[destination], known.name == keys.names[key], known.instance == instance {
-            registerAgain(known, as: input)
+            registerAgain(known, as: input, isOwn: !isUnowned)
             return registered(false, known.name, instance)
         }
-        if signOuts.ends.isReplacing(destination), let name = keys.names[key] {
+        if isUnowned || signOuts.ends.isReplacing(destination), let name = keys.names[key] {
             return registered(false, name, instance)
         }
         let role = starts.succession.role(of: input, in: keys.names[key], instance: instance)
         let mayBeLate = tokens.mayBeLate(input, keys.names[key], instance)
-        if keys.names[key] == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
-            throw Refusal(fault.code, fault.detail, at: fault.place)
-        }
-        guard
-            !shards.hasReached(input.tokensMax, tokens.tokenCount(of: input.producer))
-                || !mayBeLate && tokens.replaces(input, keys.names[key], instance)
-        else {
-            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
-            throw Refusal(.producerLimit, detail, at: "update_tokens")
-        }
+        try checkLimits(input, instance: instance, keys.names[key], mayBeLate: mayBeLate)
         guard !belongsToOtherProducer(destination, for: input.producer) else {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
@@ -189,11 +170,33 @@ final class Registrar {
             tokens.hasRoom(for: destination, keys.names[key], instance)
                 || role == .successor && tokens.replaces(input, keys.names[key], instance)
         else { throw roomRefusal(input, instance) }
-        guard let name = keys.names[key] ?? keys.makeName(key, app: destination.app) else {
+        let known: Name? = keys.names[key]
+        guard let name = known ?? keys.makeName(key, app: destination.app) else {
             throw Refusal(limit: outbox.keyLimit)
         }
+        if known == nil { phones.noteCreation(by: input) }
         add(input, to: name, instance: instance, mayBeLate: mayBeLate, role: role)
         return registered(true, name, instance)
+    }
+
+    /// The limits of the caller and of memory.
+    private func checkLimits(_ input: RegisterInput, instance: UInt32, _ name: Name?, mayBeLate: Bool) throws(Refusal) {
+        if let fault = phones.refusal(toAdd: input, to: name) { throw Refusal(fault) }
+        if name == nil, let fault = keys.refusalToBegin(input.producer, input.namesMax) {
+            guard input.producer.isOfPhones else { throw Refusal(fault) }
+            let detail: String = "phones have created \(input.namesMax) activities on a node, half of `limits.keys`"
+            throw Refusal(.producerLimit, detail, at: fault.place)
+        }
+        if let fault = context.memoryRoom.refusal, name == nil || !tokens.replaces(input, name, instance) {
+            throw Refusal(fault)
+        }
+        guard
+            !shards.hasReached(input.tokensMax, tokens.tokenCount(of: input.producer))
+                || !mayBeLate && tokens.replaces(input, name, instance)
+        else {
+            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
+            throw Refusal(.producerLimit, detail, at: "update_tokens")
+        }
     }
 
     private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
@@ -243,9 +246,16 @@ final class Registrar {
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
     /// push-to-start token, and the phone drops them.
-    private func confusion(of token: Destination) -> String? {
+    private func confusion(in input: RegisterInput) -> String? {
+        let token: Destination = input.destination
+        // What another user has registered says nothing about this one's token, and must not lock it out.
         func isKnown(as kind: Destination.Kind) -> Bool {
-            registry.table.owner(of: Destination(kind: kind, app: token.app, address: token.address)) != nil
+            guard let holder = registry.table.owner(of: Destination(kind: kind, app: token.app, address: token.address))
+            else { return false }
+            guard input.user.isEmpty else {
+                return holder.user == input.user || holder.user.isEmpty && holder.device == input.device
+            }
+            return holder.device == input.device || input.device.isEmpty && tokens.active[token] == nil
         }
         guard registry.table.count > 0 else { return nil }
         let kind = isKnown(as: .startToken) ? "push-to-start" : isKnown(as: .ordinaryToken) ? "notification" : nil
@@ -254,10 +264,10 @@ final class Registrar {
 
     /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
     /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
-    private func registerAgain(_ known: TokenEntry, as input: RegisterInput) {
+    private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
         let name = known.name
         let former: Destination = known.destination
-        known.renew(now: now, environment: input.destination.environment)
+        known.renew(now: now, environment: isOwn ? input.destination.environment : nil)
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(name)
@@ -265,7 +275,7 @@ final class Registrar {
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.
-        let gainsUser = row.user.isEmpty && !input.user.isEmpty
+        let gainsUser = isOwn && row.user.isEmpty && !input.user.isEmpty
         guard lacksEnd || gainsUser || changesHost else { return buffer.write(name.shard, known.stored) }
         if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         tokens.remove(known.destination)
@@ -322,8 +332,10 @@ final class Registrar {
 
     func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
         guard let shard = writableShard(of: input.key, input.origin) else { return }
-        guard !belongsToOtherPhone(input) else {
-            return outbox.refuse(input.origin, .phoneNotAllowed, "another device has this card", at: "token")
+        if let fault = phones.refusal(ofOthers: input) { return outbox.refuseWithoutRetry(input.origin, fault) }
+        guard !phones.namesUnownedToken(input) else {
+            // APNs reports the token as dead if the card is really gone.
+            return buffer.answerAfterWrites(shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))
         }
         let hasToken = !input.destination.place.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
@@ -386,11 +398,4 @@ final class Registrar {
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
             tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
     }
-}
-
-extension RegisterInput {
-    fileprivate var isFromPhone: Bool { producer.elementsEqual(ProducerProtocol.phoneCaller.utf8) }
-
-    /// The device that the token is on.
-    var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
 }

@@ -25,30 +25,39 @@ struct Exporter {
     private static let visitsMax: Int = 50_000
 
     private let core: OwnerCore
+    private let registry: DeviceRegistry
+    private let links: [UInt16: [(shard: UInt16, key: Key, row: ActivityChannelRow)]]
 
-    init(_ core: OwnerCore) { self.core = core }
+    init(_ core: OwnerCore, registry: DeviceRegistry, at cursor: ExportCursor) {
+        (self.core, self.registry) = (core, registry)
+        links = Dictionary(grouping: cursor.phase == .devices ? [] : core.starts.channels.rows, by: \.shard)
+    }
 
     func page(at cursor: ExportCursor, reading shards: inout Set<UInt16>) -> ExportPage {
         var (page, visits) = (ExportPage(next: cursor), 0)
-        let links = Dictionary(grouping: cursor.phase == .devices ? [] : core.starts.channels.rows, by: \.shard)
         while page.next.phase != .finished, core.shards.releases(page.next.shard) {
-            let (shard, first) = (page.next.shard, page.next.position.item)
-            shards.insert(shard)
-            let all: [Item] = items(page.next.phase, shard) + (links[shard] ?? []).map { item($0.key, $0.row, shard) }
-            let left: [Item] = all.filter { !$0.sortKey.lexicographicallyPrecedes(first) }
-            for item in left.sorted(by: { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }) {
-                guard write(item, to: &page, &visits) else { return page }
-            }
+            shards.insert(page.next.shard)
+            guard writePart(to: &page, epoch: core.shards[page.next.shard].epoch, &visits) else { return page }
             page.next.advance(isLocal: core.shards.releases)
         }
         return page
     }
 
+    /// Writes the rest of the cursor's shard, catalog or registry. Returns false if the page is full before that.
+    func writePart(to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
+        let (shard, first) = (page.next.shard, page.next.position.item)
+        let all: [Item] = items(page.next.phase, shard) + (links[shard] ?? []).map { item($0.key, $0.row, shard) }
+        let left: [Item] = all.filter { !$0.sortKey.lexicographicallyPrecedes(first) }
+        for item in left.sorted(by: { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }) {
+            guard write(item, to: &page, epoch: epoch, &visits) else { return false }
+        }
+        return true
+    }
+
     /// Returns false if the page is full before the item is complete.
-    private func write(_ item: Item, to page: inout ExportPage, _ visits: inout Int) -> Bool {
+    private func write(_ item: Item, to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
         var place: ExportCursor.Position = page.next.position
         defer { page.next.position = place }
-        let epoch: UInt64 = core.shards[page.next.shard].epoch
         if place.item != item.sortKey || place.epoch != epoch {
             place = ExportCursor.Position()
             (place.item, place.epoch, place.instance) = (item.sortKey, epoch, item.instance)
@@ -79,7 +88,7 @@ struct Exporter {
                 Item(sortKey: [0] + name.rowKey, instance: name.instance) { sections(of: name, instance: $0) }
             }
         case .devices, .finished:
-            let (table, apps) = (core.registry.table, core.context.settings.apps)
+            let (table, apps) = (registry.table, core.context.settings.apps)
             let devices = Section(id: 1, count: table.slotCount, isReadBackward: false) {
                 TransferRecord(deviceAt: $0, in: table, apps: apps)
             }
@@ -125,7 +134,7 @@ struct Exporter {
     }
 
     private func record(_ token: Destination, _ row: TokenRow, of key: Key, isBehind: Bool) -> TransferRecord? {
-        guard !core.registry.hasSignedOut(row.deviceName(app: token.app), since: row.registeredAtMilliseconds) else {
+        guard !registry.hasSignedOut(row.deviceName(app: token.app), since: row.registeredAtMilliseconds) else {
             return nil
         }
         var record = TransferRecord.Token()

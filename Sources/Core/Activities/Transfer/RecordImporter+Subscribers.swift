@@ -111,7 +111,7 @@ extension RecordImporter {
         let added: [DeviceToken] = tokens.filter { new in
             !held.contains { $0.collides(with: new) || $0.destination.kind == new.destination.kind && $0.isForAnyType }
         }
-        let addsProfile: Bool = profile != nil && slot.flatMap { table.profile(at: $0) } == nil
+        let addsProfile: Bool = profile != nil && !table.hasProfile(name)
         guard addsProfile || !added.isEmpty else { return false }
         guard !options.isDryRun else { return true }
         try checkRoom(for: name, isNew: slot == nil, held: held.count, added: added.count)

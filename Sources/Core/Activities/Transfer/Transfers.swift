@@ -38,12 +38,19 @@ final class Transfers {
     private static let heldMax: Int = 16
     /// The registry's rows of one turn travel to the replicas in one message.
     private static let registryBytesPerTurn: Int = 786_432
+    private static let registryEffortPerTurn: Int = 4_000
 
     private var held: [Held] = []
     private var hasServedInTurn: Bool = false
+    private var replicaExport: ReplicaExport = ReplicaExport()
 
     func serve(_ input: TransferInput, in core: OwnerCore) {
-        guard !core.buffer.storeIsFailing else { return core.outbox.refuseNotStored(input.origin) }
+        if case .restore(_, let options) = input.operation {
+            guard !core.buffer.storeIsFailing else { return core.outbox.refuseNotStored(input.origin) }
+            if !options.isDryRun, let fault = core.context.memoryRoom.refusal {
+                return core.outbox.refuseWithoutRetry(input.origin, fault)
+            }
+        }
         guard core.shards.releases(input.shard) else { return core.outbox.refuseMoved(input.origin) }
         guard !hasServedInTurn, held.count < Self.heldMax else {
             return core.outbox.refuse(input.origin, .overloaded, "the node is busy with another export or import")
@@ -52,9 +59,11 @@ final class Transfers {
         var used: Set<UInt16> = []
         let answer: TransferAnswer =
             switch input.operation {
-            case .export(let cursor): .page(Exporter(core).page(at: cursor, reading: &used))
+            case .export(let cursor):
+                .page(Exporter(core, registry: core.registry, at: cursor).page(at: cursor, reading: &used))
             case .restore(let records, let options): .restored(restore(records, options, core, &used))
             }
+        if case .export(let cursor) = input.operation { noteExport(at: cursor, in: core) }
         let commits: [Gate.Second] = used.sorted().map {
             Gate.Second(shard: $0, batch: core.shards[$0].written, adoption: core.shards[$0].adoption)
         }
@@ -63,7 +72,19 @@ final class Transfers {
         respond(in: core)
     }
 
+    /// Responds at once, because no commit can be expected.
+    func export(at cursor: ExportCursor, of replicas: some UnservedReplicas, origin: UInt64, in core: OwnerCore) {
+        noteExport(at: cursor, in: core)
+        let page: ExportPage = replicaExport.page(at: cursor, of: replicas, core)
+        guard page.next != cursor || cursor.phase == .finished else {
+            let detail: String = "disks are failing, and too few replicas of shard \(cursor.shard) are running"
+            return core.outbox.refuse(origin, .shardMoves, detail)
+        }
+        core.outbox.emit(.reply(origin: origin, .transfer(.page(page))))
+    }
+
     func endTurn(in core: OwnerCore) {
+        replicaExport.expire(now: core.context.now.bootMilliseconds)
         hasServedInTurn = false
         respond(in: core)
     }
@@ -87,23 +108,31 @@ final class Transfers {
         }
     }
 
+    /// A client confirms a complete export by sending its last cursor.
+    private func noteExport(at cursor: ExportCursor, in core: OwnerCore) {
+        if cursor.phase == .finished { core.outbox.counters.lastExportAt = core.context.now.wallMilliseconds }
+    }
+
+    private func hasRoomInTurn(_ registry: DeviceRegistry) -> Bool {
+        registry.bytesInTurn < Self.registryBytesPerTurn && registry.effortInTurn < Self.registryEffortPerTurn
+    }
+
     private func restore(
         _ records: [(line: Int, record: TransferRecord)], _ options: ImportOptions, _ core: OwnerCore,
         _ used: inout Set<UInt16>
     ) -> ImportResult {
         var result = ImportResult()
         let importer = RecordImporter(core: core, options: options)
+        let erased = ErasedRecords(among: records.lazy.map(\.record), exportedAt: options.exportedAt, in: core)
         for (line, record) in records {
             let shard: UInt16 = record.key.map(core.shards.shard) ?? Shard.registry
-            guard core.shards.releases(shard),
-                shard != Shard.registry || core.registry.bytesInTurn < Self.registryBytesPerTurn
-            else {
+            guard core.shards.releases(shard), shard != Shard.registry || hasRoomInTurn(core.registry) else {
                 result.remaining.append(line)
                 continue
             }
             used.insert(shard)
             do throws(Fault) {
-                if try importer.add(record) { result.lines.created += 1 }
+                if let record = erased.remainder(of: record), try importer.add(record) { result.lines.created += 1 }
                 result.lines.accepted += 1
             } catch {
                 result.lines.refuse(line: line, error)

@@ -15,10 +15,12 @@ package enum MemberDial: Hashable, Sendable {
 extension NodeCore {
     /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
     package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
-        MeshHeader(
+        var header = MeshHeader(
             minor: minor, cluster: charter?.cluster ?? .none, sender: identity?.id ?? .none,
             generation: identity?.generation ?? 0, target: target?.id ?? .none,
             targetGeneration: target?.incarnation.generation ?? 0)
+        header.roomMebibytes = memory.ownRoomMebibytes
+        return header
     }
 
     /// Whether a connection's certificate belongs to the node that a message claims to be from. This keeps a stolen key

@@ -21,6 +21,7 @@ final class RequestRouter {
     private let leadership: Leadership
     private let handoff: Handoff
     private let loader: ShardLoader
+    let frozen: FrozenShards
 
     /// An election is over sooner than this, in milliseconds.
     private static let electionMillisecondsMax: Int64 = 3_000
@@ -41,6 +42,7 @@ final class RequestRouter {
         self.leadership = leadership
         self.handoff = handoff
         self.loader = loader
+        frozen = FrozenShards(me, membership, shards, log)
     }
 
     /// The refusal of a node that belongs to no cluster.
@@ -78,6 +80,14 @@ final class RequestRouter {
 
     /// Where to send a request about the tokens of devices: to the registry's owner.
     func routeRegistry(now: Moment) -> Routing { routeRequest(shard: Shard.registry, now: now) }
+
+    /// Where to ask for a page of an export.
+    func routeExport(at cursor: ExportCursor, now: Moment) -> Routing {
+        guard !removal.isRemoved, let member = frozen.exporter(at: cursor) else {
+            return routeRequest(shard: cursor.shard, now: now)
+        }
+        return member.id == me ? .here : .node(member)
+    }
 
     func routeRequest(shard: UInt16, now: Moment) -> Routing {
         guard !removal.isRemoved else { return Self.afterRemoval }

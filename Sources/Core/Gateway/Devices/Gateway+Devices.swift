@@ -16,8 +16,7 @@ extension Gateway {
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
         // An older owner would only say that it does not know the command.
         if case .node = way, !core.owner.isClusterUpgraded {
-            let detail = "Devices and topics need every node to be upgraded; finish the rolling upgrade"
-            let nack = Nack(.overloaded, sequence: request.sequence, detail: detail)
+            let nack = Nack(.upgradeIncomplete, sequence: request.sequence)
             return finish(pending(request.sequence, .devices(state), call), .nack(nack))
         }
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
@@ -25,6 +24,7 @@ extension Gateway {
 
     /// Why a session may not make this request; nil if it may.
     func refusal(ofDevices request: DeviceRequest, _ session: Session) -> Nack? {
+        if settings.access.isReadersExport(.devices(request), user: session.user, role: session.role) { return nil }
         if request.transfer != nil { return refusal(ofTransferBy: session.user, sequence: request.sequence) }
         guard let app = appIndex(Array(request.app.utf8)[...]) else {
             return Nack(unknownApp: request.app, sequence: request.sequence)

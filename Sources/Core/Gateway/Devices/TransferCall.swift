@@ -49,12 +49,15 @@ extension Gateway {
     ) {
         let (state, shard) = (TransferCall(transfer), transfer.shard(by: core.shard))
         guard core.owner.isClusterUpgraded else {
-            let detail = "Export and import need every node to be upgraded; finish the rolling upgrade"
-            let nack = Nack(.overloaded, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
+            let detail = "Export and import need every node to be upgraded"
+            let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
             return finish(pending(request.sequence, .transfer(state), call), .nack(nack))
         }
-        direct(.devices(request), .transfer(state), call, core.route(shard: shard, now: now), core, now: now) {
-            origin in
+        let way: Routing =
+            if case .export(let cursor) = transfer { core.routeExport(at: cursor, now: now) } else {
+                core.route(shard: shard, now: now)
+            }
+        direct(.devices(request), .transfer(state), call, way, core, now: now) { origin in
             let operation = state.operation { key in
                 let other: UInt16 = key.flatMap(core.shard) ?? Shard.registry
                 return other == shard || core.route(shard: other, now: now) == .here

@@ -225,6 +225,7 @@ extension Gateway {
         case .recover, .remove: return settings.access.isAdmin(forwarded: user)
         case .forget(let forget): return mayUse(forget.target, user)
         case .devices(let request):
+            if settings.access.isReadersExport(.devices(request), user: user, role: nil) { return true }
             if request.transfer != nil { return refusal(ofTransferBy: user, sequence: request.sequence) == nil }
             if let target = request.target { return mayUse(target, user) }
             let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)

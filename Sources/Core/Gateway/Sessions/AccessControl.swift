@@ -60,14 +60,25 @@ package struct AccessControl: CallerRights {
     private let admins: [String: Grant]
     /// Readers that may see payloads.
     private let readers: [String: Grant]
+    /// Readers that may export.
+    private let exporters: Set<String>
     private let insecure: Bool
 
     /// `insecure`: nobody is authenticated, and everybody may do everything.
-    package init(producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:], insecure: Bool) {
+    package init(
+        producers: [String: Grant], admins: [String: Grant], readers: [String: Grant] = [:],
+        exporters: Set<String> = [], insecure: Bool
+    ) {
+        self.exporters = exporters
         self.producers = producers
         self.admins = admins
         self.readers = readers
         self.insecure = insecure
+    }
+
+    /// Whether the request is an export by a reader that may take one. `role` is nil for forwarded requests.
+    func isReadersExport(_ request: ProducerMessage, user: String, role: Role?) -> Bool {
+        role ?? .reader == .reader && request.isExport && exporters.contains(user)
     }
 
     /// Whether a reader or admin may see a name's payloads. `role` is nil for forwarded requests.

@@ -1,38 +1,69 @@
 import Codes
 
-/// A rate limit for each device, whichever JWT it uses. A device may spend a whole period's allowance at once, and
-/// takes memory only until that has refilled. Times are in milliseconds since boot.
+/// A rate limit for each device, whichever JWT it uses. A user has the allowance of as many devices as a user may
+/// register, so inventing device IDs does not lift the limit. A whole period's allowance may be spent at once, and
+/// takes memory only until it has refilled. Times are in milliseconds since boot.
 package struct PhoneQuota: Sendable {
-    private static let devicesMax: Int = 3_000_000
+    private struct Account {
+        let subject: String
+        /// The randomly seeded hash of the name.
+        let key: Int
+        let count: Int64
+    }
+
+    private static let accountsMax: Int = 6_000_000
+    private static let devicesPerUser: Int64 = 64
+    /// Times are kept in finer units, because a user's allowance can refill in less than a millisecond.
+    private static let unitsPerMillisecond: Int64 = 1_000
 
     private let setting: String
     private let count: Int64
-    /// The time in which one use refills.
-    private let cost: Int64
-    /// When each device's allowance is full again, by the randomly seeded hash of its name.
+    private let period: Int64
+    /// When each allowance is full again.
     private var fullAt: [Int: Int64] = [:]
 
     package init(_ count: Int, perMilliseconds period: Int64, setting: String) {
-        (self.setting, self.count, cost) = (setting, Int64(count), max(1, period / Int64(count)))
+        (self.setting, self.count, self.period) = (setting, Int64(count), period * Self.unitsPerMillisecond)
     }
 
     /// Counts one use, or returns the refusal.
     package mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPAnswer? {
-        let key: Int = Self.key(phone)
-        guard fullAt.count < Self.devicesMax || fullAt[key] != nil else { return HTTPAnswer(refusing: .overloaded) }
-        let next: Int64 = max(fullAt[key] ?? now, now) + cost
-        let wait: Int64 = next - now - count * cost
-        guard wait <= 0 else {
-            let detail: String = "The device has reached `limits.\(setting)` = \(count)"
-            return HTTPAnswer(refusing: .phoneLimit, detail, field: setting, retryMilliseconds: wait)
+        let (accounts, now): ([Account], Int64) = (accounts(of: phone), now * Self.unitsPerMillisecond)
+        for account in accounts {
+            guard fullAt.count < Self.accountsMax || fullAt[account.key] != nil else {
+                return HTTPAnswer(refusing: .overloaded)
+            }
+            let wait: Int64 = next(account, now: now) - now - account.count * cost(account)
+            guard wait > 0 else { continue }
+            let limit: String = account.count == count ? "" : "\(Self.devicesPerUser) times "
+            let detail: String = "The \(account.subject) has reached \(limit)`limits.\(setting)` = \(count)"
+            return HTTPAnswer(
+                refusing: .phoneLimit, detail, field: setting, retryMilliseconds: wait / Self.unitsPerMillisecond + 1)
         }
-        fullAt[key] = next
+        for account in accounts { fullAt[account.key] = next(account, now: now) }
         return nil
     }
 
-    package mutating func refund(_ phone: PhoneClaims) { fullAt[Self.key(phone)]? -= cost }
+    package mutating func refund(_ phone: PhoneClaims) {
+        for account in accounts(of: phone) {
+            let cost: Int64 = cost(account)
+            fullAt[account.key]? -= cost
+        }
+    }
 
-    package mutating func forgetRefilled(now: Int64) { fullAt = fullAt.filter { $0.value > now } }
+    package mutating func forgetRefilled(now: Int64) {
+        fullAt = fullAt.filter { $0.value > now * Self.unitsPerMillisecond }
+    }
 
-    private static func key(_ phone: PhoneClaims) -> Int { [phone.app, phone.user, phone.device].hashValue }
+    /// The time in which one use refills.
+    private func cost(_ account: Account) -> Int64 { max(1, period / account.count) }
+
+    private func next(_ account: Account, now: Int64) -> Int64 { max(fullAt[account.key] ?? now, now) + cost(account) }
+
+    private func accounts(of phone: PhoneClaims) -> [Account] {
+        let device = Account(subject: "device", key: [phone.app, phone.user, phone.device].hashValue, count: count)
+        guard !phone.user.isEmpty else { return [device] }
+        let key: Int = [phone.app, phone.user].hashValue
+        return [device, Account(subject: "user", key: key, count: count * Self.devicesPerUser)]
+    }
 }

@@ -1,4 +1,4 @@
-import Codes
+package import Codes
 import LiveActivity
 package import Wire
 
@@ -30,6 +30,7 @@ package struct PhoneRequest {
     }
 
     package var registersUpdateToken: Bool { action == .register }
+    package var signsOut: Bool { action == .signOut }
 
     /// The request for the core.
     package func message(body: [UInt8], _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
@@ -101,8 +102,25 @@ package struct PhoneRequest {
         Refused(HTTPAnswer(refusing: code, detail, field: field))
     }
 
+    /// Why the cluster had no room for the request; nil if that is not what the response says.
+    package static func sharedLimit(in message: GatewayMessage) -> Fault? {
+        guard let nack = refusal(in: message) else { return nil }
+        return nack.needsOperator || nack.known == .memoryLimit ? nack.fault : nil
+    }
+
+    private static func refusal(in message: GatewayMessage) -> Nack? {
+        if case .nack(let nack) = message { return nack }
+        return message.devicesDocument.flatMap { BulkResult($0).errors.first }.map { Nack(line: $0.fault) }
+    }
+
     /// The response for the phone.
     package static func answer(_ message: GatewayMessage) -> HTTPAnswer {
+        // A phone drops a request that is refused for good, and nobody would send it again once there is room.
+        if let limit = sharedLimit(in: message) {
+            return HTTPAnswer(
+                refusing: limit.code == .producerLimit ? .overloaded : limit.code, limit.detail,
+                retryMilliseconds: ProducerProtocol.capacityRetryMilliseconds)
+        }
         switch message {
         case .nack(let nack) where nack.known == .notAllowed || nack.known == .unknownApp:
             // The claims allow the request, so the owner's configuration is behind. The phone must not give up.
@@ -119,10 +137,7 @@ package struct PhoneRequest {
             }
             return HTTPAnswer(200, encode([JSONValue.Member("channel_id", .string(channel.channelID))]))
         default:
-            guard let document = message.devicesDocument, let fault = BulkResult(document).errors.first?.fault else {
-                return HTTPAnswer(200, encode([]))
-            }
-            return HTTPAnswer(refusing: Nack(fault.code, sequence: nil, detail: fault.detail, field: fault.place))
+            return refusal(in: message).map { HTTPAnswer(refusing: $0) } ?? HTTPAnswer(200, encode([]))
         }
     }
 }

@@ -72,6 +72,12 @@ package struct BulkUpload: Sendable {
             nack.text += " The lines before line \(line) were processed. Send the rest, or the whole body, again."
             return problem(nack, extra: [.init("resume_line", .count(line))])
         }
+        if let unread = splitter.unread {
+            return problem(Nack(line: unread.fault), extra: [.init("resume_line", .count(unread.number))])
+        }
+        if let first = result.errors.first(where: { $0.fault.code == .memoryLimit }) {
+            return problem(Nack(line: first.fault), extra: [.init("resume_line", .count(first.line))])
+        }
         guard result.accepted == 0, result.refused > 0 || !splitter.isArray else {
             return HTTPAnswer(200, Array(result.json.line.utf8))
         }
@@ -79,8 +85,7 @@ package struct BulkUpload: Sendable {
             return HTTPAnswer(refusing: .malformed, "The body is empty; send one JSON object per line")
         }
         let place = result.refused == 1 ? "" : "All \(result.refused) lines were refused. Line \(first.line): "
-        return problem(
-            Nack(first.fault.code, sequence: nil, detail: place + first.fault.detail, field: first.fault.place))
+        return problem(Nack(line: first.fault, prefix: place))
     }
 
     /// Problem details that also have the fields of the result.

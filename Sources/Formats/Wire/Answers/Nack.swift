@@ -42,6 +42,13 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
         self.init(fault.code, sequence: fault.sequence, detail: fault.detail, field: fault.field)
     }
 
+    /// Makes the refusal of a request whose only line, or every line, was refused.
+    package init(line fault: Fault, prefix: String = "") {
+        self.init(
+            fault.code, sequence: nil, detail: prefix + fault.detail, field: fault.place,
+            retryMilliseconds: fault.code == .memoryLimit ? ProducerProtocol.capacityRetryMilliseconds : nil)
+    }
+
     /// The code in this program's table; nil when the node is newer.
     public var known: Code? { Code.named(code) }
 
@@ -50,7 +57,8 @@ public struct Nack: Hashable, Sendable, HeaderCoded {
 
     /// Whether the code is usually temporary, but this refusal lasts until a limit or an APNs setting changes.
     public var needsOperator: Bool {
-        retryMilliseconds == nil && [Code.overloaded, .producerLimit, .channelFailed].contains { $0.id == code }
+        retryMilliseconds == nil
+            && [Code.overloaded, .producerLimit, .channelFailed, .upgradeIncomplete].contains { $0.id == code }
     }
 
     /// The same as an error value.

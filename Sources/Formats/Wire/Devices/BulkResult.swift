@@ -43,11 +43,13 @@ public struct BulkResult: Hashable, Sendable {
     package var json: JSONValue {
         let entries: [JSONValue] = errors.map { error in
             let fault = error.fault
-            return [
-                "line": .count(error.line), "code": .string(fault.code.id), "slug": .string(fault.code.slug),
-                "field": .string(fault.place),
-                "detail": .string(fault.detail.isEmpty ? fault.code.meaning : fault.detail),
+            var members: [JSONValue.Member] = [
+                .init("line", .count(error.line)), .init("code", .string(fault.code.id)),
+                .init("slug", .string(fault.code.slug)), .init("field", .string(fault.place)),
+                .init("detail", .string(fault.detail.isEmpty ? fault.code.meaning : fault.detail)),
             ]
+            if let wait = Nack(line: fault).retryMilliseconds { members.append(.init("retry_ms", .integer(wait))) }
+            return .object(members)
         }
         return [
             "accepted": .count(accepted), "created": .count(created), "refused": .count(refused),

@@ -172,4 +172,14 @@ extension ProducerMessage {
     package var lineCount: Int {
         if case .devices(let request) = self { request.lines?.count ?? 0 } else { 0 }
     }
+
+    /// What parsing those lines costs, counted in ordinary lines.
+    package var lineCost: Int {
+        guard case .devices(let request) = self, let lines = request.lines else { return 0 }
+        return max(lines.count, lines.byteCount / 256)
+    }
+
+    package var isExport: Bool {
+        if case .devices(let request) = self { request.transfer != nil && request.isReadOnly } else { false }
+    }
 }

@@ -3,7 +3,8 @@ import Codes
 /// The NDJSON of one request. It is forwarded unparsed, and only the node that applies it parses the lines.
 package struct JSONLines: Hashable, Sendable {
     package static let countMax: Int = 1_000
-    package static let lineBytesMax: Int = 256 << 10
+    /// Fits the export record of the largest device, whose topics may double in length when they are escaped.
+    package static let lineBytesMax: Int = 384 << 10
     static let bytesMax: Int = 1 << 20
     /// Fits the lowest `limits.frame_bytes`, with CURVE's overhead.
     private static let frameBytes: Int = 8_000
@@ -36,6 +37,7 @@ package struct JSONLines: Hashable, Sendable {
     }
 
     package var count: Int { ends.count }
+    package var byteCount: Int { bytes.count }
     /// Whether the next line belongs in another request.
     package var isFull: Bool { count >= Self.countMax || bytes.count >= Self.bytesMax / 2 }
 

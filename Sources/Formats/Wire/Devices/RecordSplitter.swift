@@ -1,5 +1,9 @@
+package import Codes
+import LiveActivity
+
 /// Cuts a stream of JSON objects into batches of one object per line. The stream may be NDJSON, a JSON array or
-/// pretty-printed objects. Nothing is validated here: a broken record becomes a line that the node refuses.
+/// pretty-printed objects. A broken record becomes a line that the node refuses. If it may have swallowed other
+/// records, or the array is not closed, reading stops there and `unread` says so.
 package struct RecordSplitter: Sendable {
     package struct Batch: Sendable {
         package var lines: JSONLines = JSONLines()
@@ -7,6 +11,14 @@ package struct RecordSplitter: Sendable {
         package var numbers: [Int] = []
     }
 
+    /// The part of the input from one record on, of which no batch has anything.
+    package struct Unread: Sendable {
+        /// The record's line, or its position in the array.
+        package let number: Int
+        package let fault: Fault
+    }
+
+    package private(set) var unread: Unread?
     /// Whether the input began with a bracket.
     package private(set) var isArray: Bool = false
     private var batch: Batch = Batch()
@@ -15,6 +27,12 @@ package struct RecordSplitter: Sendable {
     private var line: Int = 1
     private var previous: UInt8 = 0
     private var isLineBlank: Bool = true
+    /// The indentation of the current line, and of the line on which the record began.
+    private var indent: Int = 0
+    private var recordIndent: Int = 0
+    /// Whether an earlier record ended on the line on which this one began.
+    private var sharesLine: Bool = false
+    private var openArrays: Int = 0
     /// Open braces and brackets; 0 in a record that is not an object.
     private var depth: Int = 0
     private var isInString: Bool = false
@@ -27,8 +45,8 @@ package struct RecordSplitter: Sendable {
         let count = input.withUnsafeBufferPointer { consume($0) }
         input = input.dropFirst(count)
         if !batch.lines.isFull {
-            guard isLast else { return nil }
-            endRecord()
+            guard isLast || unread != nil else { return nil }
+            endInput()
         }
         defer { batch = Batch() }
         return batch.numbers.isEmpty ? nil : batch
@@ -37,6 +55,7 @@ package struct RecordSplitter: Sendable {
     private mutating func consume(_ input: UnsafeBufferPointer<UInt8>) -> Int {
         var index = 0
         while index < input.count, !batch.lines.isFull {
+            guard unread == nil else { return input.count }
             if isInString, !isEscaped {
                 // Most bytes are inside strings, and are copied in one piece.
                 let start = index
@@ -57,17 +76,22 @@ package struct RecordSplitter: Sendable {
     private mutating func endLine(_ byte: UInt8) {
         if byte == 0x0D || previous != 0x0D { line += 1 }
         if depth == 0 || isInString { endRecord() } else { keep(0x20) }
-        isLineBlank = true
+        (isLineBlank, indent) = (true, 0)
     }
 
     private mutating func take(_ byte: UInt8) {
         // An unfinished record must not swallow those after it.
-        if isLineBlank, byte == UInt8(ascii: "{"), depth == 1 || !isArray && (previous == 0x0A || previous == 0x0D) {
+        if isLineBlank, byte == UInt8(ascii: "{"), depth == 1 || !isArray && indent <= recordIndent {
             endRecord()
+            guard unread == nil else { return }
         }
-        if byte > 0x20 { isLineBlank = false }
+        defer { if byte > 0x20 { isLineBlank = false } else if isLineBlank { indent += 1 } }
         guard !record.isEmpty else { return beginRecord(byte) }
-        guard depth > 0 else { return isArray && byte == UInt8(ascii: ",") ? endRecord() : keep(byte) }
+        guard depth > 0 else {
+            guard isArray, byte == UInt8(ascii: ",") || byte == UInt8(ascii: "]") else { return keep(byte) }
+            endRecord()
+            return beginRecord(byte)
+        }
         keep(byte)
         if isInString {
             isInString = isEscaped || byte != UInt8(ascii: "\"")
@@ -86,11 +110,12 @@ package struct RecordSplitter: Sendable {
 
     private mutating func beginRecord(_ byte: UInt8) {
         switch byte {
-        // Concatenated files have byte order marks between records.
-        case 0...0x20, 0xEF, 0xBB, 0xBF, UInt8(ascii: ","): break
-        case UInt8(ascii: "[") where isArray || recordNumber == 0: isArray = true
-        case UInt8(ascii: "]") where isArray: break
+        // Concatenated files have byte order marks between records. Zeros are what a crash leaves of lost ones.
+        case 1...0x20, 0xEF, 0xBB, 0xBF, UInt8(ascii: ","): break
+        case UInt8(ascii: "[") where isArray || recordNumber == 0: (isArray, openArrays) = (true, openArrays + 1)
+        case UInt8(ascii: "]") where isArray: openArrays = max(0, openArrays - 1)
         default:
+            (sharesLine, recordIndent) = (recordNumber > 0 && !isLineBlank, indent)
             recordNumber = isArray ? recordNumber + 1 : line
             depth = byte == UInt8(ascii: "{") ? 1 : 0
             keep(byte)
@@ -103,9 +128,39 @@ package struct RecordSplitter: Sendable {
 
     private mutating func endRecord() {
         guard !record.isEmpty else { return }
-        batch.lines.append(record)
-        batch.numbers.append(recordNumber)
+        if mayHaveSwallowedOthers {
+            stop(at: recordNumber, because: "\(noun) \(recordNumber) is not valid JSON")
+        } else {
+            batch.lines.append(record)
+            batch.numbers.append(recordNumber)
+        }
         record.removeAll(keepingCapacity: true)
         (depth, isInString, isEscaped) = (0, false, false)
+    }
+
+    /// After a stray quote or a missing brace, only a line break shows where the next record begins.
+    private var mayHaveSwallowedOthers: Bool {
+        guard isArray || sharesLine || depth > 0, record.dropFirst().contains(UInt8(ascii: "{")) else { return false }
+        guard isArray || sharesLine else {
+            let visible: [UInt8] = record.filter { $0 > 0x20 }
+            return zip(visible, visible.dropFirst()).contains { $0 == UInt8(ascii: "}") && $1 == UInt8(ascii: "{") }
+        }
+        let bytes: [UInt8] = record
+        return JSONScanner.validate(bytes.span, limits: JSONLimits(bytesMax: JSONLines.lineBytesMax)) != nil
+    }
+
+    private mutating func endInput() {
+        let isCut: Bool = openArrays > 0 && !record.isEmpty
+        if isCut, !mayHaveSwallowedOthers { record = [] }
+        endRecord()
+        guard openArrays > 0 else { return }
+        stop(at: recordNumber + (isCut ? 0 : 1), because: "the array has no closing `]`, so the input may be truncated")
+    }
+
+    private var noun: String { isArray ? "item" : "line" }
+
+    private mutating func stop(at number: Int, because cause: String) {
+        let detail: String = "Nothing from \(noun) \(number) on was read: \(cause)"
+        unread = unread ?? Unread(number: number, fault: Fault(.malformed, detail))
     }
 }

@@ -16,7 +16,7 @@ struct HeaderMember {
 /// Finds the parts of a header with the payload scanner, which checks every byte of it.
 enum HeaderScanner {
     private static let limits = JSONLimits(
-        bytesMax: ProducerProtocol.answerHeaderBytesMax, depthMax: 8,
+        bytesMax: max(ProducerProtocol.answerHeaderBytesMax, JSONLines.lineBytesMax), depthMax: 8,
         keysPerObjectMax: ProducerProtocol.headerMembersMax)
 
     /// The members of a whole header, which must be one JSON object.

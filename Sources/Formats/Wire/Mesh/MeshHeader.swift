@@ -3,8 +3,8 @@ public struct MeshHeader: Hashable, Sendable {
     /// Major version of the mesh protocol; frames of another one are refused.
     public static let major: UInt8 = 2
     /// The highest minor version that this program speaks; fields of higher ones are skipped.
-    public static let minor: UInt8 = 2
-    /// The one before, which it can be told to speak instead.
+    public static let minor: UInt8 = 3
+    /// The version of 0.2, which it can be told to speak instead. A cluster then stores nothing that 0.2 cannot read.
     public static let previousMinor: UInt8 = 1
 
     /// Minor version of the sender.
@@ -21,6 +21,9 @@ public struct MeshHeader: Hashable, Sendable {
     public var targetGeneration: UInt64
     /// The program that the sender runs. Since minor version 1: nil when sender or receiver speaks a lower one.
     public var release: ProgramVersion?
+    /// How much more data the sender has memory for, in MiB. The highest value means at least that much, or unknown.
+    /// Since minor version 3.
+    public var roomMebibytes: UInt16 = .max
 
     /// Makes a header.
     public init(

@@ -17,6 +17,7 @@ package struct RecordReader {
             if let full = splitter.next(from: &chunk, isLast: isLastChunk) {
                 (batch, index) = (full, 0)
             } else {
+                if let unread = splitter.unread { throw unread.fault }
                 guard !isLastChunk else { return nil }
                 chunk = try read()[...]
                 isLastChunk = chunk.isEmpty

@@ -116,7 +116,9 @@ public final class ProducerPort {
     /// Passes at most `budget` messages to `body` and returns how many were taken; fewer than `budget` means that the
     /// socket is drained. A message with too many frames is truncated, so `framesMax` must exceed the frame count of
     /// every valid message, or a truncated one could pass as valid.
-    public func receive(budget: Int, _ body: (Multipart) -> Void) -> Int {
+    /// Messages that have `bytesMax` bytes together use up the whole budget.
+    public func receive(budget: Int, bytesMax: Int = .max, _ body: (Multipart) -> Void) -> Int {
+        var bytes: Int = 0
         // A stored property would be copied for every call of `body`.
         var buffer = spare.take() ?? Multipart()
         defer { spare = buffer }
@@ -126,6 +128,8 @@ public final class ProducerPort {
             if !connections.read(buffer.connection, bytes: buffer.wireBytes), !introduce(buffer) { continue }
             if result == .received { counters.received += 1 } else { counters.tooManyFrames += 1 }
             body(buffer)
+            bytes += buffer.wireBytes
+            if bytes >= bytesMax { break }
         }
         return budget
     }

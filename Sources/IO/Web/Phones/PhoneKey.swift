@@ -68,7 +68,8 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
     }
 
     func verifies(_ token: PhoneToken) -> Bool {
-        guard token.algorithm == algorithm else { return false }
+        // RFC 9864 gives EdDSA with this curve a name of its own.
+        guard token.algorithm == algorithm || token.algorithm == "Ed25519" && algorithm == "EdDSA" else { return false }
         defer { ERR_clear_error() }
         let signed: [UInt8] = token.signedBytes
         switch material {

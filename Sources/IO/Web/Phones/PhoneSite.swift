@@ -12,6 +12,8 @@ final class PhoneSite: HTTPHandler {
         let deadline: Int64
         /// The device that was charged for a new update token.
         let charged: PhoneClaims?
+        /// The device that was charged for a sign-out.
+        let signingOut: PhoneClaims?
     }
 
     /// Requests are spread over gateway sessions, because each takes only 256 at a time.
@@ -22,6 +24,8 @@ final class PhoneSite: HTTPHandler {
     private let keys: Lock<PhoneKeys>
     private var requests: PhoneQuota
     private var newTokens: PhoneQuota
+    /// Every node keeps a sign-out for hours. They have their own allowance, so that tokens cannot use it up.
+    private var signOuts: PhoneQuota
     private var pending: [Int64: Pending] = [:]
     private var lastNumber: Int64 = 0
     private var sweepAt: Int64 = 0
@@ -30,6 +34,7 @@ final class PhoneSite: HTTPHandler {
         (self.node, self.keys) = (node, keys)
         requests = PhoneQuota(settings.requestsPerMinute, perMilliseconds: 60_000, setting: "phone_requests_per_minute")
         newTokens = PhoneQuota(settings.tokensPerDay, perMilliseconds: 86_400_000, setting: "phone_tokens_per_day")
+        signOuts = newTokens
     }
 
     /// The JWT is checked when the request is complete, so a slow body cannot outlast its expiry or its key.
@@ -64,15 +69,19 @@ final class PhoneSite: HTTPHandler {
         }
         let charged: PhoneClaims? = call.registersUpdateToken ? claims : nil
         if let charged, let refusal = newTokens.charge(charged, now: now) { return refusal }
+        if call.signsOut, let refusal = signOuts.charge(claims, now: now) { return refusal }
         let owner = AccessTokens.Owner(
             name: ProducerProtocol.phoneCaller, role: "producer", mark: String(lastNumber % Self.sessions))
         guard node.asked.post([.message(message, DoorCaller(owner: owner, address: "", sinceMilliseconds: now))]) else {
             if let charged { newTokens.refund(charged) }
+            if call.signsOut { signOuts.refund(claims) }
+            exchange.noteTurnedAway("too many requests are waiting")
             return HTTPAnswer(refusing: .overloaded)
         }
         exchange.isCharged = true
         let deadline: Int64 = now + APICall.patienceMilliseconds
-        pending[lastNumber] = Pending(exchange: exchange, deadline: deadline, charged: charged)
+        pending[lastNumber] = Pending(
+            exchange: exchange, deadline: deadline, charged: charged, signingOut: call.signsOut ? claims : nil)
         return nil
     }
 
@@ -83,7 +92,12 @@ final class PhoneSite: HTTPHandler {
     func take(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         if let charged = request.charged, !Self.mayHaveAddedToken(response) { newTokens.refund(charged) }
-        request.exchange.answer(PhoneRequest.answer(response))
+        if let phone = request.signingOut, case .nack = response { signOuts.refund(phone) }
+        let answer: HTTPAnswer = PhoneRequest.answer(response)
+        if answer.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
+            request.exchange.noteTurnedAway(limit.detail)
+        }
+        request.exchange.answer(answer)
     }
 
     private static func mayHaveAddedToken(_ response: GatewayMessage) -> Bool {
@@ -104,5 +118,6 @@ final class PhoneSite: HTTPHandler {
         sweepAt = now + Self.sweepMilliseconds
         requests.forgetRefilled(now: now)
         newTokens.forgetRefilled(now: now)
+        signOuts.forgetRefilled(now: now)
     }
 }

@@ -1,16 +1,24 @@
-/// Chooses the connection to evict when a connection limit is reached: unauthenticated ones first, and among equals the
-/// one that has been idle longest. It uses neither sockets nor clocks.
+/// Chooses the connection to evict when a connection limit is reached. It uses neither sockets nor clocks.
+///
+/// Idle connections give way first, the longest idle one first, because their clients can simply connect again. Next
+/// is the oldest of those that have yet to send a valid request.
 struct ConnectionRoom {
     /// An open connection.
     struct Guest: Equatable {
+        enum State {
+            /// The client has not sent a complete, authenticated request yet, or is sending its next one.
+            case arriving
+            /// Kept alive after an authenticated request.
+            case idle
+            /// A request or stream is in progress, and counts against its caller's limits.
+            case served
+        }
+
         /// The client's address, without a port.
         let address: String
         /// When the connection was opened or last answered, in milliseconds since boot.
         let idleSince: Int64
-        /// Whether the caller has shown a valid token.
-        let isKnown: Bool
-        /// A request or stream is in progress on the connection, and counts against its caller's limits.
-        let isServed: Bool
+        let state: State
     }
 
     /// What becomes of a connection that has just come.
@@ -25,6 +33,8 @@ struct ConnectionRoom {
 
     let connectionsMax: Int
     let perAddressMax: Int
+    /// Whether idle connections keep half of the places, so that a flood cannot close all those of a backend's pool.
+    let protectsIdle: Bool
 
     /// Decides for a connection from `address` that is not among `guests` yet.
     func welcome(from address: String, _ guests: [Guest]) -> Welcome {
@@ -34,11 +44,10 @@ struct ConnectionRoom {
     }
 
     private func place(among candidates: [Int], _ guests: [Guest]) -> Welcome {
-        let idle = candidates.filter { !(guests[$0].isKnown && guests[$0].isServed) }
-        let first = idle.min { left, right in
-            let (left, right) = (guests[left], guests[right])
-            return left.isKnown == right.isKnown ? left.idleSince < right.idleSince : right.isKnown
-        }
+        let idle: [Int] = candidates.filter { guests[$0].state == .idle }
+        let arriving: [Int] = candidates.filter { guests[$0].state == .arriving }
+        let sparesIdle: Bool = idle.isEmpty || protectsIdle && idle.count <= arriving.count
+        let first: Int? = (sparesIdle ? arriving : idle).min { guests[$0].idleSince < guests[$1].idleSince }
         return first.map { .insteadOf($0) } ?? .none
     }
 }

@@ -1,5 +1,4 @@
 internal import API
-internal import CMicroHTTP
 internal import Codes
 internal import Wire
 
@@ -25,7 +24,8 @@ struct ForwardedClients {
 
     /// Counts the current request of a proxy's connection. Call `end` for it, even if it is refused.
     mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPAnswer?) {
-        let client: String = trust.client(forwardedFor: forwardedFor(connection)) ?? peer
+        // Some proxies add a line instead of extending the client's.
+        let client: String = trust.client(forwardedFor: listField("x-forwarded-for", of: connection)) ?? peer
         inProgress[client, default: 0] += 1
         guard inProgress[client, default: 0] > limit else { return (client, nil) }
         let detail: String =
@@ -38,17 +38,4 @@ struct ForwardedClients {
     mutating func end(_ client: String) {
         inProgress[client] = inProgress[client].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
-}
-
-/// Joins all `X-Forwarded-For` lines, because some proxies add a line instead of extending the client's.
-private func forwardedFor(_ connection: OpaquePointer) -> String {
-    var header: String = ""
-    withUnsafeMutablePointer(to: &header) { pointer in
-        crl_http_each_field(connection, "x-forwarded-for", pointer) { context, value in
-            guard let joined = context?.assumingMemoryBound(to: String.self), let value else { return }
-            if !joined.pointee.isEmpty { joined.pointee += "," }
-            joined.pointee += String(cString: value)
-        }
-    }
-    return header
 }

@@ -26,6 +26,11 @@ final class HTTPConnection {
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }
 
+    var state: ConnectionRoom.Guest.State {
+        guard isKnown else { return .arriving }
+        return exchange.map { $0.isCharged ? .served : .arriving } ?? .idle
+    }
+
     func wait(_ milliseconds: Int64) { deadline = Clock.bootMilliseconds() + milliseconds }
 
     /// Ends the connection as if its client had gone; the library does the rest.

@@ -98,6 +98,7 @@ public final class HTTPExchange {
         for name in HTTPRequest.fields {
             if let value = field(name) { request.header[name] = value }
         }
+        if request.header["prefer"] != nil { request.header["prefer"] = listField("prefer", of: pointer) }
         phase = .reading
         connection?.wait(HTTPServer.transferMilliseconds)
         guard crl_http_field_count(pointer, "content-length") < 2,
@@ -128,7 +129,10 @@ public final class HTTPExchange {
     private func admit() -> HTTPOpening {
         if connection?.isFromProxy == true, let counted = server.forwarded?.begin(pointer, peer: address) {
             forwardedClient = counted.client
-            if let refusal = counted.refusal { return .refuse(refusal) }
+            if let refusal = counted.refusal {
+                noteTurnedAway("`limits.http_connections_per_address` was reached")
+                return .refuse(refusal)
+            }
         }
         return server.handler.begin(self)
     }
@@ -155,6 +159,7 @@ public final class HTTPExchange {
 
     private func send(_ answer: HTTPAnswer) -> Bool {
         phase = .answered
+        server.counts.withLock { $0.responses[answer.status, default: 0] += 1 }
         connection?.wait(HTTPServer.transferMilliseconds)
         var fields = [("Content-Type", answer.contentType)] + answer.header.map { ($0.name, $0.value) }
         if !isKnown || !server.keepsAlive { fields.append(("Connection", "close")) }
@@ -178,7 +183,14 @@ public final class HTTPExchange {
     // MARK: From the handler
 
     /// Replaces the complete body with its decoded form.
-    func decodeBody() throws(Fault) { request.body = try RequestBody.decode(request, bytesMax: bytesMax) }
+    func decodeBody(isText: Bool = true) throws(Fault) {
+        request.body = try RequestBody.decode(request, bytesMax: bytesMax, isText: isText)
+    }
+
+    /// Records that the request is refused because of a limit that all clients share.
+    func noteTurnedAway(_ reason: String) {
+        server.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
+    }
 
     /// Answers a suspended request; does nothing in any other phase.
     public func answer(_ answer: HTTPAnswer) {
@@ -207,6 +219,7 @@ public final class HTTPExchange {
 
     private func open(_ stream: HTTPStream, _ contentType: String) {
         phase = .answered
+        server.counts.withLock { $0.responses[200, default: 0] += 1 }
         let fields = [("Content-Type", contentType), ("Cache-Control", "no-store"), ("X-Accel-Buffering", "no")]
         withFields(fields) { fields in
             _ = crl_http_stream(
@@ -238,4 +251,17 @@ private func withFields<Result>(
         guard let base = buffer.baseAddress else { preconditionFailure("empty header") }
         return body(base)
     }
+}
+
+/// The value of a header field that is a list, with all its lines joined (RFC 9110 5.3).
+func listField(_ name: String, of connection: OpaquePointer) -> String {
+    var header: String = ""
+    withUnsafeMutablePointer(to: &header) { pointer in
+        crl_http_each_field(connection, name, pointer) { context, value in
+            guard let joined = context?.assumingMemoryBound(to: String.self), let value else { return }
+            if !joined.pointee.isEmpty { joined.pointee += "," }
+            joined.pointee += String(cString: value)
+        }
+    }
+    return header
 }

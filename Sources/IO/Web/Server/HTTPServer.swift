@@ -35,6 +35,8 @@ public final class HTTPServer {
         public var connectionsPerAddress = 250
         /// Memory of each connection, in bytes: its header has to fit in.
         public var connectionBytes = 32_768
+        /// See `ConnectionRoom.protectsIdle`.
+        var protectsIdle: Bool = true
         /// Reverse proxies, for which `connectionsPerAddress` applies to each of their clients.
         package var proxies: (any ProxyTrust)?
 
@@ -65,6 +67,8 @@ public final class HTTPServer {
     private static let leavingMax = 64
 
     let handler: any HTTPHandler
+    /// Any thread may read them.
+    let counts: Lock<ListenerCounts> = Lock(ListenerCounts())
     var forwarded: ForwardedClients?
     private let listener: Listener
     private let limits: Limits
@@ -275,29 +279,38 @@ public final class HTTPServer {
         made.isFromProxy = limits.proxies?.trusts(made.address) ?? false
         makeRoom(for: made)
         connections[ObjectIdentifier(made)] = made
+        counts.withLock { ($0.open, $0.accepted) = (connections.count, $0.accepted + 1) }
         return made
     }
 
     /// Evicts a connection if a limit is reached. The library itself would reject new connections, so idle ones could
     /// lock everybody out.
     private func makeRoom(for new: HTTPConnection) {
-        let others = connections.values.filter { !$0.isCut }
         let perAddress: Int = new.isFromProxy ? .max : limits.connectionsPerAddress
-        guard others.count >= min(limits.connections, perAddress) else { return }
-        let room = ConnectionRoom(connectionsMax: limits.connections, perAddressMax: perAddress)
-        let guests = others.map { other in
-            ConnectionRoom.Guest(
-                address: other.address, idleSince: other.idleSince, isKnown: other.isKnown,
-                isServed: other.exchange?.isCharged == true)
-        }
+        guard connections.count >= min(limits.connections, perAddress) else { return }
+        let others = connections.values.filter { !$0.isCut }
+        let room = ConnectionRoom(
+            connectionsMax: limits.connections, perAddressMax: perAddress, protectsIdle: limits.protectsIdle)
+        let guests = others.map { ConnectionRoom.Guest(address: $0.address, idleSince: $0.idleSince, state: $0.state) }
+        let loser: HTTPConnection
         switch room.welcome(from: new.address, guests) {
-        case .free: break
-        case .insteadOf(let index): others[index].cut()
-        case .none: new.cut()
+        case .free: return
+        case .insteadOf(let index): loser = others[index]
+        case .none: loser = new
         }
+        let setting: String = others.count >= limits.connections ? "http_connections" : "http_connections_per_address"
+        counts.withLock { counts in
+            guard loser.state != .idle else { return counts.evicted += 1 }
+            counts.refused += 1
+            counts.noteTurnedAway("`limits.\(setting)` was reached", now: new.idleSince)
+        }
+        loser.cut()
     }
 
-    fileprivate func disconnected(_ connection: HTTPConnection) { connections[ObjectIdentifier(connection)] = nil }
+    fileprivate func disconnected(_ connection: HTTPConnection) {
+        connections[ObjectIdentifier(connection)] = nil
+        counts.withLock { $0.open = connections.count }
+    }
 
     fileprivate func begin(_ target: String, _ pointer: OpaquePointer, _ connection: HTTPConnection?) -> HTTPExchange {
         let exchange = HTTPExchange(self, pointer, connection, target: target)

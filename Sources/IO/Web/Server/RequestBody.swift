@@ -3,14 +3,20 @@ internal import CZlib
 internal import Codes
 internal import Wire
 
-/// Turns a request body as it was sent into plain UTF-8.
+/// Decompresses a request body, and turns text into plain UTF-8.
 enum RequestBody {
     /// Other values are ignored, because some clients put a charset into `Content-Encoding`.
     private static let unsupported: Set<String> = ["br", "compress", "lz4", "snappy", "zstd"]
     private static let supported: Set<String> = ["gzip", "x-gzip", "deflate"]
 
+    /// A body that is not text keeps its exact bytes.
+    static func decode(_ request: HTTPRequest, bytesMax: Int, isText: Bool = true) throws(Fault) -> [UInt8] {
+        let bytes: [UInt8] = try decompress(request, bytesMax: bytesMax)
+        return isText ? SavedJSON.utf8(bytes) : bytes
+    }
+
     /// Decompresses to at most `bytesMax`. A gzip body is recognized without `Content-Encoding` too.
-    static func decode(_ request: HTTPRequest, bytesMax: Int) throws(Fault) -> [UInt8] {
+    private static func decompress(_ request: HTTPRequest, bytesMax: Int) throws(Fault) -> [UInt8] {
         guard !request.body.isEmpty else { return [] }
         let encoding = request.header["content-encoding"]?.lowercased() ?? ""
         guard !unsupported.contains(encoding) else {
@@ -19,9 +25,8 @@ enum RequestBody {
         // A proxy may decompress the body and leave the header.
         let isJSON = request.body.first == UInt8(ascii: "{") || request.body.first == UInt8(ascii: "[")
         let isCompressed = supported.contains(encoding) && !isJSON || request.body.starts(with: [0x1F, 0x8B])
-        guard isCompressed else { return SavedJSON.utf8(request.body) }
-        let expanded = request.body.withUnsafeBufferPointer { expand($0, bytesMax: bytesMax) }
-        return SavedJSON.utf8(try expanded.get())
+        guard isCompressed else { return request.body }
+        return try request.body.withUnsafeBufferPointer { expand($0, bytesMax: bytesMax) }.get()
     }
 
     private static func expand(_ input: UnsafeBufferPointer<UInt8>, bytesMax: Int) -> Result<[UInt8], Fault> {

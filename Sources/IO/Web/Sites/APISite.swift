@@ -168,6 +168,13 @@ final class APISite: HTTPHandler {
             let text = "The node has reached the fixed limit of \(Self.bytesMax >> 20) MiB of request bodies"
             return HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000)
         }
+        if account.bytes > FrameEnvelope.bytesMax, (bytes + size) >> 20 != bytes >> 20,
+            let used = ProcessMemory.resident, used + 2 * account.bytes > ProcessMemory.limit
+        {
+            let text: String = "The node has no memory for \(account.bytes >> 20) MiB of bodies; send smaller ones"
+            return HTTPAnswer(
+                refusing: .memoryLimit, text, retryMilliseconds: ProducerProtocol.capacityRetryMilliseconds)
+        }
         accounts[name] = account
         bytes += size
         return nil
@@ -246,7 +253,7 @@ final class APISite: HTTPHandler {
     private func decodeBody(of exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
         guard let name = work.owner?.name else { return nil }
         do throws(Fault) {
-            try exchange.decodeBody()
+            try exchange.decodeBody(isText: !work.call.hasEnvelope)
         } catch {
             budget.chargeUndecodable(bytes: min(work.call.bodyBytesMax, 4 << 20), to: name, now: arrivals.turnBegan)
             return HTTPAnswer(refusing: error.code, error.detail)

@@ -26,7 +26,7 @@ extension Settings {
         }
             + (rights + phones)
             + admins.map { ("admin.\($0.name)", Self.mark([$0.apps])) }
-            + readers.map { ("reader.\($0.name)", Self.mark([["\($0.payloads)"]])) }
+            + readers.map { ("reader.\($0.name)", Self.mark([["\($0.payloads)"] + ($0.export ? ["export"] : [])])) }
     }
 
     /// The single settings that must be equal, by their names in the file. The coordinator applies its own to the whole

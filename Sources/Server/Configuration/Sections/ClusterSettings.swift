@@ -68,8 +68,8 @@ extension ClusterSettings: SettingsSection {
         .word(
             "mesh_protocol", \.meshProtocol,
             """
-            Version of the node-to-node protocol. `previous` turns off what the latest version added. Nodes may use \
-            different values, and upgrades do not require a change.
+            Version of the node-to-node protocol. `previous` is that of 0.2, and turns off what was added since. \
+            Nodes may use different values, and upgrades do not require a change.
             """),
         .boolean(
             "insecure", \.insecure,

@@ -49,7 +49,8 @@ extension DeliverySettings: SettingsSection {
             "key_interval_ms", \.keyIntervalMilliseconds, 10...3_600_000,
             """
             Minimum interval between updates of one channel or activity. Faster updates are conflated, and the latest \
-            is always sent. Below 1000, devices cannot order updates, because aps.timestamp is in seconds.
+            is always sent. aps.timestamp rises by at least a second with each update, so below 1000 the timestamps of \
+            a busy key run ahead of the clock: by 4 s each second at 200.
             """),
         .integer(
             "gather_ms", \.gatherMilliseconds, 0...50,

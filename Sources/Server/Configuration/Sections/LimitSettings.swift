@@ -89,16 +89,17 @@ extension LimitSettings: SettingsSection {
             """),
         .integer(
             "http_connections", \.httpConnections, 1...100_000,
-            "Maximum connections to the HTTP API, and as many to the phone listener. Further connections are closed."),
+            "Maximum connections to the HTTP API, and as many to the phone listener. Idle ones give way to new ones."
+        ),
         .integer(
             "http_connections_per_address", \.httpConnectionsPerAddress, 1...100_000,
             "Maximum HTTP connections from one IP address. Behind a proxy, set network.trusted_proxies."),
         .integer(
             "phone_requests_per_minute", \.phoneRequestsPerMinute, 1...60_000,
-            "Maximum requests per minute from one device to a node's phone listener."),
+            "Maximum requests per minute from one device to a node's phone listener. A user has 64 times as many."),
         .integer(
             "phone_tokens_per_day", \.phoneTokensPerDay, 1...1_000_000,
-            "Maximum new update tokens per day from one device to a node's phone listener. Each can create an activity."
+            "Maximum new update tokens, and sign-outs, per day from one device to a node. A user has 64 times as many."
         ),
     ]
 }

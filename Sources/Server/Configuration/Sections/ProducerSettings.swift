@@ -182,6 +182,8 @@ public struct ReaderSettings: Sendable, Hashable {
     public var name = ""
     /// Whether it may see what phones show.
     public var payloads = false
+    /// Whether it may run `carillon export`.
+    public var export: Bool = false
 
     /// With every default.
     public init() {}
@@ -191,6 +193,9 @@ extension ReaderSettings: NamedSection {
     static let fields: [Field<Self>] = [
         .boolean(
             "payloads", \.payloads,
-            "Allow this reader to see the payloads of all apps. Every reader can see names and metrics.")
+            "Allow this reader to see the payloads of all apps. Every reader can see names and metrics."),
+        .boolean(
+            "export", \.export,
+            "Allow this reader to run `carillon export`, which reveals all tokens, user IDs and payloads."),
     ]
 }

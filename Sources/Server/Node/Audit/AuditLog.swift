@@ -43,8 +43,12 @@ final class AuditLog: Sendable {
 
     /// Logs an HTTP request without a valid token, or a ZeroMQ client at a port for HTTP.
     func refused(_ fault: Fault, from address: String) {
-        let leftOut = pace.withLock {
-            $0.takeRefusal(of: fault.code.slug, from: address, now: Clock.bootMilliseconds())
+        let now: Int64 = Clock.bootMilliseconds()
+        let leftOut = pace.withLock { pace in
+            // Every phone has an address of its own, and uses its JWT until that is refused.
+            fault.code == .phoneTokenInvalid
+                ? pace.take("phones: \(fault.detail)", .stranger, perMinute: 1, now: now)
+                : pace.takeRefusal(of: fault.code.slug, from: address, now: now)
         }
         guard let leftOut else { return }
         log.warning("connection refused", fields(of: fault, from: address, leftOut))

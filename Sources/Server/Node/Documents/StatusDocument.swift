@@ -77,7 +77,9 @@ struct StatusDocument {
         writeBudgets(readings, &json, now: now)
         write(producers.reports, as: Figures.producers, &json)
         Figures.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
+        Figures.listeners.write(each: producers.httpListeners, &json) { $1.member("name", $0.name) }
         Figures.process.write(ProcessUsage.current(), &json)
+        Figures.memory.write(core.memory.own, &json)
         json.endObject()
         return json.bytes
     }

@@ -1,3 +1,4 @@
+internal import Activities
 internal import Storage
 internal import Telemetry
 
@@ -11,7 +12,7 @@ enum Figures {
         top.group, ingest.group, route.group, replicate.group, admit.group, dispatch.group, settle.group,
         startsByType.group, apps.group, appRefusals.group, producers.group, cluster.group, lease.group, shards.group,
         copies.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
-        process.group, configuration.group, budgets.group, webhooks.group,
+        process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group,
     ]
 
     static let top = FigureSection<Readings>(
@@ -30,6 +31,11 @@ enum Figures {
                 "lost_log_lines", "Log lines, including audit lines, that could not be written.",
                 metric: "carillon_lost_log_lines_total"
             ) { $0.lostLogLines },
+            .gauge(
+                "last_export_s",
+                "When this node last saw an export complete, in Unix time, or 0. Use the highest of all nodes.",
+                metric: "carillon_last_export_timestamp_seconds"
+            ) { $0.owner.lastExportAt / 1000 },
         ])
 
     static let store = FigureSection<Readings>(

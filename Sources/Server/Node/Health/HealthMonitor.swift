@@ -75,7 +75,7 @@ final class HealthMonitor {
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
         facts.rowsTooNew = core.owner.rowsTooNew
-        facts.fillings = core.owner.fillings
+        (facts.fillings, facts.memory) = (core.owner.fillings, core.memory.own)
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
         facts.stampsAhead = core.owner.stampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)

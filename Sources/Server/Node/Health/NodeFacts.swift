@@ -155,6 +155,9 @@ struct NodeFacts {
     var missed: (count: Int, names: [String]) = (0, [])
     /// The settings of `[limits]`, each with its current use and its limit.
     var fillings: [(setting: String, count: Int, most: Int)] = []
+    var memory: MemoryLoad?
+    /// Why the phone listener last turned a phone away, and how many milliseconds ago.
+    var phoneRefusal: (reason: String, milliseconds: Int64)?
     /// Seconds that the clock is behind that of APNs; 0 when they agree.
     var clockSkewSeconds: Int64 = 0
     /// Names whose stamps lie far ahead: how many, one of them, and by how much.

@@ -1,3 +1,4 @@
+internal import Cluster
 internal import Codes
 
 /// Rules for exceeded bounds, which can occur even while every device has its newest state.
@@ -14,6 +15,23 @@ extension NodeHealth {
             }
             return found
         }
+    }
+
+    static func memory(_ code: Code, if holds: @escaping @Sendable (MemoryLoad) -> Bool) -> Rule {
+        Rule(code) { facts in
+            guard let load = facts.memory, holds(load) else { return [] }
+            let reserve: Int = load.failoverReserve >> 20
+            let more: String = reserve > 0 ? ", and would need \(reserve) MiB more in a restart or failover" : ""
+            let use: String = "\(facts.name) is using \(load.used >> 20) of \(load.limit >> 20) MiB\(more)"
+            let result: String = load.isFull ? "is refused" : "will be refused after \(load.room >> 20) MiB more"
+            return [(facts.name, "\(use); new data \(result)")]
+        }
+    }
+
+    static let phonesRefused: Rule = Rule(.phonesRefused) { facts in
+        guard let refusal = facts.phoneRefusal, refusal.milliseconds < 60_000 else { return [] }
+        let reason: Substring = refusal.reason.hasSuffix(".") ? refusal.reason.dropLast() : refusal.reason[...]
+        return [(facts.name, "\(facts.name) is turning phones away: \(reason)")]
     }
 
     static func certificate(_ code: Code) -> Rule {

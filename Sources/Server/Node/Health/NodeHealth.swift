@@ -308,6 +308,9 @@ struct NodeHealth {
             guard limit < needed else { return [] }
             return [(facts.name, "\(facts.name) has a limit of \(limit) file descriptors, but may need \(needed)")]
         },
+        memory(.memoryFull) { $0.isFull },
+        memory(.memoryShort) { $0.isShort && !$0.isFull },
+        phonesRefused,
         filling(.limitReached, isFull: true),
         filling(.limitNear, isFull: false),
         skewedClock,

@@ -148,7 +148,7 @@ extension GatewaySettings {
                 producers: Dictionary(uniqueKeysWithValues: producers + [phones]),
                 admins: Dictionary(uniqueKeysWithValues: admins),
                 readers: Dictionary(uniqueKeysWithValues: readers),
-                insecure: settings.cluster.insecure),
+                exporters: Set(settings.readers.filter(\.export).map(\.name)), insecure: settings.cluster.insecure),
             linters: schemas.linters)
         limits = Dictionary(uniqueKeysWithValues: settings.producers.map { ($0.name, CallerLimits($0.limits)) })
         limits[ProducerProtocol.phoneCaller] = CallerLimits(phonesOf: settings)

@@ -93,11 +93,11 @@ final class ProducerListener {
         // The process may have been stopped in the middle of this turn.
         gateway.noteTime(Moment.now())
         var lines = 0
-        let count = port.receive(budget: IngestBudget.step) { message in
+        let count = port.receive(budget: IngestBudget.step, bytesMax: IngestBudget.stepBytes) { message in
             gateway.nanoseconds = Clock.monotonicNanoseconds()
             let connection = Connection(number: message.connection, route: message.identity)
             let request = ProducerMessage.decode(message.frames)
-            if case .success(let request) = request { lines += request.lineCount }
+            if case .success(let request) = request { lines += request.lineCost }
             gateway.take(request, from: connection, core, now: now) {
                 visitor(message, batch.allowed)
             }
@@ -212,6 +212,8 @@ final class ProducerListener {
 
     var statistics: ProducerPort.Statistics { port.statistics }
     var reports: [ProducerBook.Report] { book.withLock { $0.reports } }
+
+    var httpListeners: [ListenerReading] { web?.readings ?? [] }
 
     func addFacts(to facts: inout NodeFacts, now: Moment) {
         web?.addFacts(to: &facts, now: now)

@@ -8,6 +8,7 @@ struct IngestBudget {
     private static let nanosecondsMax: Int64 = 5_000_000
     /// Messages between two looks at the clock.
     static let step: Int = 16
+    static let stepBytes: Int = 128 << 10
     /// Messages after which the control plane is looked at again.
     private static let largeBatch: Int = 64
 

@@ -62,7 +62,7 @@ final class WebEnd {
         guard budget.taken == 0 || budget.hasRoom, let (message, caller) = waiting.removeFirst() else { return false }
         // The process may have been stopped in the middle of this turn.
         if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
-        budget.spend(max(1, message.lineCount))
+        budget.spend(max(1, message.lineCost))
         let connection = connection(of: caller) { gateway.hasSession($0) }
         gateway.nanoseconds = Clock.monotonicNanoseconds()
         let visitor = Visitor(
@@ -84,7 +84,15 @@ final class WebEnd {
 
     func use(_ keys: PhoneKeys) { service.use(keys) }
 
+    /// The counts of the listeners that the node has.
+    var readings: [ListenerReading] {
+        [("api", service.apiCounts), ("phones", service.phoneCounts)].compactMap { name, counts in
+            counts.map { ListenerReading(name: name, counts: $0) }
+        }
+    }
+
     func addFacts(to facts: inout NodeFacts, now: Moment) {
+        facts.phoneRefusal = service.phoneCounts?.lastTurnedAway.map { ($0.reason, now.bootMilliseconds - $0.at) }
         facts.endingTokens = endingTokens.map { ($0.name, $0.atMilliseconds - now.wallMilliseconds) }
         facts.identityFault = identityFault ?? service.phoneCertificate?.fault.map { "phones: " + $0.detail }
         let validities: [ClosedRange<Int64>] = [certificateValidity, service.phoneCertificate?.validity].compactMap {

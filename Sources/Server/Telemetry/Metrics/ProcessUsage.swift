@@ -1,4 +1,5 @@
 internal import CLinux
+internal import Loops
 
 /// What the process has used so far, as the kernel counts it.
 public struct ProcessUsage: Sendable, Hashable {
@@ -18,22 +19,11 @@ public struct ProcessUsage: Sendable, Hashable {
         let peak = Int64(usage.ru_maxrss) * 1024
         return ProcessUsage(
             cpuMicroseconds: microseconds(usage.ru_utime) + microseconds(usage.ru_stime),
-            residentBytes: residentPages().map { $0 * Int64(sysconf(Int32(_SC_PAGESIZE))) } ?? peak,
+            residentBytes: ProcessMemory.resident.map { Int64($0) } ?? peak,
             residentBytesMax: peak, descriptors: .current())
     }
 
     private static func microseconds(_ time: timeval) -> Int64 {
         Int64(time.tv_sec) * 1_000_000 + Int64(time.tv_usec)
-    }
-
-    private static func residentPages() -> Int64? {
-        let descriptor = crl_open("/proc/self/statm", O_RDONLY | O_CLOEXEC, 0)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var buffer = [UInt8](repeating: 0, count: 128)
-        let count = read(descriptor, &buffer, buffer.count)
-        guard count > 0 else { return nil }
-        let words = String(decoding: buffer.prefix(count), as: UTF8.self).split(separator: " ")
-        return words.count > 1 ? Int64(words[1]) : nil
     }
 }

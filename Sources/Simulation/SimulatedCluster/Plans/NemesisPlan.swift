@@ -38,7 +38,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case pairs
     /// Starts fail on some devices, which get an ordinary alert instead.
     case fallbacks
-    /// Nodes reach their limits of names and tokens.
+    /// Nodes reach their limits of names and tokens, and run out of memory for a while.
     case limits
     /// Activities are forgotten after seconds, ended or not, and some go on afterwards.
     case memory

@@ -10,7 +10,7 @@ extension World {
     /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
     mutating func applyWithinLimits(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
         let before = node.core.owner.fillings
-        apply(input, node, now)
+        applyWithinMemory(input, node, now)
         for (old, new) in zip(before, node.core.owner.fillings) where new.count > max(old.count, new.most) {
             fail(.queuesAreBounded, node, "has \(new.count) \(new.setting), and may have \(new.most)")
         }
@@ -18,6 +18,10 @@ extension World {
 
     /// I26: a refusal at a limit has no retry time, and a node that claims to have no room for names is full.
     mutating func checkRefusal(_ node: SimulatedNode, _ reply: Reply) {
+        if case .refused(let fault, _) = reply, fault.code == .memoryLimit {
+            scheme.shortage.refusals += 1
+            report.limitsMet += 1
+        }
         guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
             ClientAnswer.isForLimit(fault.code, fault.detail)
         else { return }

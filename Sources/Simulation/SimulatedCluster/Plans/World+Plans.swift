@@ -35,7 +35,8 @@ extension World {
         case .tokens: plotTokens()
         case .fallbacks: plotFallbacks()
         case .audiences: plotAudiences()
-        case .none, .budgets, .times, .expiry, .pairs, .limits, .memory, .followers: break
+        case .limits: plotShortage()
+        case .none, .budgets, .times, .expiry, .pairs, .memory, .followers: break
         }
     }
 

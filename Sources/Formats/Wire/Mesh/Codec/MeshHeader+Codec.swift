@@ -48,5 +48,6 @@ extension MeshHeader {
         coder.field(&program.minor)
         coder.field(&program.patch)
         release = program
+        if minor >= 3 { coder.field(&roomMebibytes) }
     }
 }

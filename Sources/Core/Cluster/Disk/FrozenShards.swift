@@ -1,0 +1,76 @@
+import Activities
+import Coordination
+import CoreTypes
+import Membership
+import Replication
+import Wire
+
+/// The shards that can neither change nor move, because too many disks fail. They can still be exported from memory.
+///
+/// An owner that has opened its shard has every committed change. Otherwise the export's cursor visits the running
+/// replicas in turn and returns to the one with the highest watermark, as a failover would choose it.
+final class FrozenShards: UnservedReplicas {
+    private let me: NodeID
+    private let membership: Membership
+    private let shards: ShardSet
+    private let log: ClusterLog
+
+    init(_ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ log: ClusterLog) {
+        (self.me, self.membership, self.shards, self.log) = (me, membership, shards, log)
+    }
+
+    /// Differs between nodes and between their runs.
+    private var salt: UInt64 { me.low ^ (liveMember(me)?.incarnation.generation ?? 0) << 16 }
+
+    /// The member to send the cursor to; nil if its shard is not frozen. Nothing counts as frozen in a minority, which
+    /// cannot know whether the others have gone on.
+    func exporter(at cursor: ExportCursor) -> Member? {
+        let entry: ShardEntry = log.state.placement[cursor.shard]
+        guard !log.isContradicted, isBlocked(log.voters) || isBlocked(entry.replicas) else { return nil }
+        let holders: [NodeID] = holders(of: entry)
+        let live: [Member] = holders.compactMap(liveMember)
+        guard holders.count - live.count < entry.copiesNeeded else { return nil }
+        let named: NodeID? = ReplicaPoll.holder(named: cursor.position).flatMap { holders.dropFirst($0).first }
+        return live.first { $0.id == named } ?? live.first
+    }
+
+    func isComplete(_ shard: UInt16) -> Bool { log.state.placement[shard].owner == me && shards.opened(shard) != nil }
+
+    func claim(_ cursor: inout ExportCursor, isLoaded: Bool) -> UInt64? {
+        let (shard, entry) = (cursor.shard, log.state.placement[cursor.shard])
+        let holders: [NodeID] = holders(of: entry)
+        guard exporter(at: cursor)?.id == me, let own = holders.firstIndex(of: me) else { return nil }
+        // The slots of the registry's devices do not move.
+        let order: UInt64 = shard == Shard.registry ? 0 : isLoaded ? entry.epoch : shards.digest(shard).hash
+        let epoch: UInt64 = ReplicaPoll.epoch(of: own, revision: salt ^ order)
+        if cursor.phase == .channels || isComplete(shard) || ReplicaPoll.hasChosen(own, at: cursor.position) {
+            return epoch
+        }
+        var poll = ReplicaPoll(at: cursor.position, holder: own)
+        if shards.isValid(shard) { poll.add(shards.watermark(shard), of: own) }
+        if let next = holders.indices.first(where: { $0 > own && liveMember(holders[$0]) != nil }) {
+            cursor.position = poll.position(asking: next)
+            return nil
+        }
+        guard holders.count - poll.answers < entry.copiesNeeded else { return nil }
+        cursor.position = poll.result
+        return poll.best == own ? epoch : nil
+    }
+
+    func rows(of shard: UInt16) -> [RowContent] { shards.rows(of: shard).map(\.content) }
+
+    private func holders(of entry: ShardEntry) -> [NodeID] {
+        entry.replicas + entry.former.filter { !entry.replicas.contains($0) }
+    }
+
+    private func liveMember(_ node: NodeID) -> Member? {
+        membership.row(node).flatMap { $0.state == .alive ? $0.member : nil }
+    }
+
+    /// Whether failing disks keep a majority of `nodes` from writing.
+    private func isBlocked(_ nodes: [NodeID]) -> Bool {
+        let rows: [MemberRow] = nodes.compactMap(membership.row)
+        let writers: Int = rows.count { $0.member.disk == .well && $0.state != .dead && $0.state != .left }
+        return 2 * writers <= nodes.count && rows.contains { $0.member.disk != .well }
+    }
+}

@@ -1,0 +1,56 @@
+import Wire
+
+/// The search for a frozen shard's most advanced replica, which travels in the position of an export's cursor.
+///
+/// Holders are numbered as in the placement entry. The top byte of the position's epoch has two flags, which no real
+/// epoch sets, and the number of the holder to send the cursor to.
+struct ReplicaPoll {
+    private static let frozenFlag: UInt64 = 1 << 63
+    private static let pollingFlag: UInt64 = 1 << 62
+    private static let holderShift: UInt64 = 56
+
+    private(set) var answers: Int = 0
+    private(set) var best: Int = 0
+    private var watermark: ShardVersion = .zero
+
+    /// Continues the poll that has come to this holder, or begins one.
+    init(at position: ExportCursor.Position, holder: Int) {
+        guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
+        (answers, best) = (Int(position.epoch & 0xFF), Int(position.instance))
+        watermark = ShardVersion(epoch: position.section, count: UInt64(position.size) << 32 | UInt64(position.done))
+    }
+
+    static func holder(named position: ExportCursor.Position) -> Int? {
+        position.epoch & frozenFlag == 0 ? nil : Int(position.epoch >> holderShift & 0x3F)
+    }
+
+    static func hasChosen(_ holder: Int, at position: ExportCursor.Position) -> Bool {
+        Self.holder(named: position) == holder && position.epoch & pollingFlag == 0
+    }
+
+    /// The epoch of positions in the chosen holder's copy. `revision` changes when they no longer hold.
+    static func epoch(of holder: Int, revision: UInt64) -> UInt64 {
+        frozenFlag | UInt64(holder & 0x3F) << holderShift | revision & (1 << holderShift - 1)
+    }
+
+    /// Of equal copies the last wins, which saves a request.
+    mutating func add(_ other: ShardVersion, of holder: Int) {
+        answers += 1
+        if other >= watermark { (watermark, best) = (other, holder) }
+    }
+
+    func position(asking holder: Int) -> ExportCursor.Position {
+        var position = ExportCursor.Position()
+        position.epoch = Self.epoch(of: holder, revision: UInt64(answers)) | Self.pollingFlag
+        (position.instance, position.section) = (UInt32(clamping: best), watermark.epoch)
+        (position.size, position.done) = (UInt32(watermark.count >> 32), UInt32(truncatingIfNeeded: watermark.count))
+        return position
+    }
+
+    /// The beginning of the best holder's copy.
+    var result: ExportCursor.Position {
+        var position = ExportCursor.Position()
+        position.epoch = Self.epoch(of: best, revision: 0)
+        return position
+    }
+}

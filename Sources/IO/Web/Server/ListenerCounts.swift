@@ -1,0 +1,17 @@
+/// What an HTTP listener has counted since the node started.
+package struct ListenerCounts: Sendable {
+    package var open: Int = 0
+    package var accepted: Int = 0
+    /// Idle connections that gave way to new ones.
+    package var evicted: Int = 0
+    /// Connections that were closed at a limit before their request had a response.
+    package var refused: Int = 0
+    /// By HTTP status.
+    package var responses: [Int: Int] = [:]
+    /// Why and when a client was last refused at a limit that all share, in milliseconds since boot.
+    package private(set) var lastTurnedAway: (reason: String, at: Int64)?
+
+    package init() {}
+
+    mutating func noteTurnedAway(_ reason: String, now: Int64) { lastTurnedAway = (reason, now) }
+}

@@ -1,0 +1,25 @@
+internal import Cluster
+internal import Delivery
+internal import Loops
+
+/// Tells the core how much memory the process uses, often enough that a burst of registrations cannot outrun it.
+struct MemoryMeter {
+    private static let useMilliseconds: Int64 = 50
+    /// The limit of a running container can be changed.
+    private static let limitMilliseconds: Int64 = 5_000
+
+    private var limit: Int = .max
+    /// When each is read next, in milliseconds since boot.
+    private var useAt: Int64 = .min
+    private var limitAt: Int64 = .min
+
+    mutating func measure(for core: NodeCore, now: Moment) {
+        guard now.bootMilliseconds >= useAt else { return }
+        useAt = now.bootMilliseconds + Self.useMilliseconds
+        guard let used = ProcessMemory.resident else { return }
+        if now.bootMilliseconds >= limitAt {
+            (limit, limitAt) = (ProcessMemory.limit, now.bootMilliseconds + Self.limitMilliseconds)
+        }
+        core.noteMemory(used: used, limit: limit, now: now)
+    }
+}
