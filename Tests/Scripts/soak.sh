@@ -5,13 +5,16 @@
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
-#   --scenarios   instead, the long scenarios on real nodes: faults, Kubernetes and the Debian package
+#   --scenarios   instead, the long scenarios on real nodes: faults, sabotage, load, Kubernetes and the Debian package
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 if [ "$*" = --scenarios ]; then
     Deploy/faults.sh
     Deploy/faults.sh sickness
+    Tests/Scripts/sabotage.sh drop-last reorder double-ring
+    need_python
+    CARILLON_BINARY=${CARILLON_BINARY:-.build/release/carillon} python3 -m unittest discover -s Tests/Load
     # These two say why they were skipped.
     Deploy/kubernetes.sh all || [ $? -eq 77 ]
     Tests/Scripts/package.sh || [ $? -eq 77 ]
