@@ -29,7 +29,9 @@ import Wire
             stadium.driver.commit()
         }
         for topic in [topics[0], topics[count - 1]] {
-            #expect(stadium.driver.core.startCounts(of: CoreDriver.activity(topic)).values.reduce(0, +) == devices)
+            let core = stadium.driver.core
+            let started = core.keys.names[CoreDriver.activity(topic)].flatMap { core.starts.records[$0]?.ledger.count }
+            #expect(started == devices)
         }
         return ((visited - before) / (devices * count), most)
     }
