@@ -50,7 +50,7 @@ final class DeviceTable {
 
     /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
     /// over devices charge the growth of this number to their turn; see `Effort`.
-    private(set) var topicsVisited: Int = 0
+    var topicsVisited: Int = 0
     /// Each producer's part of `load`, as far as it was registered on this node.
     private(set) var holdings: Holdings = Holdings()
 

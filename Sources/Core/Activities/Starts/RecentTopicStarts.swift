@@ -43,8 +43,11 @@ final class RecentTopicStarts {
         return started.count < 2 ? started.count : Set(started.map(\.name)).count
     }
 
-    /// Does the costly part of a later `count` now.
-    func prepare(for device: DeviceName) { _ = kept(for: device) }
+    /// Does the search of a later `count` now, and charges its lookups to the turn's `Effort`.
+    func prepare(for device: DeviceName) {
+        let lookups: Int = kept(for: device)?.count ?? 0
+        registry.table.topicsVisited += lookups
+    }
 
     /// Call it when the device's record has become `sending`, or its card is renewed.
     func add(_ request: StartRequest, on device: DeviceName) {
