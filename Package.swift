@@ -46,26 +46,29 @@ let bindings: [Target] = [
 let pure: [Target] = [
     module("Codes"),
     module("Randomness"),
+    module("Primitives"),
     module("LiveActivity", ["Codes"]),
     module("Wire", ["Codes", "LiveActivity"]),
     module("API", ["Codes", "LiveActivity", "Wire"]),
-    module("Delivery", ["Codes", "Randomness", "LiveActivity"]),
+    module("Delivery", ["Codes", "Primitives", "Randomness", "LiveActivity"]),
     module("CoreTypes", ["Wire"]),
-    module("Membership", ["Randomness", "Wire", "Delivery", "CoreTypes"]),
+    module("Membership", ["Randomness", "Wire", "Primitives", "CoreTypes"]),
     module("Consensus", ["Codes", "Randomness", "Wire", "CoreTypes"]),
-    module("Replication", ["Wire", "Delivery", "CoreTypes"]),
-    module("Coordination", ["Codes", "Wire", "Delivery", "CoreTypes"]),
-    module("Activities", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes"]),
+    module("Replication", ["Wire", "Primitives", "CoreTypes"]),
+    module("Coordination", ["Codes", "Wire", "Primitives", "CoreTypes"]),
+    module("Activities", ["Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes"]),
     module(
         "Cluster",
         [
-            "Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Codes", "Randomness", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership",
+            "Consensus",
             "Replication", "Coordination", "Activities",
         ]),
     module(
         "Gateway",
         [
-            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
     module("SimulatedAPNs", ["Codes", "Randomness", "LiveActivity"]),
@@ -89,7 +92,9 @@ let shells: [Target] = [
     module("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
     module("HTTP2", ["Codes", "Loops", "CNGHTTP2", "COpenSSL", "CLinux"]),
     module("Storage", ["Codes", "Wire", "Loops", "CSQLite", "CLinux"]),
-    module("APNs", ["Codes", "LiveActivity", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"]),
+    module(
+        "APNs",
+        ["Codes", "LiveActivity", "Primitives", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"]),
     module("APNsSimulator", ["Codes", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     module(
         "Web",
@@ -108,7 +113,8 @@ let doubles: [Target] = [
     module(
         "SimulatedCluster",
         [
-            "Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Codes", "Randomness", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership",
+            "Consensus",
             "Replication", "Coordination", "Activities", "Cluster", "Gateway", "SimulatedAPNs",
         ]),
     module(
@@ -121,12 +127,13 @@ let doubles: [Target] = [
 
 let composition: [Target] = [
     module(
-        "Migration", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Activities", "Cluster", "Storage"]),
+        "Migration",
+        ["Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Activities", "Cluster", "Storage"]),
     module(
         "Node",
         [
             "Codes", "LiveActivity", "Wire", "API", "CoreTypes", "Membership", "Consensus", "Replication",
-            "Coordination", "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry",
+            "Coordination", "Activities", "Cluster", "Primitives", "Delivery", "Gateway", "Loops", "Telemetry",
             "Configuration", "Messaging", "HTTP2", "Storage", "APNs", "Web", "Migration", "HTTPClient", "COpenSSL",
             "CLinux",
         ]),
@@ -134,7 +141,7 @@ let composition: [Target] = [
         name: "carillon",
         dependencies: [
             "Codes", "LiveActivity", "Wire", "Overview", "CoreTypes", "Membership", "Consensus", "Replication",
-            "Coordination", "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
+            "Coordination", "Activities", "Cluster", "Primitives", "Delivery", "Loops", "Telemetry", "Configuration",
             "Terminal", "Messaging", "Web", "CarillonClient", "SimulatedAPNs", "APNsSimulator", "LocalCluster",
             "SimulatedCluster", "Node", "Pages", "HTTPClient", "CLinux",
         ],
@@ -145,7 +152,8 @@ let composition: [Target] = [
 
 /// What decodes bytes from outside, from disks and from peers, and what decoded values go into.
 let decoding: [Target.Dependency] = [
-    "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
+    "Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+    "Coordination",
     "Activities", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2",
     "APNs", "APNsSimulator", "API", "Gateway", "Overview", "Pages", "Storage", "CLinux",
 ]
@@ -153,7 +161,7 @@ let decoding: [Target.Dependency] = [
 /// The drivers that ActivitiesTests and ClusterTests share.
 let fixtures: Target = .target(
     name: "CoreFixtures",
-    dependencies: ["Codes", "Randomness", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Activities"],
+    dependencies: ["Codes", "Randomness", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Activities"],
     path: "Tests/CoreFixtures", swiftSettings: strict)
 
 let suites: [Target] = [
@@ -162,25 +170,27 @@ let suites: [Target] = [
     tests("Wire", ["Codes", "Randomness", "LiveActivity"], resources: [.copy("Golden"), .copy("Regressions")]),
     tests("API", ["Codes", "Randomness", "LiveActivity", "Wire"]),
     tests("Pages", ["Codes", "LiveActivity", "Wire", "API", "Overview"]),
-    tests("Activities", ["Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "CoreFixtures"]),
+    tests("Activities", ["Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "CoreFixtures"]),
     tests(
         "Cluster",
         [
             "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities", "Codes", "Randomness",
-            "LiveActivity", "Wire", "Delivery", "CoreFixtures",
+            "LiveActivity", "Wire", "Primitives", "Delivery", "CoreFixtures",
         ], resources: [.copy("Golden")]),
-    tests("Delivery", ["Codes", "Randomness", "LiveActivity"]),
+    tests("Delivery", ["Codes", "Primitives", "Randomness", "LiveActivity"]),
     tests(
         "Gateway",
         [
-            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
     tests("SimulatedAPNs", ["Codes", "Randomness", "LiveActivity"]),
     tests(
         "SimulatedCluster",
         [
-            "Codes", "LiveActivity", "Wire", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
+            "Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership", "Consensus",
+            "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
     tests("Loops", ["CLinux"]),
@@ -193,7 +203,10 @@ let suites: [Target] = [
     tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     tests(
         "APNs",
-        ["Codes", "Randomness", "LiveActivity", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"],
+        [
+            "Codes", "Randomness", "LiveActivity", "Primitives", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL",
+            "CLinux",
+        ],
         resources: [.copy("Golden")]),
     tests(
         "APNsSimulator",
@@ -204,7 +217,7 @@ let suites: [Target] = [
         "Node",
         [
             "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
-            "Activities", "Cluster", "Delivery", "Gateway", "Loops", "Telemetry", "Configuration",
+            "Activities", "Cluster", "Primitives", "Delivery", "Gateway", "Loops", "Telemetry", "Configuration",
             "Messaging", "HTTP2", "Storage", "APNs", "Web", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
             "CLinux",
         ]),
@@ -246,7 +259,7 @@ let benchmarks: [Target] =
             name: "carillon-bench",
             dependencies: [
                 "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
-                "Activities", "Cluster", "Delivery", "Loops", "Telemetry", "Configuration",
+                "Activities", "Cluster", "Primitives", "Delivery", "Loops", "Telemetry", "Configuration",
                 "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
                 "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness", "CoreFixtures",
             ],
@@ -264,7 +277,7 @@ if let kind = Context.environment["CARILLON_SANITIZER"] {
 
 /// The folders of Sources/ and their modules.
 let layers: [String: [String]] = [
-    "Core": core + ["Delivery", "Gateway", "Randomness"],
+    "Core": core + ["Primitives", "Delivery", "Gateway", "Randomness"],
     "Formats": ["Codes", "LiveActivity", "Wire", "API"],
     "IO": ["Loops", "Messaging", "HTTP2", "HTTPClient", "Web", "APNs", "Storage"],
     "Bindings": ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// Keeps the node's time steady when the machine's wall clock jumps.
 ///

@@ -1,5 +1,6 @@
 package import Coordination
 package import Delivery
+package import Primitives
 
 /// Cluster ceilings. Demand goes out with lease requests, and shares come back in `NodeEffect.lease`.
 extension NodeCore {

@@ -2,8 +2,8 @@ package import Activities
 package import Consensus
 package import Coordination
 package import CoreTypes
-package import Delivery
 package import Membership
+package import Primitives
 package import Replication
 package import Wire
 

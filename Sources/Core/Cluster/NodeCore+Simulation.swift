@@ -3,6 +3,7 @@ import Consensus
 import Coordination
 import CoreTypes
 package import Delivery
+package import Primitives
 import Replication
 package import Wire
 

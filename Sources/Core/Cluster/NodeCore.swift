@@ -1,7 +1,8 @@
 package import Activities
 package import Codes
 import Coordination
-package import Delivery
+import Delivery
+package import Primitives
 import Replication
 package import Wire
 

@@ -1,5 +1,5 @@
 import CoreTypes
-package import Delivery
+package import Primitives
 package import Wire
 
 /// Grants and refuses leases.

@@ -1,6 +1,6 @@
 package import Codes
 import CoreTypes
-package import Delivery
+package import Primitives
 package import Wire
 
 /// Enrols and removes members, and chooses the voters.

@@ -1,6 +1,6 @@
 package import Codes
 import CoreTypes
-package import Delivery
+package import Primitives
 package import Wire
 
 /// Validates admins' changes of the placement, and reports on the moves that follow.

@@ -1,7 +1,7 @@
 import Cluster
 import Codes
 import Coordination
-import Delivery
+import Primitives
 import Wire
 
 /// Routes placement requests to the coordinator, and reloads to the node that they name.

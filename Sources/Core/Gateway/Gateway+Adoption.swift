@@ -1,7 +1,7 @@
 import Activities
 import Cluster
 import Codes
-import Delivery
+import Primitives
 import Wire
 
 extension Gateway {

@@ -1,7 +1,7 @@
 package import Activities
 package import Codes
 import CoreTypes
-package import Delivery
+package import Primitives
 import Wire
 
 /// Returns answers to callers and receipts to producers.

@@ -1,7 +1,7 @@
 package import Cluster
 import Codes
-package import Delivery
 import LiveActivity
+package import Primitives
 package import Wire
 
 /// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,

@@ -1,6 +1,6 @@
 import Activities
 import Cluster
-import Delivery
+import Primitives
 import Wire
 
 /// Gets the final receipts of events whose names have moved. The former owner says either the outcome or `moved`, and

@@ -3,6 +3,7 @@ import Cluster
 import Codes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Route: key → shard → owner. What this node owns goes to its own core, everything else to the node that owns it; the

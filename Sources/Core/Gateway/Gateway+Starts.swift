@@ -1,8 +1,8 @@
 import Activities
 import Cluster
 import Codes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Checks whom a start may reach, and converts its audience for the owner.

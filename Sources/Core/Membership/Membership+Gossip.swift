@@ -1,4 +1,4 @@
-package import Delivery
+package import Primitives
 import Wire
 
 /// Builds outgoing gossip and applies incoming gossip.

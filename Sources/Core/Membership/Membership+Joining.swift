@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// A member's index in the table, and whether its row is new.

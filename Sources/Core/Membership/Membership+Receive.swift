@@ -1,4 +1,4 @@
-package import Delivery
+package import Primitives
 package import Wire
 
 /// Validates and answers incoming membership messages.

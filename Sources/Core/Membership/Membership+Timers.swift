@@ -1,4 +1,4 @@
-package import Delivery
+package import Primitives
 import Randomness
 import Wire
 

@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 package import Wire
 
 // Detects twins: two processes that run from one data directory or from copies of it. The process that is already a

@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// A statement that an incarnation of a node is suspect, dead or has left.

@@ -1,5 +1,4 @@
 import CoreTypes
-import Delivery
 import Wire
 
 /// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.

@@ -1,5 +1,4 @@
 import CoreTypes
-import Delivery
 package import Wire
 
 /// Read-only queries about the shards of a node.

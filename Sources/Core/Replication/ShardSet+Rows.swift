@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// Sends rows to a member that is behind, or to a new owner that asked for them.

@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// How a new owner reads, merges and opens its epoch.

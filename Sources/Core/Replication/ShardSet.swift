@@ -1,5 +1,5 @@
 package import CoreTypes
-import Delivery
+import Primitives
 package import Wire
 
 /// The shards of one node: their tables, and what the node is for each.

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Wire
 
 /// The rows of one shard, with the version up to which they are complete.

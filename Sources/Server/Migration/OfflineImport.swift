@@ -2,8 +2,8 @@ import Activities
 import Cluster
 import Codes
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Founds a one-node cluster in memory and imports records into it. It has no network and sends nothing.

@@ -8,6 +8,7 @@ internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Storage
 internal import Telemetry
 internal import Wire

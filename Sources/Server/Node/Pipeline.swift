@@ -3,10 +3,10 @@ internal import Activities
 internal import Cluster
 internal import Codes
 internal import CoreTypes
-internal import Delivery
 internal import Gateway
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Wire
 
 /// The core thread's loop, which takes events through the pipeline. Its parts do the I/O for the pure targets that

@@ -1,6 +1,6 @@
 import Codes
-import Delivery
 import Loops
+import Primitives
 import Testing
 
 @testable import APNs

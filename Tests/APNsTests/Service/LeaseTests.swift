@@ -2,6 +2,7 @@ import CLinux
 import Delivery
 import HTTP2
 import Loops
+import Primitives
 import Testing
 
 @testable import APNs

@@ -3,6 +3,7 @@ import Delivery
 import HTTP2
 import LiveActivity
 import Loops
+import Primitives
 import Testing
 
 @testable import APNs

@@ -1,7 +1,7 @@
 import Codes
-import Delivery
 import HTTP2
 import Loops
+import Primitives
 import Testing
 
 @testable import APNs

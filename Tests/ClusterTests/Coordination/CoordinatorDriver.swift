@@ -1,5 +1,5 @@
 import Codes
-import Delivery
+import Primitives
 import Testing
 import Wire
 

@@ -1,6 +1,7 @@
 import Codes
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

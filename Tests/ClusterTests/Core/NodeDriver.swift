@@ -2,6 +2,7 @@ import Codes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 @testable import Activities

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

@@ -1,8 +1,8 @@
 import Activities
 import Codes
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Testing
 import Wire
 

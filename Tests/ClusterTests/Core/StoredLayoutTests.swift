@@ -1,6 +1,6 @@
 import Codes
 import CoreFixtures
-import Delivery
+import Primitives
 import Testing
 import Wire
 

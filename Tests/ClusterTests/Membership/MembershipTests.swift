@@ -1,6 +1,6 @@
 import CoreFixtures
-import Delivery
 import Membership
+import Primitives
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
 import CoreFixtures
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Memberships of many nodes in virtual time, from one seed: links that lose and delay, nodes that crash, restart and

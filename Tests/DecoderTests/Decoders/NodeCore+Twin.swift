@@ -1,5 +1,5 @@
-import Delivery
 @_spi(Reflection) import Swift
+import Primitives
 import Wire
 
 @testable import Activities

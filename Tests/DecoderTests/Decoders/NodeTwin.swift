@@ -3,6 +3,7 @@ import Cluster
 import Delivery
 import Gateway
 import LiveActivity
+import Primitives
 import Wire
 
 /// A node in the middle of its life that can be had again and again: what one input does to it, the next does not see.

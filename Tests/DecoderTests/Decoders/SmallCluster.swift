@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Replication
 import Wire
 

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Randomness
 import Testing
 

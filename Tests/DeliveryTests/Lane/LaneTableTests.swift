@@ -1,4 +1,5 @@
 import LiveActivity
+import Primitives
 import Testing
 
 @testable import Delivery

@@ -1,3 +1,4 @@
+import Primitives
 import Randomness
 import Testing
 

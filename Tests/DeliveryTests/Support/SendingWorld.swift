@@ -1,3 +1,5 @@
+import Primitives
+
 @testable import Delivery
 
 /// A sender with one app and a scripted peer, in virtual time.

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Testing
 
 @Suite struct SendingLeaseTests {

@@ -1,7 +1,7 @@
 import Activities
 import Cluster
-import Delivery
 import Gateway
+import Primitives
 import Testing
 
 @Suite struct StartGateTests {

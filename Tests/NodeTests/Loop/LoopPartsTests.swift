@@ -7,6 +7,7 @@ import Gateway
 import LiveActivity
 import Loops
 import Messaging
+import Primitives
 import Storage
 import Telemetry
 import Testing

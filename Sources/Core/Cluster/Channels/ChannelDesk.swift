@@ -1,6 +1,6 @@
 import Activities
 import Codes
-import Delivery
+import Primitives
 import Wire
 
 /// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and

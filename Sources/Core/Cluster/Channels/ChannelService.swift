@@ -2,7 +2,7 @@ import Activities
 import Codes
 import Consensus
 import Coordination
-import Delivery
+import Primitives
 import Wire
 
 /// Channels: the coordinator makes and removes them, every node sends to them.

@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Owns the node's stored identity. It runs the `DirectoryCheck`, which keeps a node from running on an old copy of

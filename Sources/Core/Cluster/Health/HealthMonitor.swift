@@ -3,6 +3,7 @@ import Consensus
 import CoreTypes
 import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

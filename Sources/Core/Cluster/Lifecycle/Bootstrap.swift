@@ -2,8 +2,8 @@ import Activities
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Randomness
 import Wire
 

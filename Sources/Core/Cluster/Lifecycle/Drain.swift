@@ -2,8 +2,8 @@ import Activities
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Drains a node before it stops: announces the drain, waits for `Handoff` to move the shards, and leaves the cluster.

@@ -1,6 +1,6 @@
 import Activities
-import Delivery
 import Membership
+import Primitives
 import Randomness
 import Replication
 import Wire

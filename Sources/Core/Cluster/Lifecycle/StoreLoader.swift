@@ -1,7 +1,7 @@
 import Codes
 import Consensus
 import CoreTypes
-import Delivery
+import Primitives
 import Replication
 import Wire
 

@@ -3,6 +3,7 @@ import Coordination
 import CoreTypes
 import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Renews the lease that lets this node send, and gives it up when the wall clock jumps.

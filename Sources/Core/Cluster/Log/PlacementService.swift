@@ -3,8 +3,8 @@ import Codes
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Serves placement requests on the coordinator. A change is confirmed once it is committed. Changes run one at a

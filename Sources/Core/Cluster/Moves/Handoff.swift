@@ -1,8 +1,8 @@
 import Activities
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

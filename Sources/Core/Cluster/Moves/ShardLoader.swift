@@ -1,7 +1,7 @@
 import Activities
 import Coordination
 import CoreTypes
-import Delivery
+import Primitives
 import Replication
 import Wire
 

@@ -1,7 +1,7 @@
 import Consensus
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Validates messages on the control plane and dispatches them to the parts of the core.

@@ -4,6 +4,7 @@ import Coordination
 import Delivery
 import LiveActivity
 import Membership
+import Primitives
 import Replication
 import Wire
 

@@ -1,7 +1,7 @@
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

@@ -1,8 +1,8 @@
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Decides which peers may lead the log, give the coordinator's orders or judge this node's data directory.

@@ -1,6 +1,6 @@
 import Coordination
 import CoreTypes
-import Delivery
+import Primitives
 import Replication
 import Wire
 

@@ -1,5 +1,5 @@
-import Delivery
 import Membership
+import Primitives
 import Wire
 
 /// Handles twins: two processes with one node's identity, as when a cloned disk or a second container is started.

@@ -1,5 +1,5 @@
 import Activities
-import Delivery
+import Primitives
 
 /// Passes requests to `OwnerCore`, unless they must wait for their shard to load or their channel to exist.
 final class RequestIntake {

@@ -3,8 +3,8 @@ import Codes
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

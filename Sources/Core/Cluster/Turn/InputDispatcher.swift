@@ -1,5 +1,5 @@
 import Activities
-import Delivery
+import Primitives
 
 /// Gives each input to the part that handles it, and carries out the effects.
 final class InputDispatcher {

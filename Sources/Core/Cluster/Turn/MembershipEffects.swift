@@ -1,6 +1,6 @@
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

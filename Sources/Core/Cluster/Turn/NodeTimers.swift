@@ -1,7 +1,7 @@
 import Consensus
 import Coordination
-import Delivery
 import Membership
+import Primitives
 import Replication
 import Wire
 

@@ -3,6 +3,7 @@ import Coordination
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Replication
 import Wire
 

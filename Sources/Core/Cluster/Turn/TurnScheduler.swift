@@ -1,5 +1,5 @@
 import Activities
-import Delivery
+import Primitives
 import Replication
 import Wire
 

@@ -1,4 +1,4 @@
-package import Delivery
+package import Primitives
 import Wire
 
 /// The `cluster_per_second` of one app.

@@ -1,3 +1,5 @@
+import Primitives
+
 extension Admission {
     /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
     struct Entry: Sendable {

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Admit: decides when each key may send. Runs on the core thread.
 ///
 /// A key asks with `request` and is released at most once per key interval, when the budgets of its channel and its app

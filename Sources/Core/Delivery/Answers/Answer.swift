@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What came back for one request, already read from headers and body by the shell.
 public struct Answer: Hashable, Sendable {
     /// The HTTP status.

@@ -1,3 +1,5 @@
+import Primitives
+
 /// The rate limits of a node's apps. Every request is charged here as it leaves, whatever caused it.
 ///
 /// All sending threads of a node use one budget, through a `SendBudgetAccess`. Times are milliseconds since boot.
@@ -50,24 +52,6 @@ package final class UnlockedSendBudget: SendBudgetAccess {
 
     /// Runs `body` with the budget.
     package func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result { body(&budget) }
-}
-
-/// A node's part of an app's `cluster_per_second`.
-package struct CeilingShare: Hashable, Sendable {
-    /// The index of the app.
-    package let app: UInt16
-    /// The ceiling of the whole cluster.
-    package let clusterPerSecond: Double
-    /// The part that this node may use, from 0 to 1.
-    package let fraction: Double
-
-    /// Makes a share.
-    package init(app: UInt16, clusterPerSecond: Double, fraction: Double) {
-        (self.app, self.clusterPerSecond, self.fraction) = (app, clusterPerSecond, fraction)
-    }
-
-    /// The requests per second that this node may send.
-    package var perSecond: Double { clusterPerSecond * fraction }
 }
 
 /// One app's budget on one node.

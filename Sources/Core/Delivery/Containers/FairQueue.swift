@@ -1,3 +1,5 @@
+import Primitives
+
 /// A queue in which senders take turns, one element each. The elements of one sender keep their order.
 public struct FairQueue<Sender: Hashable, Element> {
     /// Only senders with something waiting have an entry.

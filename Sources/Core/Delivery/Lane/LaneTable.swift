@@ -1,4 +1,5 @@
 internal import LiveActivity
+public import Primitives
 internal import Randomness
 
 /// All lanes of one apns loop: the way of every destination to APNs.

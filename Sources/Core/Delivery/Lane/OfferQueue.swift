@@ -1,3 +1,5 @@
+import Primitives
+
 /// Events that the core has released and the sending threads have not taken yet.
 ///
 /// An event may have more followers than a mailbox holds, so its offers are taken in batches, in order.

@@ -1,3 +1,5 @@
+import Primitives
+
 /// The slots of an outlet's lanes that have something to send.
 ///
 /// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes

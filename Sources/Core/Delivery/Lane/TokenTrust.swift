@@ -1,3 +1,5 @@
+import Primitives
+
 /// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose a lane's outlet.
 ///
 /// APNs closes a connection after some tens of bad tokens, and treats frequent reconnecting as an attack. So a token

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Merges the withdrawals that belong among one batch of offers, because each would scan all lanes.
 ///
 /// They run together ahead of the batch, and the offers that they would have found in the lanes are kept out instead.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Remembers which addresses of a host recently worked or failed, and orders them for the next connection. All
 /// connections to the host share one book.
 public struct AddressBook<Address: Hashable & Sendable>: Sendable {

@@ -1,3 +1,4 @@
+import Primitives
 internal import Randomness
 
 /// A circuit breaker for an origin's credentials. A refusal affects all requests, so after a few the pool stops and

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Why a connection is replaced although it is still open.
 public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     /// It answers with errors of the server (5xx).

@@ -1,3 +1,4 @@
+public import Primitives
 internal import Randomness
 
 /// A pure state machine for the connections of one origin (one app's credentials and one host). Runs on an apns loop.

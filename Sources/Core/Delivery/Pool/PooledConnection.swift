@@ -1,3 +1,5 @@
+import Primitives
+
 /// What a pool knows about one connection.
 struct PooledConnection: Sendable {
     enum Phase: Sendable, Equatable {

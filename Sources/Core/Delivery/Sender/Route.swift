@@ -1,3 +1,5 @@
+import Primitives
+
 /// One class of an app's lanes on its way to one host, with a pool of connections of its own.
 ///
 /// Bad tokens and stuck requests break connections, so they do not share them with lanes that are known to be good.

@@ -1,4 +1,5 @@
 internal import LiveActivity
+public import Primitives
 internal import Randomness
 
 /// The pure state machine of one sending loop: it joins the lanes with the pools of connections, and knows every

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Tells a node's sending loops until when they may send, and what time the cluster has agreed on.
 ///
 /// The lease is measured on the boot clock. That clock may stop while a virtual machine is paused, so the wall clock is
@@ -35,10 +37,4 @@ public struct SendingLease: Hashable, Sendable {
         return Moment(
             wallMilliseconds: now.bootMilliseconds &+ clockMilliseconds, bootMilliseconds: now.bootMilliseconds)
     }
-}
-
-extension Moment {
-    /// The wall clock minus the boot clock. It changes only when the wall clock is set or the boot clock stops.
-    @inlinable
-    public var clockMilliseconds: Int64 { wallMilliseconds &- bootMilliseconds }
 }

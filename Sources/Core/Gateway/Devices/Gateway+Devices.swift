@@ -1,7 +1,7 @@
 import Activities
 import Cluster
 import Codes
-import Delivery
+import Primitives
 import Wire
 
 /// Routes requests about devices, topics and batches of update tokens. A batch is forwarded as one request.

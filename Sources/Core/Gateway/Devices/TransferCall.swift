@@ -2,6 +2,7 @@ import Activities
 import Cluster
 import Codes
 import Delivery
+import Primitives
 import Wire
 
 /// Translates one request of an export or import into an input for the core, and the core's reply into its response.

@@ -1,6 +1,6 @@
 import Cluster
 import Codes
-import Delivery
+import Primitives
 import Wire
 
 /// Relays requests through a third node when two live nodes cannot reach each other.

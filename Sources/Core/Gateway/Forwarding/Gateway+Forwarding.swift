@@ -2,8 +2,8 @@ package import Cluster
 import Codes
 import Coordination
 import CoreTypes
-package import Delivery
 import LiveActivity
+package import Primitives
 package import Wire
 
 /// Forwards requests over the mesh to the node that answers them, and handles requests forwarded here. A read-only

@@ -3,6 +3,7 @@ internal import Delivery
 internal import HTTP2
 internal import LiveActivity
 internal import Loops
+import Primitives
 
 /// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after
 /// an idle minute.

@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// A connection being opened. `AddressRace` decides which addresses to try, and this class holds the sockets.
 ///

@@ -1,6 +1,7 @@
 public import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// What APNs responded to a request of `APNsProbe`.
 public struct ProbeResponse: Sendable {

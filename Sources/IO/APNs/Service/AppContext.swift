@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// What all loops share of one app.
 final class AppContext: Sendable {

@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 internal import Telemetry
 
 /// One app's connections to one host on one loop: a `Route` of the sender together with the actual sockets.

@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// Carries out the sender's effects on connections, and handles the connections' events.
 extension SendWorker {

@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// Requests: from the sender to a connection, and the outcome back.
 extension SendWorker {

@@ -3,6 +3,7 @@ internal import Codes
 internal import Delivery
 internal import HTTP2
 internal import Loops
+import Primitives
 
 /// The work of a sending loop: a `Sender` decides, and this type carries it out over HTTP/2.
 ///

@@ -2,9 +2,10 @@ internal import Activities
 internal import Cluster
 internal import Codes
 internal import Configuration
-internal import Delivery
+import Delivery
 internal import Gateway
 internal import LiveActivity
+import Primitives
 internal import Telemetry
 internal import Wire
 

@@ -4,8 +4,8 @@ internal import Configuration
 internal import Consensus
 internal import Coordination
 internal import CoreTypes
-internal import Delivery
 internal import LiveActivity
+import Primitives
 internal import Replication
 internal import Wire
 

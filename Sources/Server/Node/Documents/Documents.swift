@@ -2,10 +2,10 @@ internal import Cluster
 internal import Configuration
 internal import Coordination
 internal import CoreTypes
-internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Loops
+import Primitives
 internal import Replication
 internal import Wire
 

@@ -4,6 +4,7 @@ internal import Cluster
 internal import Delivery
 internal import Gateway
 internal import Loops
+import Primitives
 internal import Telemetry
 internal import Wire
 

@@ -2,11 +2,11 @@ internal import APNs
 internal import Activities
 internal import Cluster
 internal import Configuration
-internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Telemetry
 internal import Wire
 

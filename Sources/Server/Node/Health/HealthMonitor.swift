@@ -5,11 +5,12 @@ internal import CLinux
 internal import Cluster
 internal import Codes
 internal import Configuration
-internal import Delivery
+import Delivery
 internal import Gateway
 internal import Loops
 internal import Membership
 internal import Messaging
+import Primitives
 internal import Storage
 internal import Telemetry
 internal import Wire

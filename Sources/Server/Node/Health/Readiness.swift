@@ -2,8 +2,8 @@ internal import Cluster
 internal import Codes
 internal import Coordination
 internal import CoreTypes
-internal import Delivery
 internal import LiveActivity
+import Primitives
 internal import Replication
 internal import Wire
 

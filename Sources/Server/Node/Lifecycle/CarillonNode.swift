@@ -3,10 +3,10 @@ internal import CLinux
 internal import Cluster
 package import Codes
 package import Configuration
-internal import Delivery
 internal import Gateway
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Storage
 package import Telemetry
 internal import Web

@@ -1,12 +1,12 @@
 internal import Cluster
 internal import Codes
 internal import Configuration
-internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Membership
 internal import Messaging
+import Primitives
 internal import Telemetry
 internal import Wire
 

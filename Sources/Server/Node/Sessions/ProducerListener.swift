@@ -1,11 +1,11 @@
 internal import Cluster
 internal import Codes
 internal import Configuration
-internal import Delivery
 internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Telemetry
 internal import Wire
 

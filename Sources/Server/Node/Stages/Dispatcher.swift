@@ -6,6 +6,7 @@ internal import Configuration
 internal import Delivery
 internal import LiveActivity
 internal import Loops
+import Primitives
 
 /// Dispatch: what Admit released goes to the lanes of the APNs loops; what channels need is asked of APNs' management
 /// host.

@@ -3,8 +3,8 @@ internal import Cluster
 internal import Codes
 internal import Configuration
 internal import CoreTypes
-internal import Delivery
 internal import Loops
+import Primitives
 internal import Storage
 internal import Telemetry
 internal import Wire

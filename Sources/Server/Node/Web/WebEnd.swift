@@ -5,6 +5,7 @@ internal import Delivery
 internal import Gateway
 internal import Loops
 internal import Messaging
+import Primitives
 internal import Web
 internal import Wire
 

@@ -1,9 +1,9 @@
 internal import API
 internal import Codes
 internal import Configuration
-internal import Delivery
 internal import Gateway
 internal import Loops
+import Primitives
 internal import Telemetry
 internal import Web
 

@@ -1,4 +1,4 @@
-internal import Delivery
+import Primitives
 
 /// What became of the messages for one webhook receiver.
 struct WebhookCounters: Sendable {

@@ -1,8 +1,9 @@
 internal import Activities
 internal import Codes
 internal import Configuration
-internal import Delivery
+import Delivery
 internal import Loops
+import Primitives
 internal import Telemetry
 internal import Wire
 

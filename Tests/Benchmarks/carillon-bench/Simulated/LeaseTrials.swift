@@ -1,5 +1,5 @@
 import Cluster
-import Delivery
+import Primitives
 import Randomness
 import Wire
 

@@ -3,8 +3,8 @@ import Cluster
 import Consensus
 import Coordination
 import CoreTypes
-import Delivery
 import Membership
+import Primitives
 import Randomness
 import Replication
 import Wire

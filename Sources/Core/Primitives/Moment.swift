@@ -12,6 +12,10 @@ public struct Moment: Hashable, Sendable {
         self.bootMilliseconds = bootMilliseconds
     }
 
+    /// The wall clock minus the boot clock. It changes only when the wall clock is set or the boot clock stops.
+    @inlinable
+    public var clockMilliseconds: Int64 { wallMilliseconds &- bootMilliseconds }
+
     /// The moment `milliseconds` later on both clocks; meant for tests and simulations.
     @inlinable
     public func advanced(byMilliseconds milliseconds: Int64) -> Moment {

@@ -1,0 +1,16 @@
+/// A node's part of an app's `cluster_per_second`.
+package struct CeilingShare: Hashable, Sendable {
+    /// The index of the app.
+    package let app: UInt16
+    /// The ceiling of the whole cluster.
+    package let clusterPerSecond: Double
+    /// The part that this node may use, from 0 to 1.
+    package let fraction: Double
+
+    package init(app: UInt16, clusterPerSecond: Double, fraction: Double) {
+        (self.app, self.clusterPerSecond, self.fraction) = (app, clusterPerSecond, fraction)
+    }
+
+    /// The requests per second that this node may send.
+    package var perSecond: Double { clusterPerSecond * fraction }
+}
