@@ -3,6 +3,7 @@ import Codes
 package import CoreTypes
 package import Delivery
 package import LiveActivity
+package import Primitives
 package import Wire
 
 /// An owner of every shard with a disk in memory, for tests of single rules: every `send` is one turn; `commit` makes

@@ -3,6 +3,7 @@ import Codes
 package import CoreTypes
 package import Delivery
 import LiveActivity
+package import Primitives
 package import Wire
 
 /// An owner of some shards whose batches are committed shard by shard, when the test says so.

@@ -1,6 +1,6 @@
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

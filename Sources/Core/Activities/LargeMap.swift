@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// A dictionary that may reach millions of entries without holding up a turn.
 ///

@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 
 /// The inputs that every part of an owner reads: the settings, the time and the node's condition.
 final class OwnerContext {

@@ -1,4 +1,5 @@
-package import Delivery
+import Delivery
+package import Primitives
 
 /// What the owner knows about the budgets of apps.
 extension OwnerCore {

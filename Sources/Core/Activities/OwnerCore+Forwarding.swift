@@ -1,4 +1,5 @@
 package import Delivery
+package import Primitives
 package import Wire
 
 /// What other modules may ask of the parts. Each member is documented in the part that it forwards to.

@@ -1,5 +1,6 @@
 import CoreTypes
 package import Delivery
+package import Primitives
 import Wire
 
 /// The part of a node that serves the shards it owns: gives events their versions and stamps, decides with the budgets

@@ -2,6 +2,7 @@ import Codes
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Primitives
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
 import CoreFixtures
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

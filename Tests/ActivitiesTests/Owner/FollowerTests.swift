@@ -2,6 +2,7 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 
 @testable import Activities

@@ -1,6 +1,7 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 @testable import Activities

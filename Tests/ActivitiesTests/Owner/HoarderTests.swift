@@ -2,6 +2,7 @@ import Codes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
 import Activities
 import CoreFixtures
-import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

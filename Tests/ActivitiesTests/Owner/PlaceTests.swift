@@ -2,6 +2,7 @@ import Activities
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 
 /// A name has one place beside its newest record, and what is in it must not be lost to later events.

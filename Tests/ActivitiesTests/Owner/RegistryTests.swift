@@ -1,7 +1,7 @@
 import Activities
 import CoreFixtures
 import CoreTypes
-import Delivery
+import Primitives
 import Testing
 import Wire
 

@@ -2,8 +2,8 @@ import Activities
 import Codes
 import CoreFixtures
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 

@@ -2,6 +2,7 @@ import Activities
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 
 /// Rules S1 to S3 of `aps.timestamp`.

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Testing
 
 @testable import Activities

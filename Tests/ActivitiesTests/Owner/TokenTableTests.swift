@@ -1,5 +1,5 @@
 import CoreFixtures
-import Delivery
+import Primitives
 import Testing
 import Wire
 

@@ -1,6 +1,7 @@
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Primitives
 import Testing
 import Wire
 

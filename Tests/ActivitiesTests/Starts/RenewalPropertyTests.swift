@@ -1,6 +1,6 @@
 import CoreFixtures
-import Delivery
 import LiveActivity
+import Primitives
 import Randomness
 import Testing
 

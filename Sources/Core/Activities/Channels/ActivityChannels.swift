@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// The channels that Carillon creates for topic starts, one for each instance. Such a channel is a subscriber of its

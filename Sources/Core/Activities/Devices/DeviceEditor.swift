@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Primitives
 import Wire
 
 /// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.

@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// This node's copy of the devices' tokens, profiles and sign-outs, with their rows and what APNs has said of them.

@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Primitives
 import Wire
 
 /// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Devices with their tokens and profiles, found by name, user, token and topic.

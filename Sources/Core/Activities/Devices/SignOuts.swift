@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// Records that a device, or all devices of a user, signed out. Times are in milliseconds since 1970.

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// Schedules retries of one app's tokens that APNs has refused. Times are in milliseconds since boot.
 ///

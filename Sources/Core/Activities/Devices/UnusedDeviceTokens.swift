@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// Finds the device tokens and profiles that are long unused, a piece of the registry per turn. It searches when the
 /// registry is adopted and then once a day, since a node may own the registry for longer than tokens are kept.

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Wire
 
 /// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID.

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// Decides what becomes of a key's pending events when a newer one arrives.
 final class Conflation {

@@ -1,7 +1,7 @@
 import Codes
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Recognizes an event that its producer has sent before.

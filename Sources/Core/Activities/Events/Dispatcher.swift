@@ -2,6 +2,7 @@ import Codes
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// When a key's turn comes, offers each follower the record that it lacks.

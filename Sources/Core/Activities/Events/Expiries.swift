@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// When names have to be reviewed because an event that found no follower expires. Such a name asks for no turn, and no
 /// lane reports on it.

@@ -1,7 +1,7 @@
 import Codes
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Checks an event and makes it the newest record of its key.

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 
 /// Applies the lanes' reports to followers, tokens and events.
 final class ReportHandler {

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Checks rights again after a request was accepted, and tracks the events that are withheld for lack of them.

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 
 /// Decides when each key may send, within the budgets.
 final class SendScheduler {

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Gives events their outcomes and receipts after a key or its followers have changed, and schedules its next send.

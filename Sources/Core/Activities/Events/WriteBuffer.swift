@@ -1,6 +1,6 @@
 import Codes
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// Collects writes into batches, and holds effects back until their batch is committed.

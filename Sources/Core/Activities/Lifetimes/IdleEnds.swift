@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// The timers of `end_after_idle_s`. A key's newest record stores the time, so every owner can set the timer.

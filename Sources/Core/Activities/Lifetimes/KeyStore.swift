@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// The activities and channels in memory, and this node's copy of the channel catalogue.

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// The channels of the whole cluster, as this node has them from the log.

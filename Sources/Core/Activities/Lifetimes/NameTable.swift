@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Wire
 
 /// The names that this node serves, by key and by the tickets under which Admit and the lanes know them.

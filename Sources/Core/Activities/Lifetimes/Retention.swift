@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Forgets a key when no phone can show it any more, when its channel is deleted, or on request. Deletes its tokens and

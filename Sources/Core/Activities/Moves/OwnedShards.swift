@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Wire
 
 /// The shards that this node owns: their epochs, their keys and how far their writes are committed.

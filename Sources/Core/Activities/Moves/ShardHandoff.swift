@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 
 /// Pauses shards, saves their unsent records and alerts for the next owner, and drops them from memory.
 final class ShardHandoff {

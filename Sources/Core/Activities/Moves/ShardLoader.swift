@@ -2,6 +2,7 @@ import Codes
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Rebuilds the owner's state from a shard's rows after a restart or take-over, or when an app is added.

@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// What a node keeps of an app that its configuration lacks. None of it is served.

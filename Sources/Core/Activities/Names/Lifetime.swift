@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// When a name was last used, which decides when it is forgotten.
 struct Lifetime: Sendable {

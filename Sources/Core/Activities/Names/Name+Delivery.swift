@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 
 /// Decides which records each follower lacks. The reason is not kept: a token that has just registered, an offer that a
 /// lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).

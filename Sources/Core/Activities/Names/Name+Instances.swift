@@ -1,6 +1,6 @@
 import Codes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Which instance of a name an event or a token belongs to, and whether an event is a repeat.

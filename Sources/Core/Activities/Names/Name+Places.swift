@@ -1,5 +1,5 @@
-import Delivery
 import LiveActivity
+import Primitives
 
 /// Which record keeps the place beside the newest.
 extension Name {

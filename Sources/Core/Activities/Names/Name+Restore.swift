@@ -1,6 +1,6 @@
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 
 /// What a name's rows say after a restart or take-over. An unsettled record simply waits for its release again.
 extension Name {

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Wire
 
 /// How a name's records get their versions and stamps.

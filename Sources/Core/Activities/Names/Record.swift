@@ -1,6 +1,6 @@
 import CoreTypes
-import Delivery
 package import LiveActivity
+import Primitives
 import Wire
 
 /// Whether an instance still takes events.

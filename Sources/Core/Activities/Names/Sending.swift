@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 
 /// One event on its way to a name's followers: its record, and what has become of it so far.
 ///

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Wire
 
 /// Tells an app's reports about a renewed card from those about the card that it replaces.

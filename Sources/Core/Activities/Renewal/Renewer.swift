@@ -1,6 +1,6 @@
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Starts a device again when its card nears the eight-hour limit, or when the phone reports that it never got the

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Wire
 
 /// The fields that only stored rows have.

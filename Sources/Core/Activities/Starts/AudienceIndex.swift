@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// Finds the open start requests whose audience has a device.
 final class AudienceIndex {

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
 struct AudienceWalk {

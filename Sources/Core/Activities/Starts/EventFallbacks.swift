@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 
 /// Sends a start's alert as an ordinary notification to devices that cannot be started, once for each instance.
 /// It also sends the notifications that `EventFallbacks` chooses, and counts the results of both.

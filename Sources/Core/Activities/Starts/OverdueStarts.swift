@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// Reports starts after which the app has not registered an update token in time.
 final class OverdueStarts {

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// Finds the topic starts that a device was sent in the last hour.
 ///

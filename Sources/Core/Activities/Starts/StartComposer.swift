@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Builds the pushes of a start at the moment they are sent: the request's attributes and alert, the activity's newest

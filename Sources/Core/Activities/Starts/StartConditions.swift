@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Primitives
 
 /// Decides whether a start request may send now, has to wait, or is over.
 final class StartConditions {

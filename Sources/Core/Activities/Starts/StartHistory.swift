@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// The starts that this node has sent to each device in the last hour. They outlive their names and devices.
 struct StartHistory {

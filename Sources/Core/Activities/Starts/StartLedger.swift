@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 import Wire
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.

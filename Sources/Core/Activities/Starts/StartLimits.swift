@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {

@@ -1,6 +1,6 @@
 import Codes
 import CoreTypes
-import Delivery
+import Primitives
 import Wire
 
 /// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Wire
 
 /// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).

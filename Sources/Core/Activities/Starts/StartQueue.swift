@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// Holds start requests while they wait for their turn, for a time, or for the app's budget.
 final class StartQueue {

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 
 /// Works towards the desired state: finds the devices of each open request that have no start yet, and has them
 /// started, a bounded number in each turn.

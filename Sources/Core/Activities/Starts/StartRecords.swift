@@ -1,5 +1,5 @@
 import CoreTypes
-import Delivery
+import Primitives
 
 /// The start plans of this node's activities. All changes to their records and rows go through here.
 final class StartRecords {

@@ -1,6 +1,7 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.

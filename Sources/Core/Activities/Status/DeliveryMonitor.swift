@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 package import Wire
 
 /// Tracks which keys are late, have missed an update or have timestamps far in the future.

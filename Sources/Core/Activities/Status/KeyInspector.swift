@@ -1,6 +1,7 @@
 import Codes
 package import Delivery
 package import LiveActivity
+import Primitives
 package import Wire
 
 /// Answers the queries of callers and operators about keys.

@@ -1,4 +1,4 @@
-import Delivery
+import Primitives
 
 /// A state that was refused or has expired, and so will not reach its devices.
 struct Miss: Sendable {

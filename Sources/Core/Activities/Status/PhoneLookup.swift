@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 import Wire
 
 /// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.

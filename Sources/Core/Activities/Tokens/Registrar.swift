@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Checks and answers requests to register and unregister update tokens and device tokens.

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// Applies the registry's sign-outs to this node's update tokens: when a sign-out arrives, and when a token is loaded
 /// or leaves quarantine.

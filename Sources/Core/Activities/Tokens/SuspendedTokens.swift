@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// The retry schedule of update tokens whose environment is unavailable. Times are milliseconds since boot.
 struct SuspendedTokens {

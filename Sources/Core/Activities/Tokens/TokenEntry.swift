@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// A registered update token. Its destination points into its stored row, from which it also reads its user, its device

@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Quarantines or removes tokens that APNs has rejected, and tries them again later.

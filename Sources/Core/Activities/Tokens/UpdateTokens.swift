@@ -1,5 +1,6 @@
 import CoreTypes
 import Delivery
+import Primitives
 
 /// The update tokens in use and in quarantine, and their rows.
 final class UpdateTokens {

@@ -1,6 +1,7 @@
 import Codes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Imports audiences and start records. An audience is stored closed, because it would start every device whose record

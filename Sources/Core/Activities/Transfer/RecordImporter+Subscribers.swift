@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Imports update tokens, automatic channels and devices.

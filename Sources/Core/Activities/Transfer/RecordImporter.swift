@@ -1,7 +1,7 @@
 import Codes
 import CoreTypes
-import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Adds export records to the shards that this node owns. What the cluster already has is never replaced.

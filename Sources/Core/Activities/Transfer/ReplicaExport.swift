@@ -1,4 +1,4 @@
-package import Delivery
+package import Primitives
 package import Wire
 
 /// This node's copies of shards that nobody can serve.

@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Primitives
 package import Wire
 
 /// A page of an export or a batch of an import, for the owner of `shard`.

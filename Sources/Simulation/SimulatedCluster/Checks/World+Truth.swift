@@ -1,8 +1,9 @@
 internal import Cluster
 internal import Coordination
 internal import CoreTypes
-internal import Delivery
+import Delivery
 internal import Gateway
+import Primitives
 internal import Replication
 internal import Wire
 

@@ -2,6 +2,7 @@ internal import Activities
 internal import Cluster
 internal import Delivery
 internal import Gateway
+import Primitives
 internal import Wire
 
 /// A message in the mailbox of a simulated node's core thread.

@@ -1,4 +1,5 @@
 internal import Delivery
+import Primitives
 
 /// Steps wall clocks and suspends machines: all the time in the plan `clocks`, and now and then as the fault `steps`.
 extension World {

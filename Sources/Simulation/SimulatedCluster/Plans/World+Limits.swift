@@ -1,8 +1,8 @@
 internal import Activities
 internal import Cluster
 internal import Codes
-internal import Delivery
 internal import Gateway
+import Primitives
 
 /// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
 /// because acknowledged data must not be lost, which I14 and I17 check.

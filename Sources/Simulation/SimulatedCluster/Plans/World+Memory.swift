@@ -1,6 +1,6 @@
 internal import Activities
 internal import Cluster
-internal import Delivery
+import Primitives
 internal import Wire
 
 /// The plan `memory`: activities are kept for seconds instead of hours. Some are never ended, and producers pause for

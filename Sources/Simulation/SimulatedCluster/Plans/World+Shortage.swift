@@ -1,7 +1,7 @@
 internal import Activities
 internal import Cluster
-internal import Delivery
 internal import LiveActivity
+import Primitives
 internal import Wire
 
 /// The node whose memory is full in the plan `limits`.

@@ -2,8 +2,9 @@ internal import Activities
 internal import Cluster
 internal import Coordination
 internal import CoreTypes
-internal import Delivery
+import Delivery
 internal import Gateway
+import Primitives
 internal import Wire
 
 /// The core's thread of every node: its mailbox, its turns, and what its effects lead to.

@@ -4,6 +4,7 @@ internal import Codes
 internal import Delivery
 internal import Gateway
 internal import LiveActivity
+import Primitives
 internal import Wire
 
 /// Connects producers to the nodes' gateways. Each producer sends encoded protocol frames over its own connection, and

@@ -2,6 +2,7 @@ internal import Cluster
 internal import CoreTypes
 internal import Delivery
 internal import LiveActivity
+import Primitives
 
 /// The sending loop of every node: its mailbox, its turns, and the bytes that leave for APNs.
 extension World {
