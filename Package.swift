@@ -91,11 +91,14 @@ let services: [Target] = [
 let shells: [Target] = [
     module("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
     module("HTTP2", ["Codes", "Loops", "CNGHTTP2", "COpenSSL", "CLinux"]),
+    module("HTTP2Server", ["Codes", "HTTP2", "CNGHTTP2", "COpenSSL", "CLinux"]),
     module("Storage", ["Codes", "Wire", "Loops", "CSQLite", "CLinux"]),
     module(
         "APNs",
         ["Codes", "LiveActivity", "Primitives", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL", "CLinux"]),
-    module("APNsSimulator", ["Codes", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
+    module(
+        "APNsSimulator",
+        ["Codes", "HTTP2Server", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
     module(
         "Web",
         [
@@ -154,7 +157,7 @@ let composition: [Target] = [
 let decoding: [Target.Dependency] = [
     "Codes", "LiveActivity", "Wire", "Primitives", "Delivery", "CoreTypes", "Membership", "Consensus", "Replication",
     "Coordination",
-    "Activities", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2",
+    "Activities", "Cluster", "SimulatedAPNs", "Configuration", "Messaging", "HTTP2", "HTTP2Server",
     "APNs", "APNsSimulator", "API", "Gateway", "Overview", "Pages", "Storage", "CLinux",
 ]
 
@@ -198,19 +201,20 @@ let suites: [Target] = [
     tests("Configuration", ["Codes", "Randomness", "CLinux"]),
     tests("Terminal", ["Codes", "Randomness", "LiveActivity", "CLinux"]),
     tests("Messaging", ["Codes", "Loops", "CZeroMQ", "CLinux"]),
-    tests("HTTP2", ["Codes", "Randomness", "Loops", "COpenSSL", "CLinux"]),
+    tests("HTTP2", ["HTTP2Server", "Codes", "Randomness", "Loops", "COpenSSL", "CLinux"]),
     tests("Storage", ["Codes", "Randomness", "Loops", "CSQLite", "CLinux"]),
-    tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
+    tests("Web", ["Codes", "LiveActivity", "Wire", "API", "Loops", "HTTP2", "HTTP2Server", "COpenSSL", "CLinux"]),
     tests(
         "APNs",
         [
-            "Codes", "Randomness", "LiveActivity", "Primitives", "Delivery", "Loops", "Telemetry", "HTTP2", "COpenSSL",
+            "Codes", "Randomness", "LiveActivity", "Primitives", "Delivery", "Loops", "Telemetry", "HTTP2",
+            "HTTP2Server", "COpenSSL",
             "CLinux",
         ],
         resources: [.copy("Golden")]),
     tests(
         "APNsSimulator",
-        ["Codes", "Randomness", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "COpenSSL", "CLinux"]),
+        ["Codes", "Randomness", "LiveActivity", "SimulatedAPNs", "Loops", "HTTP2", "HTTP2Server", "COpenSSL", "CLinux"]),
     tests("CarillonKit"),
     tests("CarillonClient", ["Codes", "Randomness", "LiveActivity", "Wire", "Loops", "Messaging", "CLinux"]),
     tests(
@@ -218,7 +222,8 @@ let suites: [Target] = [
         [
             "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
             "Activities", "Cluster", "Primitives", "Delivery", "Gateway", "Loops", "Telemetry", "Configuration",
-            "Messaging", "HTTP2", "Storage", "APNs", "Web", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
+            "Messaging", "HTTP2", "HTTP2Server", "Storage", "APNs", "Web", "SimulatedAPNs", "APNsSimulator",
+            "CarillonClient",
             "CLinux",
         ]),
     .testTarget(
@@ -260,7 +265,8 @@ let benchmarks: [Target] =
             dependencies: [
                 "Codes", "LiveActivity", "Wire", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination",
                 "Activities", "Cluster", "Primitives", "Delivery", "Loops", "Telemetry", "Configuration",
-                "Messaging", "HTTP2", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator", "CarillonClient",
+                "Messaging", "HTTP2", "HTTP2Server", "Storage", "APNs", "SimulatedAPNs", "APNsSimulator",
+                "CarillonClient",
                 "LocalCluster", "Web", "CLinux", "COpenSSL", "CBaseline", "Randomness", "CoreFixtures",
             ],
             path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
@@ -283,7 +289,7 @@ let layers: [String: [String]] = [
     "Bindings": ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CToml", "CZeroMQ", "CZlib"],
     "Server": ["Node", "Migration", "Configuration", "Telemetry", "Overview", "Pages"],
     "Clients": ["CarillonClient", "CarillonKit"],
-    "Simulation": ["SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
+    "Simulation": ["HTTP2Server", "SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
     "CLI": ["carillon", "Terminal"],
 ]
 let product: [Target] = [bindings, pure, services, shells, doubles, composition, [kit]].flatMap { $0 }

@@ -2,6 +2,7 @@ import API
 import CLinux
 import Codes
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import Loops
 import Testing

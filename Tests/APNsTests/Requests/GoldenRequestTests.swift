@@ -1,6 +1,7 @@
 import COpenSSL
 import Delivery
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import Testing
 

@@ -1,5 +1,6 @@
 import Delivery
 import HTTP2
+import HTTP2Server
 import Loops
 import Testing
 

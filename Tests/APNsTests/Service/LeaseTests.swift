@@ -1,6 +1,7 @@
 import CLinux
 import Delivery
 import HTTP2
+import HTTP2Server
 import Loops
 import Primitives
 import Testing

@@ -1,6 +1,7 @@
 import CLinux
 import Codes
 import HTTP2
+import HTTP2Server
 import Loops
 import Testing
 

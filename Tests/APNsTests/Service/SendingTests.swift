@@ -2,6 +2,7 @@ import CLinux
 import Codes
 import Delivery
 import HTTP2
+import HTTP2Server
 import Loops
 import Testing
 

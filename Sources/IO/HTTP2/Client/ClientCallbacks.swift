@@ -73,7 +73,7 @@ func readClientBody(
 }
 
 /// Copies the part of `body` that starts at `offset`, at most `length` bytes.
-func copyBody(_ body: [UInt8], from offset: Int, to buffer: UnsafeMutablePointer<UInt8>, _ length: Int) -> Int {
+package func copyBody(_ body: [UInt8], from offset: Int, to buffer: UnsafeMutablePointer<UInt8>, _ length: Int) -> Int {
     let count = min(length, body.count - offset)
     body.withUnsafeBufferPointer { bytes in
         if let start = bytes.baseAddress, count > 0 { buffer.update(from: start + offset, count: count) }

@@ -25,7 +25,7 @@ public struct HeaderBlock: Sendable, Hashable {
         }
     }
 
-    mutating func append(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) {
+    package mutating func append(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) {
         guard name.count <= 0xffff, value.count <= 0xffff else { return }
         if bytes.isEmpty { bytes.reserveCapacity(96) }
         bytes.append(UInt8(name.count >> 8))
@@ -75,7 +75,7 @@ public struct HeaderBlock: Sendable, Hashable {
     }
 
     /// Calls `body` with a walk over the fields, whose pointers hold until it returns.
-    func withAll<Result>(_ body: (inout Walk) -> Result) -> Result {
+    package func withAll<Result>(_ body: (inout Walk) -> Result) -> Result {
         bytes.withUnsafeBufferPointer { bytes in
             var walk = Walk(block: self, bytes: bytes)
             return body(&walk)
@@ -83,12 +83,12 @@ public struct HeaderBlock: Sendable, Hashable {
     }
 
     /// Goes through the fields of a block.
-    struct Walk {
+    package struct Walk {
         let block: HeaderBlock
         let bytes: UnsafeBufferPointer<UInt8>
         var index = 0
 
-        mutating func next() -> (name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>)? {
+        package mutating func next() -> (name: UnsafeBufferPointer<UInt8>, value: UnsafeBufferPointer<UInt8>)? {
             guard let field = block.field(at: index) else { return nil }
             index = field.value.upperBound
             return (UnsafeBufferPointer(rebasing: bytes[field.name]), UnsafeBufferPointer(rebasing: bytes[field.value]))

@@ -1,14 +1,16 @@
 /// Stream states at stable small numbers, reused through a free list; a number is what nghttp2 keeps per stream.
 ///
 /// The memory grows by doubling up to `limit` and holds no more than that: the bound on open streams.
-struct SlotTable<Slot> {
-    private(set) var slots: UnsafeMutablePointer<Slot>
+public struct SlotTable<Slot> {
+    /// The states by number. The pointer is valid until the next `take`.
+    public private(set) var slots: UnsafeMutablePointer<Slot>
     private(set) var capacity: Int
     private var free: [Int32]
     let limit: Int
     private let make: () -> Slot
 
-    init(limit: Int, make: @escaping () -> Slot) {
+    /// Starts with at most 16 slots; `make` supplies the state of each new one.
+    public init(limit: Int, make: @escaping () -> Slot) {
         self.limit = limit
         self.make = make
         capacity = min(limit, 16)
@@ -20,13 +22,13 @@ struct SlotTable<Slot> {
     var isEmpty: Bool { free.count == capacity }
 
     /// A free slot's number, or nil when `limit` slots are taken.
-    mutating func take() -> Int? {
+    public mutating func take() -> Int? {
         if free.isEmpty { grow() }
         return free.popLast().map { Int($0) }
     }
 
     /// Gives a taken number back.
-    mutating func release(_ index: Int) { free.append(Int32(index)) }
+    public mutating func release(_ index: Int) { free.append(Int32(index)) }
 
     private mutating func grow() {
         let grown = min(limit, capacity * 2)
@@ -41,7 +43,7 @@ struct SlotTable<Slot> {
     }
 
     /// Frees the memory; call once, last.
-    func destroy() {
+    public func destroy() {
         slots.deinitialize(count: capacity)
         slots.deallocate()
     }
@@ -49,7 +51,7 @@ struct SlotTable<Slot> {
 
 /// What nghttp2 keeps as a stream's user data: the slot's number plus one, as a pointer that is never followed.
 @inline(__always)
-func streamData(_ index: Int) -> UnsafeMutableRawPointer? { UnsafeMutableRawPointer(bitPattern: index + 1) }
+package func streamData(_ index: Int) -> UnsafeMutableRawPointer? { UnsafeMutableRawPointer(bitPattern: index + 1) }
 
 @inline(__always)
-func slotIndex(_ data: UnsafeMutableRawPointer?) -> Int? { data.map { Int(bitPattern: $0) - 1 } }
+package func slotIndex(_ data: UnsafeMutableRawPointer?) -> Int? { data.map { Int(bitPattern: $0) - 1 } }

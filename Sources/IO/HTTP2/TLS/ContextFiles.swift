@@ -1,6 +1,6 @@
 internal import CLinux
 internal import COpenSSL
-internal import Codes
+package import Codes
 
 /// Adds every certificate of `source` to the trusted roots of `context`.
 func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
@@ -13,7 +13,7 @@ func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
 }
 
 /// Sets certificate, chain and key, and checks that they belong together.
-func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
+package func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
     let chain = try readCertificates(credentials.certificate)
     guard SSL_CTX_use_certificate(context, chain[0]) == 1 else {
         for certificate in chain { X509_free(certificate) }
@@ -76,6 +76,6 @@ private func bytes(of source: PEM) throws(Fault) -> [UInt8] {
 }
 
 /// Without it OpenSSL would ask on the terminal.
-func refusePassword(
+package func refusePassword(
     _ buffer: UnsafeMutablePointer<CChar>?, _ size: Int32, _ writing: Int32, _ argument: UnsafeMutableRawPointer?
 ) -> Int32 { -1 }

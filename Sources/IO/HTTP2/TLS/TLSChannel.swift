@@ -1,21 +1,21 @@
 internal import CLinux
 internal import COpenSSL
-internal import Codes
+package import Codes
 
 /// One non-blocking socket with TLS on it: connects, shakes hands, and moves plaintext in 16 KiB records.
 ///
 /// Threads: one loop thread. The descriptor stays open until deinit, so that an owner can still take it out of its
 /// poller.
-final class TLSChannel {
+package final class TLSChannel {
     enum Phase { case connecting, tunneling, handshaking, open, closed }
 
-    let descriptor: Int32
-    let place: String
+    package let descriptor: Int32
+    package let place: String
     private(set) var phase: Phase
     /// The TCP connection came about.
     private(set) var isHeard: Bool
     /// Write readiness should be waited for: the socket was full, or the connection is being opened.
-    private(set) var isBlocked: Bool
+    package private(set) var isBlocked: Bool
     /// Plaintext bytes staged since the start.
     private(set) var staged: UInt64 = 0
     /// Plaintext bytes that may have left the process: all that were encrypted when the kernel last took bytes.
@@ -29,7 +29,7 @@ final class TLSChannel {
     private var tunnel: ProxyTunnel?
     private var stagedCount = 0
     private var encrypted: UInt64 = 0
-    static let recordSize = 16_384
+    package static let recordSize = 16_384
 
     /// Takes over `descriptor`. `serverName` is given by clients; the certificate must be for it.
     init(
@@ -59,6 +59,15 @@ final class TLSChannel {
         }
     }
 
+    /// Takes over a connection that a server has accepted.
+    package convenience init(
+        _ context: OpaquePointer, accepted descriptor: Int32, place: String, acceptsMissingALPN: Bool
+    ) throws(Fault) {
+        try self.init(
+            context, descriptor: descriptor, place: place, serverName: nil, phase: .handshaking,
+            acceptsMissingALPN: acceptsMissingALPN)
+    }
+
     deinit {
         SSL_free(ssl)
         output.pointee.bytes.deallocate()
@@ -80,7 +89,7 @@ final class TLSChannel {
     // MARK: Opening
 
     /// Carries connect and handshake on as far as they go without blocking; true once open.
-    func advance() throws(Fault) -> Bool {
+    package func advance() throws(Fault) -> Bool {
         switch phase {
         case .open: return true
         case .closed: return false
@@ -158,7 +167,7 @@ final class TLSChannel {
     }
 
     /// The peer's certificate in DER, empty when it showed none.
-    var peerCertificate: [UInt8] {
+    package var peerCertificate: [UInt8] {
         guard let certificate = SSL_get1_peer_certificate(ssl) else { return [] }
         defer { X509_free(certificate) }
         var output: UnsafeMutablePointer<UInt8>?
@@ -168,7 +177,7 @@ final class TLSChannel {
         return Array(UnsafeBufferPointer(start: output, count: Int(count)))
     }
 
-    var info: ConnectionInfo {
+    package var info: ConnectionInfo {
         ConnectionInfo(
             tlsVersion: String(cString: SSL_get_version(ssl)),
             cipher: String(cString: SSL_CIPHER_get_name(SSL_get_current_cipher(ssl))),
@@ -177,10 +186,10 @@ final class TLSChannel {
 
     // MARK: Reading
 
-    enum Read { case bytes(Int), nothing, end }
+    package enum Read { case bytes(Int), nothing, end }
 
     /// Reads what is there into `buffer`, at most one TLS record.
-    func read(into buffer: UnsafeMutableRawBufferPointer) throws(Fault) -> Read {
+    package func read(into buffer: UnsafeMutableRawBufferPointer) throws(Fault) -> Read {
         ERR_clear_error()
         let count = SSL_read(ssl, buffer.baseAddress, Int32(buffer.count))
         if count > 0 { return .bytes(Int(count)) }
@@ -205,10 +214,10 @@ final class TLSChannel {
     // MARK: Writing
 
     /// Whether one more HTTP/2 frame surely fits.
-    var hasRoom: Bool { output.pointee.room >= 2 * OutputBuffer.record }
+    package var hasRoom: Bool { output.pointee.room >= 2 * OutputBuffer.record }
 
     /// Adds plaintext; full records are encrypted. Call only while `hasRoom`, with at most one frame.
-    func stage(_ bytes: UnsafePointer<UInt8>, _ count: Int) throws(Fault) {
+    package func stage(_ bytes: UnsafePointer<UInt8>, _ count: Int) throws(Fault) {
         var rest = count
         var from = bytes
         while rest > 0 {
@@ -234,13 +243,13 @@ final class TLSChannel {
     }
 
     /// Encrypts what is staged and hands as much as possible to the kernel.
-    func flush() throws(Fault) {
+    package func flush() throws(Fault) {
         try encrypt()
         try send()
     }
 
     /// Hands encrypted bytes to the kernel until it takes no more.
-    func send() throws(Fault) {
+    package func send() throws(Fault) {
         isBlocked = phase == .connecting
         while output.pointee.count > 0 {
             let start = output.pointee.bytes + output.pointee.start
@@ -271,7 +280,7 @@ final class TLSChannel {
     }
 
     /// Says goodbye as far as the socket takes it, and ends both directions.
-    func close() {
+    package func close() {
         guard phase != .closed else { return }
         if phase == .open {
             ERR_clear_error()

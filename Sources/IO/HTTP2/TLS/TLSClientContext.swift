@@ -54,7 +54,7 @@ public final class TLSClientContext: Sendable {
 }
 
 /// A context with what both ends have in common.
-func makeContext(_ method: OpaquePointer?) throws(Fault) -> OpaquePointer {
+package func makeContext(_ method: OpaquePointer?) throws(Fault) -> OpaquePointer {
     ERR_clear_error()
     guard let context = SSL_CTX_new(method), crl_ssl_ctx_require_tls12(context) == 1 else {
         throw Fault(.tlsSettings, tlsErrorText())

@@ -2,7 +2,7 @@ internal import COpenSSL
 internal import Codes
 
 /// The oldest error of this thread's OpenSSL queue in words; empties the queue.
-func tlsErrorText() -> String {
+package func tlsErrorText() -> String {
     let code = ERR_get_error()
     ERR_clear_error()
     guard code != 0 else { return "no reason given" }

@@ -1,4 +1,4 @@
-internal import HTTP2
+import HTTP2Server
 internal import SimulatedAPNs
 
 /// The extensions by which a provider's certificate says what it is good for. In Apple's certificates .6.3.6 lists

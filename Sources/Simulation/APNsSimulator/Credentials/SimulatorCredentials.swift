@@ -1,6 +1,7 @@
 internal import COpenSSL
 public import Codes
-public import HTTP2
+import HTTP2
+public import HTTP2Server
 public import SimulatedAPNs
 
 /// The certificates and keys with which the simulator and its clients authenticate each other. Missing files are

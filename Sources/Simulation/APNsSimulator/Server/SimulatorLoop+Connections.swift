@@ -1,6 +1,7 @@
 internal import CLinux
 internal import Codes
 internal import HTTP2
+import HTTP2Server
 internal import Loops
 internal import SimulatedAPNs
 

@@ -2,6 +2,7 @@ import CBaseline
 import CLinux
 import Codes
 import HTTP2
+import HTTP2Server
 
 /// The C server that stands in for APNs, as a child process.
 final class NeutralServer {

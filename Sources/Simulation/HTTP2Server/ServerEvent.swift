@@ -1,4 +1,5 @@
 public import Codes
+public import HTTP2
 
 /// A request with everything in it.
 public struct ServerRequest: Sendable, Hashable {

@@ -1,6 +1,7 @@
 internal import CLinux
 internal import COpenSSL
 internal import Codes
+import HTTP2
 
 /// What will stand in a certificate.
 struct CertificateDraft {

@@ -1,4 +1,5 @@
 internal import CNGHTTP2
+import HTTP2
 
 /// What the callbacks do: they collect requests in the slots and report them.
 extension ServerConnection {
@@ -92,4 +93,13 @@ extension ServerConnection {
         openStreams -= 1
         if headerSlot == index { headerSlot = nil }
     }
+}
+
+/// What a callback returns to make nghttp2 reset the stream and go on.
+private let resetThisStream = NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE.rawValue
+
+/// Whether a field name is `text`.
+private func matches(_ name: UnsafeBufferPointer<UInt8>, _ text: StaticString) -> Bool {
+    name.count == text.utf8CodeUnitCount
+        && name.elementsEqual(UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
 }

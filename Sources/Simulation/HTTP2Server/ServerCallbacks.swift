@@ -1,4 +1,5 @@
 internal import CNGHTTP2
+import HTTP2
 
 /// A session with our callbacks and limits; the caller sets the user data.
 func makeServerSession(_ options: ServerOptions) -> OpaquePointer {
@@ -37,6 +38,10 @@ func submitServerSettings(_ session: OpaquePointer, _ options: ServerOptions) {
     nghttp2_submit_settings(session, FrameFlag.none, entries, entries.count)
     nghttp2_session_set_local_window_size(
         session, FrameFlag.none, 0, Int32(clamping: max(65_535, options.connectionWindow)))
+}
+
+func setting(_ id: nghttp2_settings_id, _ value: Int) -> nghttp2_settings_entry {
+    nghttp2_settings_entry(settings_id: Int32(id.rawValue), value: UInt32(clamping: min(value, Int(Int32.max))))
 }
 
 @inline(__always)

@@ -1,6 +1,7 @@
 internal import CLinux
 internal import CNGHTTP2
 public import Codes
+public import HTTP2
 
 /// One HTTP/2 connection over TLS, as a server.
 ///
@@ -49,7 +50,7 @@ public final class ServerConnection {
     ) throws(Fault) {
         self.context = context
         channel = try TLSChannel(
-            context.context, descriptor: accepted, place: place, serverName: nil, phase: .handshaking,
+            context.context, accepted: accepted, place: place,
             acceptsMissingALPN: context.acceptsMissingALPN)
         self.options = options
         table = SlotTable(limit: max(1, min(options.maxOpenStreams, 100_000))) { ServerSlot() }
@@ -236,7 +237,7 @@ public final class ServerConnection {
     public var lastReadStreamID: Int32 { nghttp2_session_get_last_proc_stream_id(session) }
 }
 
-func field(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) -> nghttp2_nv {
+private func field(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) -> nghttp2_nv {
     nghttp2_nv(
         name: UnsafeMutablePointer(mutating: name.baseAddress),
         value: UnsafeMutablePointer(mutating: value.baseAddress),

@@ -1,3 +1,5 @@
+import HTTP2
+
 /// One request on the server from its first header field to the close of its stream.
 struct ServerSlot {
     var inUse = false
