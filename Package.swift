@@ -71,7 +71,7 @@ let pure: [Target] = [
             "Replication",
             "Coordination", "Activities", "Cluster",
         ]),
-    module("SimulatedAPNs", ["Codes", "Randomness", "LiveActivity"]),
+    module("SimulatedAPNs", ["Codes", "Primitives", "Randomness", "LiveActivity"]),
     module("Overview", ["Codes", "LiveActivity"]),
     .target(
         name: "Pages", dependencies: ["Codes", "LiveActivity", "Wire", "API", "Overview"],
@@ -83,8 +83,8 @@ let pure: [Target] = [
 
 let services: [Target] = [
     module("Loops", ["Codes", "CLinux"]),
-    module("Telemetry", ["Codes", "Loops", "CLinux"]),
-    module("Configuration", ["Codes", "CToml", "CLinux"]),
+    module("Telemetry", ["Codes", "Primitives", "Loops", "CLinux"]),
+    module("Configuration", ["Codes", "Primitives", "CToml", "CLinux"]),
     module("Terminal", ["Codes", "LiveActivity", "CLinux"]),
 ]
 

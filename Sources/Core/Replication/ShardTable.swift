@@ -182,7 +182,7 @@ extension RowContent {
 
     /// A hash of the name that is the same on every node.
     fileprivate var nameHash: UInt64 {
-        withKey { mix($0.reduce(0x9e37_79b9_7f4a_7c15 ^ UInt64(kind)) { ($0 ^ UInt64($1)) &* 0x0000_0100_0000_01b3 }) }
+        withKey { mix(FNV1a.hash($0, from: 0x9e37_79b9_7f4a_7c15 ^ UInt64(kind))) }
     }
 }
 

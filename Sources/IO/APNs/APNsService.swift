@@ -137,8 +137,7 @@ public final class APNsService: Sendable {
 
     /// Chooses a loop by FNV-1a of the address. The hash is stable across restarts, so that logs stay comparable.
     private func loop(of destination: Destination) -> Int {
-        var hash: UInt64 = 0xCBF2_9CE4_8422_2325 ^ UInt64(destination.app)
-        destination.withAddress { for byte in $0 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 } }
+        let hash = destination.withAddress { FNV1a.hash($0, from: FNV1a.offsetBasis ^ UInt64(destination.app)) }
         return Int((hash >> 32) % UInt64(loops.count))
     }
 

@@ -1,3 +1,5 @@
+import Primitives
+
 /// A secret or a token as it may appear in a log: `~` and eight hexadecimal digits of a hash.
 ///
 /// The same bytes give the same text on every node and in every run, so that two lines about one token can be matched.
@@ -7,8 +9,7 @@ public struct Redacted: Sendable, Hashable, CustomStringConvertible {
 
     /// Hashes the bytes; they are not kept.
     public init(_ secret: some Sequence<UInt8>) {
-        var hash: UInt64 = 0xcbf2_9ce4_8422_2325
-        for byte in secret { hash = (hash ^ UInt64(byte)) &* 0x0100_0000_01b3 }
+        let hash = FNV1a.hash(secret)
         self.hash = UInt32(truncatingIfNeeded: hash ^ (hash >> 32))
     }
 

@@ -1,4 +1,5 @@
 public import LiveActivity
+import Primitives
 
 /// A message that APNs accepted, read once and shared by everything that keeps or shows it.
 public final class Message: Sendable {
@@ -45,7 +46,7 @@ public final class Message: Sendable {
         self.event = event
         self.stampSeconds = stampSeconds
         self.state = state
-        self.stateHash = contentHash(state)
+        self.stateHash = FNV1a.hash(state)
         self.ring = ring
         self.alert = alert
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
@@ -68,11 +69,4 @@ public final class Message: Sendable {
         guard let schema else { return Verdict(schema: -1, decodes: true, monotone: nil) }
         return verdicts.first { $0.schema == schema } ?? Verdict(schema: schema, decodes: false, monotone: nil)
     }
-}
-
-/// An FNV-1a hash that identifies content. It is not cryptographically secure.
-func contentHash(_ bytes: some Sequence<UInt8>, from start: UInt64 = 0xCBF2_9CE4_8422_2325) -> UInt64 {
-    var hash = start
-    for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-    return hash
 }

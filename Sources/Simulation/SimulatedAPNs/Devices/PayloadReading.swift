@@ -1,4 +1,5 @@
 internal import LiveActivity
+import Primitives
 
 /// What APNs and the device look at in a body; everything is lenient, because APNs answers 200 to what a device drops
 /// (Docs/APNs.md 4.7).
@@ -82,7 +83,7 @@ struct PayloadReading {
     }
 
     /// Identity of what would ring: the alert together with the content.
-    var ring: UInt64? { alert.isEmpty ? nil : contentHash(state, from: contentHash(alert)) }
+    var ring: UInt64? { alert.isEmpty ? nil : FNV1a.hash(state, from: FNV1a.hash(alert)) }
 }
 
 private func copy(_ bytes: borrowing Span<UInt8>, _ range: Range<Int>) -> [UInt8] {
