@@ -84,7 +84,7 @@ let pure: [Target] = [
 let services: [Target] = [
     module("Loops", ["Codes", "CLinux"]),
     module("Telemetry", ["Codes", "Primitives", "Loops", "CLinux"]),
-    module("Configuration", ["Codes", "Primitives", "CToml", "CLinux"]),
+    module("Configuration", ["Codes", "Loops", "Primitives", "CToml", "CLinux"]),
     module("Terminal", ["Codes", "LiveActivity", "CLinux"]),
 ]
 

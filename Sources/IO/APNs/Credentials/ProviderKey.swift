@@ -46,11 +46,10 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
     /// Reads the key file at `path`. Fails with `providerKeyMissing`, `providerKeyNotPEM` or `providerKeyNotP256`.
     /// Loose file permissions only set `exposure`.
     public static func load(path: String) throws(Fault) -> ProviderKey {
-        let (pem, status) = try readKeyFile(path)
-        let mode = status.st_mode
-        let exposed = !SecretFile.isPrivate(mode: mode, owner: status.st_uid, group: status.st_gid)
-        let fault = exposed ? Fault(.providerKeyExposed, "mode \(String(mode & 0o777, radix: 8))", at: path) : nil
-        return try ProviderKey(pem: pem, place: path, exposure: fault)
+        let file = try FileContents(path, bytesMax: 65_536, code: .providerKeyMissing)
+        let mode = String(file.mode & 0o777, radix: 8)
+        let fault = file.isPrivate ? nil : Fault(.providerKeyExposed, "mode \(mode)", at: path)
+        return try ProviderKey(pem: file.bytes, place: path, exposure: fault)
     }
 
     /// Makes a fresh key, for the simulator and the demo.
@@ -93,22 +92,6 @@ public final class ProviderKey: @unchecked Sendable {  // the EVP_PKEY is never 
 
 private func notWritten(_ path: String) -> Fault {
     Fault(.providerKeyNotWritten, String(cString: strerror(crl_errno())), at: path)
-}
-
-private func notRead(_ path: String) -> Fault {
-    Fault(.providerKeyMissing, String(cString: strerror(crl_errno())), at: path)
-}
-
-/// Reads at most 64 KiB of `path` and its status; a key file has about 250 bytes.
-private func readKeyFile(_ path: String) throws(Fault) -> ([UInt8], stat) {
-    guard let file = fopen(path, "re") else { throw notRead(path) }
-    defer { fclose(file) }
-    var status = stat()
-    fstat(fileno(file), &status)
-    var bytes = [UInt8](repeating: 0, count: 65536)
-    let count = fread(&bytes, 1, bytes.count, file)
-    guard ferror(file) == 0 else { throw notRead(path) }
-    return (Array(bytes[0..<count]), status)
 }
 
 private func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {

@@ -1,6 +1,6 @@
-internal import CLinux
 internal import COpenSSL
 package import Codes
+internal import Loops
 
 /// Adds every certificate of `source` to the trusted roots of `context`.
 func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
@@ -61,17 +61,9 @@ private func bytes(of source: PEM) throws(Fault) -> [UInt8] {
     switch source {
     case .bytes(let bytes): return bytes
     case .file(let path):
-        guard let file = fopen(path, "re") else { throw Fault(.tlsSettings, systemError(), at: path) }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 16_384)
-        while feof(file) == 0 {
-            let count = Int(fread(&buffer, 1, 16_384, file))
-            guard ferror(file) == 0 else { throw Fault(.tlsSettings, systemError(), at: path) }
-            bytes += buffer.prefix(count)
-            guard bytes.count <= 16 << 20 else { throw Fault(.tlsSettings, "the file exceeds 16 MiB", at: path) }
-        }
-        return bytes
+        let file = try FileContents(path, bytesMax: 16 << 20, code: .tlsSettings)
+        guard !file.isTruncated else { throw Fault(.tlsSettings, "the file exceeds 16 MiB", at: path) }
+        return file.bytes
     }
 }
 

@@ -81,28 +81,14 @@ enum CertificateFile {
 
     static func read(_ path: String) throws(Fault) -> Content {
         let path = KeyDirectory.locate(path)
-        let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
-        guard file >= 0 else { throw Fault(.certificateMissing, errorText(), at: path) }
-        defer { close(file) }
-        var status = stat()
-        guard fstat(file, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
-            throw Fault(.certificateMissing, "not a regular file", at: path)
-        }
-        var bytes = [UInt8](repeating: 0, count: CertificateText.bytesMax + 1)
-        var count = 0
-        while count < bytes.count {
-            let got = bytes.withUnsafeMutableBytes { CLinux.read(file, $0.baseAddress! + count, $0.count - count) }
-            guard got >= 0 else { throw Fault(.certificateMissing, errorText(), at: path) }
-            guard got > 0 else { break }
-            count += got
-        }
-        guard count <= CertificateText.bytesMax else {
+        let file = try FileContents(
+            path, bytesMax: CertificateText.bytesMax, regularOnly: true, code: .certificateMissing)
+        guard !file.isTruncated else {
             throw Fault(.certificateMalformed, "the file exceeds 16 KiB", at: path)
         }
-        let isPrivate = SecretFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
-        bytes.removeSubrange(count...)
+        var bytes = file.bytes
         if path.hasSuffix(KeyDirectory.privateKeyEnding) { bytes = try CertificateText.pair(of: bytes, path: path) }
-        return Content(bytes: bytes, mode: status.st_mode, isPrivate: isPrivate)
+        return Content(bytes: bytes, mode: file.mode, isPrivate: file.isPrivate)
     }
 
     static func write(_ text: String, path: String, mode: UInt32) throws(Fault) {

@@ -1,27 +1,14 @@
 internal import CLinux
 internal import Codes
+internal import Loops
 
 /// Files of tokens and certificates: small, read and written whole.
 enum SmallFile {
     /// Reads a regular file; the fault has `code`.
     static func read(_ path: String, bytesMax: Int, _ code: Code) throws(Fault) -> [UInt8] {
-        let file = crl_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0)
-        guard file >= 0 else { throw Fault(code, errorText(), at: path) }
-        defer { close(file) }
-        var status = stat()
-        guard fstat(file, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
-            throw Fault(code, "not a regular file", at: path)
-        }
-        var bytes = [UInt8](repeating: 0, count: min(bytesMax, Int(status.st_size)) + 1)
-        var count = 0
-        while count < bytes.count {
-            let got = bytes.withUnsafeMutableBytes { CLinux.read(file, $0.baseAddress! + count, $0.count - count) }
-            guard got >= 0 else { throw Fault(code, errorText(), at: path) }
-            guard got > 0 else { break }
-            count += got
-        }
-        guard count <= bytesMax else { throw Fault(code, "the file exceeds \(bytesMax) bytes", at: path) }
-        return Array(bytes[..<count])
+        let file = try FileContents(path, bytesMax: bytesMax, regularOnly: true, code: code)
+        guard !file.isTruncated else { throw Fault(code, "the file exceeds \(bytesMax) bytes", at: path) }
+        return file.bytes
     }
 
     /// Reads a TLS key or certificate chain as strict PEM.

@@ -1,5 +1,5 @@
-internal import CLinux
 public import Codes
+internal import Loops
 
 /// Reads the file's bytes.
 enum ConfigurationFile {
@@ -7,24 +7,13 @@ enum ConfigurationFile {
     static let bytesMax = 1_048_576
 
     static func read(_ path: String) -> Result<[UInt8], Fault> {
-        let descriptor = crl_open(path, O_RDONLY | O_CLOEXEC, 0)
-        guard descriptor >= 0 else { return .failure(failure(path)) }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 65_536)
-        while true {
-            let count = CLinux.read(descriptor, &buffer, buffer.count)
-            if count == 0 { return .success(bytes) }
-            guard count > 0 else { return .failure(failure(path)) }
-            bytes += buffer.prefix(count)
-            guard bytes.count <= bytesMax else {
-                return .failure(Fault(.configurationUnreadable, "the file is larger than \(bytesMax) bytes", at: path))
+        Result { () throws(Fault) in
+            let file = try FileContents(path, bytesMax: bytesMax, code: .configurationUnreadable)
+            guard !file.isTruncated else {
+                throw Fault(.configurationUnreadable, "the file is larger than \(bytesMax) bytes", at: path)
             }
+            return file.bytes
         }
-    }
-
-    private static func failure(_ path: String) -> Fault {
-        Fault(.configurationUnreadable, String(cString: strerror(crl_errno())), at: path)
     }
 }
 

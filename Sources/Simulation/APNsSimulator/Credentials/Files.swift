@@ -1,22 +1,14 @@
 internal import CLinux
 internal import Codes
+internal import Loops
 
 private let bytesMax = 4 << 20
 
 /// The whole of a file of at most 4 MiB.
 func readFile(_ path: String) throws(Fault) -> [UInt8] {
-    let file = crl_open(path, O_RDONLY | O_CLOEXEC, 0)
-    guard file >= 0 else { throw fileFault(path) }
-    defer { close(file) }
-    var contents: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while contents.count < bytesMax {
-        let count = read(file, &buffer, buffer.count)
-        guard count >= 0 else { throw fileFault(path) }
-        if count == 0 { return contents }
-        contents.append(contentsOf: buffer[..<count])
-    }
-    throw Fault(.simulatorCredentials, "larger than \(bytesMax) bytes", at: path)
+    let file = try FileContents(path, bytesMax: bytesMax, code: .simulatorCredentials)
+    guard !file.isTruncated else { throw Fault(.simulatorCredentials, "larger than \(bytesMax) bytes", at: path) }
+    return file.bytes
 }
 
 /// Creates or replaces a file with these permissions. The file appears only when complete, because nodes are waiting to
