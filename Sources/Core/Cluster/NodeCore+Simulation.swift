@@ -21,9 +21,6 @@ extension NodeCore {
     /// The term of the entry at an index, that of the newest snapshot's last one included; nil when it is not known.
     package func logTerm(at index: UInt64) -> UInt64? { consensus?.log.term(at: index) }
 
-    /// Index of the last entry, committed or not.
-    package var lastLogIndex: UInt64 { consensus?.lastIndex ?? 0 }
-
     /// The newest committed set of voters and all later ones, with their log indices. Any of them may be in force after
     /// a change of leader.
     package var possibleVoters: [(index: UInt64, voters: [NodeID])] {

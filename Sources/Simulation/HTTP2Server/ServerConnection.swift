@@ -232,9 +232,6 @@ public final class ServerConnection {
         var entry = setting(NGHTTP2_SETTINGS_HEADER_TABLE_SIZE, size)
         nghttp2_submit_settings(session, FrameFlag.none, &entry, 1)
     }
-
-    /// The highest stream that was read, for `goAway`.
-    public var lastReadStreamID: Int32 { nghttp2_session_get_last_proc_stream_id(session) }
 }
 
 private func field(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) -> nghttp2_nv {

@@ -34,8 +34,6 @@ public struct CertificateFiles: Sendable {
 
     /// Whether the owner is known here at all.
     public var exists: Bool { has(publicPath) }
-    /// Whether a change is under way.
-    public var isChanging: Bool { has(nextPublicPath) || hasNextSecret }
     var hasNextSecret: Bool { has(nextSecretPath) }
 
     private func has(_ path: String) -> Bool { access(KeyDirectory.locate(path), F_OK) == 0 }

@@ -246,9 +246,6 @@ public final class HTTPServer {
         connections.values.contains { $0.exchange.map { $0.stream == nil } ?? ($0.idleSince > time) }
     }
 
-    /// How many connections there are.
-    public var connectionCount: Int { connections.count }
-
     /// A server that never ran has no connections to drain, so it can simply be stopped.
     deinit { if !isStopped { stop() } }
 
