@@ -95,7 +95,6 @@ package struct NodeDescription: Hashable, Sendable {
     /// The minor version of the mesh protocol that it speaks.
     package var minor: UInt8 = MeshHeader.minor
 
-    /// Makes a description.
     package init(
         name: String, zone: String = "", weight: UInt16 = 100, control: String, data: String, producers: String
     ) {

@@ -45,7 +45,6 @@ package struct CoordinatorSettings: Hashable, Sendable {
     /// A fault that the simulation must find; nil outside of it.
     package var mutant: Mutant?
 
-    /// Makes settings.
     package init(leaseMilliseconds: Int64 = 2000, rebalanceAfterMilliseconds: Int64 = 60_000, mutant: Mutant? = nil) {
         self.leaseMilliseconds = leaseMilliseconds
         self.rebalanceAfterMilliseconds = rebalanceAfterMilliseconds

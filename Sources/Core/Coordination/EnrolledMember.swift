@@ -34,7 +34,6 @@ package struct EnrolledMember: Hashable, Sendable {
         member.codeStored(&coder)
     }
 
-    /// Makes a member.
     init(number: UInt16, generation: UInt64, member: Member, isRemoved: Bool = false) {
         self.number = number
         self.generation = generation

@@ -9,7 +9,6 @@ package struct LeaseSettings: Hashable, Sendable {
     /// How long an unanswered request is believed to be under way before another node is asked.
     package var patienceMilliseconds: Int64
 
-    /// Makes settings.
     package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, patienceMilliseconds: Int64 = 450)
     {
         self.heartbeatMilliseconds = heartbeatMilliseconds

@@ -15,7 +15,6 @@ package struct ShardEntry: Hashable, Sendable {
     /// After an accepted loss it is `givenUp` and the survivors.
     package var former: [NodeID]
 
-    /// Makes an entry.
     package init(epoch: UInt64 = 0, replicas: [NodeID] = [], learners: [NodeID] = [], former: [NodeID] = []) {
         self.epoch = epoch
         self.replicas = replicas

@@ -7,7 +7,6 @@ package struct ShardWrite: Hashable, Sendable {
     /// 0…4096.
     package var shard: UInt16
 
-    /// Makes a change.
     package init(shard: UInt16, _ content: RowContent) {
         self.shard = shard
         self.content = content

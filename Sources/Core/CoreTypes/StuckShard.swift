@@ -12,7 +12,6 @@ package struct StuckShard: Hashable, Sendable {
     /// Members that do not answer. Accepting the loss gives up the data that only they have.
     package var missing: [NodeID]
 
-    /// Makes a description.
     package init(shard: UInt16, replicas: [NodeID], living: [NodeID], missing: [NodeID]) {
         self.shard = shard
         self.replicas = replicas

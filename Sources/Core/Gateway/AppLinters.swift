@@ -7,7 +7,6 @@ package struct AppLinters: Sendable {
         let prefix: [UInt8]
         let linter: PayloadLinter
 
-        /// Makes a rule.
         package init(prefix: [UInt8] = [], linter: PayloadLinter) {
             self.prefix = prefix
             self.linter = linter

@@ -78,7 +78,6 @@ package struct CallerLimits: Hashable, Sendable {
     /// Most channels made and not deleted, on all nodes.
     package var channels: Int
 
-    /// Makes limits.
     package init(
         sessions: Int, requestsPerSecond: Int, names: Int, deviceTokens: Int, updateTokens: Int, channels: Int
     ) {

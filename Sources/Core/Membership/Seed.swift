@@ -8,7 +8,6 @@ package struct Seed: Hashable, Sendable {
     /// Whether the address is that of one particular node.
     package var isNamed: Bool { !name.isEmpty }
 
-    /// Makes a seed.
     package init(name: String, control: String) {
         self.name = name
         self.control = control

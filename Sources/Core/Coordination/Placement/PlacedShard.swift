@@ -8,7 +8,6 @@ package struct PlacedShard: Hashable, Sendable {
     /// The shard's epoch, replicas and learners.
     package var entry: ShardEntry
 
-    /// Makes a pair.
     package init(shard: UInt16, entry: ShardEntry) {
         self.shard = shard
         self.entry = entry

@@ -18,7 +18,6 @@ package struct PlacementPlan: Hashable, Sendable {
         /// Whether it may own shards.
         package var mayOwn: Bool
 
-        /// Makes a candidate.
         package init(id: NodeID, weight: UInt16 = 100, zone: String = "", mayOwn: Bool = true) {
             self.id = id
             self.weight = weight

@@ -9,7 +9,6 @@ package struct DoorLimits: Hashable, Sendable {
     /// Most bytes received but not yet read.
     package var waitingBytes: Int
 
-    /// Makes limits.
     package init(caller: CallerLimits, connectionsPerMinute: Int, httpRequests: Int, waitingBytes: Int) {
         self.caller = caller
         self.connectionsPerMinute = connectionsPerMinute

@@ -30,7 +30,6 @@ package struct Visitor: Sendable {
     /// The remote address without a port; empty if unknown.
     package var address: String
 
-    /// Makes a visitor.
     package init(user: String, credential: String, role: Role?, address: String = "") {
         self.user = user
         self.credential = credential

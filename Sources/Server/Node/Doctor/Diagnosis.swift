@@ -26,7 +26,6 @@ package struct Diagnosis: Sendable {
     /// The APNs response that the result rests on, or null.
     package var response: JSONValue = .null
 
-    /// Creates a result.
     package init(_ check: Check, _ status: Status, _ detail: String, remedy: String = "") {
         self.check = check
         self.status = status
