@@ -85,6 +85,7 @@ let services: [Target] = [
     module("Loops", ["Codes", "CLinux"]),
     module("Telemetry", ["Codes", "Primitives", "Loops", "CLinux"]),
     module("Configuration", ["Codes", "Loops", "Primitives", "CToml", "CLinux"]),
+    module("DeviceCSV", ["Codes", "Wire"]),
     module("Terminal", ["Codes", "LiveActivity", "CLinux"]),
 ]
 
@@ -146,7 +147,7 @@ let composition: [Target] = [
             "Codes", "LiveActivity", "Wire", "Overview", "CoreTypes", "Membership", "Consensus", "Replication",
             "Coordination", "Activities", "Cluster", "Primitives", "Delivery", "Loops", "Telemetry", "Configuration",
             "Terminal", "Messaging", "Web", "CarillonClient", "SimulatedAPNs", "APNsSimulator", "LocalCluster",
-            "SimulatedCluster", "Node", "Pages", "HTTPClient", "CLinux",
+            "SimulatedCluster", "Node", "Pages", "DeviceCSV", "HTTPClient", "CLinux",
         ],
         swiftSettings: strict,
         // Replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.
@@ -228,7 +229,9 @@ let suites: [Target] = [
         ]),
     .testTarget(
         name: "CommandTests",
-        dependencies: ["carillon", "Codes", "LiveActivity", "Wire", "Overview", "Loops", "Configuration", "Terminal"],
+        dependencies: [
+            "carillon", "DeviceCSV", "Codes", "LiveActivity", "Wire", "Overview", "Loops", "Configuration", "Terminal",
+        ],
         swiftSettings: strict),
     .testTarget(name: "TidyTests", dependencies: ["Randomness"], swiftSettings: strict),
     .testTarget(
@@ -290,7 +293,7 @@ let layers: [String: [String]] = [
     "Server": ["Node", "Migration", "Configuration", "Telemetry", "Overview", "Pages"],
     "Clients": ["CarillonClient", "CarillonKit"],
     "Simulation": ["HTTP2Server", "SimulatedAPNs", "APNsSimulator", "SimulatedCluster", "LocalCluster"],
-    "CLI": ["carillon", "Terminal"],
+    "CLI": ["DeviceCSV", "carillon", "Terminal"],
 ]
 let product: [Target] = [bindings, pure, services, shells, doubles, composition, [kit]].flatMap { $0 }
 for (layer, names) in layers {

@@ -4,7 +4,7 @@ struct ImportTable: Sendable {
     static let pureTargets: Set<String> = [
         "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "SimulatedAPNs", "Overview",
         "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities",
-        "Primitives",
+        "Primitives", "DeviceCSV",
     ]
 
     /// The kinds of targets, from the inside out; a target imports its own layer and those within.

@@ -1,18 +1,18 @@
-internal import Codes
-internal import Wire
+package import Codes
+package import Wire
 
 /// Finds the header and the delimiter of a CSV file, then reads its devices one at a time.
-final class CSVDeviceReader {
+package final class CSVDeviceReader {
     private static let titleLinesMax: Int = 50
 
-    let columns: CSVColumns
+    package let columns: CSVColumns
     /// How many rows were for other platforms.
-    private(set) var skipped: Int = 0
+    package private(set) var skipped: Int = 0
     private let lines: CSVLines
     private let delimiter: UInt8
     private let kind: String?
 
-    init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
+    package init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
         let (columns, delimiter) = try Self.readHeader(lines, mapping)
         if let problem = columns.problem { throw Fault(.badCSV, problem) }
         // Beside a column of push-to-start tokens, a plain token is the one for notifications.
@@ -27,7 +27,7 @@ final class CSVDeviceReader {
     }
 
     /// The next row's line number, and its device or why it is refused; nil at the end.
-    func next() throws(Fault) -> (line: Int, device: Result<DeviceRegistration, Fault>)? {
+    package func next() throws(Fault) -> (line: Int, device: Result<DeviceRegistration, Fault>)? {
         while try lines.peek() != nil {
             let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
             lines.skip(row.lineCount)

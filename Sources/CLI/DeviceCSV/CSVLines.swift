@@ -1,7 +1,7 @@
-internal import Codes
+package import Codes
 
 /// Cuts UTF-8 text into numbered lines that end in LF, CRLF or CR, and lets the caller look ahead.
-final class CSVLines {
+package final class CSVLines {
     /// Longer lines are cut just above this limit, so that they are refused without being held in memory.
     static let bytesMax: Int = 1 << 20
 
@@ -14,7 +14,7 @@ final class CSVLines {
     private var isAtEnd: Bool = false
 
     /// `read` returns the next piece of the text, and an empty one at the end.
-    init(read: @escaping () throws(Fault) -> [UInt8]) { self.read = read }
+    package init(read: @escaping () throws(Fault) -> [UInt8]) { self.read = read }
 
     /// The line `offset` lines after the next one; nil beyond the end.
     func peek(_ offset: Int = 0) throws(Fault) -> [UInt8]? {

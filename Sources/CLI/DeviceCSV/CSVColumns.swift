@@ -1,8 +1,8 @@
-internal import Codes
+package import Codes
 
 /// Which column of a CSV file holds which field of a device.
-struct CSVColumns {
-    enum Field: String, CaseIterable {
+package struct CSVColumns {
+    package enum Field: String, CaseIterable {
         case user, device, token, kind, language, topics, platform, environment
         case startToken = "start_token", ordinaryToken = "ordinary_token"
         case attributesType = "attributes_type", osVersion = "os_version"
@@ -27,7 +27,7 @@ struct CSVColumns {
     }
 
     /// The values of `--column`: a header name or a column number for each field. An empty one ignores the field.
-    typealias Mapping = [Field: String]
+    package typealias Mapping = [Field: String]
 
     private(set) var positions: [Field: Int] = [:]
     /// Why this header cannot be used.
@@ -66,7 +66,7 @@ struct CSVColumns {
     }
 
     /// The columns that are read and those that are not, for the user to check.
-    var summary: String {
+    package var summary: String {
         let used: [String] = positions.sorted { $0.value < $1.value }.map { field, position in
             "\(field.rawValue)=\(position < header.count ? header[position] : String(position + 1))"
         }
@@ -75,7 +75,7 @@ struct CSVColumns {
             + (rest.isEmpty ? "" : " Ignored: \(rest.joined(separator: ", ")).")
     }
 
-    static func mapping(_ options: [String]) throws(Fault) -> Mapping {
+    package static func mapping(_ options: [String]) throws(Fault) -> Mapping {
         var mapping: Mapping = [:]
         for option in options {
             let sides = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)

@@ -1,6 +1,7 @@
 internal import CLinux
 internal import CarillonClient
 internal import Codes
+internal import DeviceCSV
 internal import LiveActivity
 internal import Loops
 internal import Terminal
