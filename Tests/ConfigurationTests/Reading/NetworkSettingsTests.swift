@@ -1,4 +1,5 @@
 import Codes
+import Loops
 import Testing
 
 @testable import Configuration
@@ -76,7 +77,7 @@ struct NetworkSettingsTests {
     ])
     func findsTheForwardedClient(header: String, client: String) throws {
         let settings: Settings = try load(remote + "trusted_proxies = ['10.0.0.0/9', 'fd00::5']\n").settings
-        let proxies: TrustedProxies = try #require(TrustedProxies(settings.network))
+        let proxies: TrustedProxies = try #require(TrustedProxies(settings.network.trustedProxies))
         #expect(proxies.client(forwardedFor: header) ?? "" == client)
         #expect(proxies.trusts("10.127.255.255") && !proxies.trusts("10.128.0.0") && !proxies.trusts("fd00::4"))
     }

@@ -1,3 +1,5 @@
+internal import Loops
+
 /// The hosts that are reached without the proxy, in the syntax of `NO_PROXY`. No name is resolved to decide.
 struct ProxyBypass: Sendable, Hashable {
     static let loopback: [String] = ["localhost", "127.0.0.0/8", "::1"]

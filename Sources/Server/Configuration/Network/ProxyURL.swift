@@ -1,4 +1,5 @@
 package import Codes
+internal import Loops
 
 /// An outbound proxy, written as `[http://][USER:PASSWORD@]HOST[:PORT]`.
 package struct ProxyURL: Sendable, Hashable, CustomStringConvertible {

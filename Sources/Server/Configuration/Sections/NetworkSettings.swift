@@ -1,10 +1,12 @@
+internal import Loops
+
 /// `[network]`: the outbound proxy toward APNs, and reverse proxies in front of the HTTP API.
 package struct NetworkSettings: Sendable, Hashable {
     /// The `proxy` key. `ProxySelection` removes the credentials from it.
     var proxyText: String = ""
     var proxyFromEnvironment: Bool = false
     var noProxy: [String] = []
-    var trustedProxies: [String] = []
+    package var trustedProxies: [String] = []
 
     /// The outbound proxy, from the setting or the environment.
     var proxy: ProxyURL?

@@ -1,4 +1,5 @@
 package import Codes
+internal import Loops
 
 /// The `type` of a webhook message.
 package enum WebhookType: String, Sendable, CaseIterable {
@@ -20,14 +21,10 @@ package struct WebhookSettings: Sendable, Hashable {
     package var timeoutMilliseconds: Int = 15_000
     package var retryMilliseconds: Int = 3_600_000
     package var queueSize: Int = 100_000
-    var types: [String] = WebhookType.allCases.map(\.rawValue)
-    var apps: [String] = ["*"]
+    package var types: [String] = WebhookType.allCases.map(\.rawValue)
+    package var apps: [String] = ["*"]
     var secretFile: String = ""
     var secret: Secret?
-
-    package func wants(_ type: WebhookType, app: String) -> Bool {
-        types.contains(type.rawValue) && (apps.contains("*") || apps.contains(app))
-    }
 
     /// The proxy for this receiver; nil to connect directly, as always on loopback.
     package func proxy(_ network: NetworkSettings) -> ProxyURL? {

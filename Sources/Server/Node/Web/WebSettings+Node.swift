@@ -20,7 +20,7 @@ extension WebSettings {
         }
         limits.connections = settings.limits.httpConnections
         limits.connectionsPerAddress = settings.limits.httpConnectionsPerAddress
-        limits.proxies = TrustedProxies(settings.network)
+        limits.proxies = TrustedProxies(settings.network.trustedProxies)
     }
 }
 

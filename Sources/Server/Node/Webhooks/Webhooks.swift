@@ -49,3 +49,9 @@ final class Webhooks: Sendable {
         for sender in senders { sender.finishStop(by: now + 2 * WebhookSender.flushMilliseconds) }
     }
 }
+
+extension WebhookSettings {
+    fileprivate func wants(_ type: WebhookType, app: String) -> Bool {
+        types.contains(type.rawValue) && (apps.contains("*") || apps.contains(app))
+    }
+}

@@ -2,9 +2,9 @@
 package struct TrustedProxies: Sendable {
     private let ranges: [IPRange]
 
-    /// Nil if no proxy is trusted.
-    package init?(_ settings: NetworkSettings) {
-        ranges = settings.trustedProxies.compactMap { IPRange($0) }
+    /// Takes addresses and CIDR ranges; nil if no proxy is trusted.
+    package init?(_ entries: [String]) {
+        ranges = entries.compactMap { IPRange($0) }
         if ranges.isEmpty { return nil }
     }
 

@@ -1,11 +1,11 @@
 /// `HOST`, `HOST:PORT`, `[IPV6]:PORT` or a bare IPv6 address, split into its parts.
-struct HostAndPort {
+package struct HostAndPort {
     /// Without brackets.
-    let host: Substring
-    let port: UInt16?
+    package let host: Substring
+    package let port: UInt16?
 
     /// Nil if the port is not a number from 1 to 65535.
-    init?(_ text: Substring) {
+    package init?(_ text: Substring) {
         var host: Substring = text
         if let colon = text.lastIndex(of: ":"), text.firstIndex(of: ":") == colon || text[..<colon].last == "]" {
             guard let number = UInt16(text[colon...].dropFirst()), number > 0 else { return nil }

@@ -1,13 +1,13 @@
 internal import CLinux
 
 /// An IPv4 or IPv6 address. An IPv4-mapped IPv6 address equals its IPv4 address.
-struct IPAddress: Sendable, Hashable, CustomStringConvertible {
+package struct IPAddress: Sendable, Hashable, CustomStringConvertible {
     private static let ipv4Prefix: UInt128 = 0xFFFF
 
     let bits: UInt128
 
     /// Parses an address without brackets or a port.
-    init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol) {
         var (ipv4, ipv6): (UInt32, UInt128) = (0, 0)
         if text.withCString({ inet_pton(AF_INET, $0, &ipv4) }) == 1 {
             bits = Self.ipv4Prefix << 32 | UInt128(UInt32(bigEndian: ipv4))
@@ -19,7 +19,7 @@ struct IPAddress: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// The canonical spelling.
-    var description: String {
+    package var description: String {
         let isIPv4: Bool = bits >> 32 == Self.ipv4Prefix
         var raw: UInt128 = (isIPv4 ? bits << 96 : bits).bigEndian
         return withUnsafeTemporaryAllocation(of: CChar.self, capacity: Int(INET6_ADDRSTRLEN)) { buffer in
@@ -30,11 +30,11 @@ struct IPAddress: Sendable, Hashable, CustomStringConvertible {
 }
 
 /// A CIDR range such as `10.0.0.0/8`, or a single address.
-struct IPRange: Sendable, Hashable {
+package struct IPRange: Sendable, Hashable {
     private let base: IPAddress
     private let hostBits: Int
 
-    init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         let width: UInt8 = parts[0].contains(":") ? 128 : 32
         guard let base = IPAddress(parts[0]), let length = parts.count == 1 ? width : UInt8(parts[1]), length <= width
@@ -43,5 +43,5 @@ struct IPRange: Sendable, Hashable {
         hostBits = Int(width - length)
     }
 
-    func contains(_ address: IPAddress) -> Bool { address.bits >> hostBits == base.bits >> hostBits }
+    package func contains(_ address: IPAddress) -> Bool { address.bits >> hostBits == base.bits >> hostBits }
 }
