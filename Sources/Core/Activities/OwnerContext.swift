@@ -16,8 +16,8 @@ final class OwnerContext {
     /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
     /// conflate.
     var lanesAreFull = false
-    /// Whether every member understands the rows and messages that were added after 0.2. None is written before that.
-    var isClusterUpgraded: Bool = true
+    /// What every member understands. Rows and messages of a higher level are not written.
+    var featureLevel: FeatureLevel = .newest
     var memoryRoom: MemoryRoom = .unlimited
     /// The time of the input that is being handled.
     var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)

@@ -1,3 +1,4 @@
+package import CoreTypes
 package import Delivery
 package import Wire
 
@@ -18,9 +19,9 @@ extension OwnerCore {
         get { context.devicesKnownUntil }
         set { context.devicesKnownUntil = newValue }
     }
-    package var isClusterUpgraded: Bool {
-        get { context.isClusterUpgraded }
-        set { context.isClusterUpgraded = newValue }
+    package var featureLevel: FeatureLevel {
+        get { context.featureLevel }
+        set { context.featureLevel = newValue }
     }
     package var memoryRoom: MemoryRoom {
         get { context.memoryRoom }

@@ -1,6 +1,7 @@
 package import Activities
 package import Codes
 import Coordination
+package import CoreTypes
 package import Delivery
 import Replication
 package import Wire
@@ -40,7 +41,7 @@ package final class NodeCore {
         self.description = description
         seed = random
         owner = OwnerCore(settings: settings.core, admission: settings.admission)
-        owner.isClusterUpgraded = false
+        owner.featureLevel = .oldest
         log = ClusterLog(entriesKept: settings.logEntriesKept)
         outbox = Outbox(settings)
     }
@@ -53,9 +54,8 @@ package final class NodeCore {
         }
     }
 
-    /// Whether every member speaks mesh 2.2, so that nodes may write and send what 0.2 cannot read. In a new cluster
-    /// it is true before any key has a route.
-    package var isClusterUpgraded: Bool { owner.isClusterUpgraded }
+    /// What nodes may write and send. A new cluster reaches its level before any key has a route.
+    package var featureLevel: FeatureLevel { owner.featureLevel }
 
     /// Counts since the start.
     package var counters: NodeCounters { outbox.counters }

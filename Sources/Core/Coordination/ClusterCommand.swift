@@ -1,3 +1,4 @@
+package import CoreTypes
 package import Wire
 
 /// A change of the cluster state: what the entries of the coordinator's log hold.
@@ -16,17 +17,13 @@ package enum ClusterCommand: Hashable, Sendable {
     case confirm([Progress.ShardEpoch])
     /// A row of the catalogue of channels; nil deletes it.
     case channel(key: [UInt8], value: [UInt8]?)
-    /// Every member speaks mesh 2.2, so its features may be used. A 0.2 node cannot read this entry and stops serving.
-    case upgrade
+    /// Every member has this level. It is stored as the entry's version, so an older node stops serving.
+    case upgrade(FeatureLevel)
     /// An admin drains or resumes a member, or sets its weight. Only after `upgrade`.
     case override(NodeID, MemberOverride)
     /// An admin pauses or resumes rebalancing. Only after `upgrade`.
     case pause(Bool)
 
-    /// Version of the stored form. An entry with a new command needs a higher one, or older nodes would skip it.
-    static let layoutVersion: UInt8 = 3
-    /// The version of entries without `upgrade`, which 0.2 reads.
-    private static let baseVersion: UInt8 = 2
     /// Most commands in one log entry that are read.
     static let countMax = 8192
     /// Longest key of a channel row in bytes.
@@ -58,7 +55,7 @@ package enum ClusterCommand: Hashable, Sendable {
             case .channel: .channel(key: [], value: nil)
             case .override: .override(.none, MemberOverride())
             case .pause: .pause(false)
-            case .upgrade: .upgrade
+            case .upgrade: .upgrade(.newest)
             }
         }
     }
@@ -112,25 +109,37 @@ package enum ClusterCommand: Hashable, Sendable {
 
     /// Whether a newer program has written the payload. A merely malformed one is skipped by all nodes alike, and
     /// must not stop them.
-    package static func isNewer(_ payload: [UInt8]) -> Bool { payload.first.map { $0 > layoutVersion } ?? false }
-
-    /// Whether the entry holds `upgrade`, or a command that can only follow it.
-    package static func upgrades(_ entry: LogEntry) -> Bool {
-        entry.kind == .command && entry.payload.first == layoutVersion && decode(entry.payload) != nil
+    package static func isNewer(_ payload: [UInt8]) -> Bool {
+        payload.first.map { $0 > FeatureLevel.newest.rawValue } ?? false
     }
 
-    private static func version(of commands: [ClusterCommand]) -> UInt8 {
-        commands.contains { $0.tag.rawValue >= Tag.upgrade.rawValue } ? layoutVersion : baseVersion
+    /// The level that a node needs to apply the entry. A malformed entry needs none.
+    package static func level(of entry: LogEntry) -> FeatureLevel {
+        guard entry.kind == .command, entry.payload.first != FeatureLevel.oldest.rawValue else { return .oldest }
+        return level(of: decode(entry.payload) ?? [])
+    }
+
+    private static func level(of commands: [ClusterCommand]) -> FeatureLevel {
+        commands.reduce(.oldest) { max($0, $1.requiredLevel) }
+    }
+
+    /// A new command needs a new level, or older nodes would skip its entry as malformed.
+    private var requiredLevel: FeatureLevel {
+        switch self {
+        case .enrol, .remove, .generation, .describe, .place, .confirm, .channel: .release02
+        case .override, .pause: FeatureLevel.Feature.placementCommands.level
+        case .upgrade(let level): max(level, .release03)
+        }
     }
 
     private static func code(_ commands: inout [ClusterCommand], _ coder: inout Coder) {
-        var version = Self.version(of: commands)
-        coder.field(&version)
-        coder.list(&commands, limit: countMax, smallest: 1, blank: .place([])) { $0.code(&$1) }
-        coder.require(version == Self.version(of: commands))
+        var level: FeatureLevel = Self.level(of: commands)
+        coder.choice(&level)
+        coder.list(&commands, limit: countMax, smallest: 1, blank: .place([])) { $0.code(&$1, entryLevel: level) }
+        coder.require(level == Self.level(of: commands))
     }
 
-    private mutating func code(_ coder: inout Coder) {
+    private mutating func code(_ coder: inout Coder, entryLevel: FeatureLevel) {
         var tag = tag
         coder.choice(&tag)
         switch coder.isReading ? tag.blank : self {
@@ -158,7 +167,7 @@ package enum ClusterCommand: Hashable, Sendable {
             coder.bytes(&key, limit: Self.keyBytesMax)
             coder.optional(&value, blank: []) { $1.bytes(&$0, limit: Self.valueBytesMax) }
             self = .channel(key: key, value: value)
-        case .upgrade: self = .upgrade
+        case .upgrade: self = .upgrade(entryLevel)
         case .override(var node, var value):
             node.code(&coder)
             value.code(&coder)

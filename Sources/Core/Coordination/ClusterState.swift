@@ -1,4 +1,4 @@
-import CoreTypes
+package import CoreTypes
 package import Wire
 
 /// What the commands of the coordinator's log have built: members, placement, catalogue. The same on every node that
@@ -12,10 +12,6 @@ package struct ClusterState: Hashable, Sendable {
     package static let channelsMax = 200_000
     /// Most bytes that the rows of the catalogue take, so that the state always fits into a snapshot of the log.
     package static let channelBytesMax = 48 << 20
-    /// Versions of the stored form. 3 means `isUpgraded` and may end with overrides; 0.2 cannot read it.
-    package static let layoutVersions: ClosedRange<UInt8> = 2...3
-    /// The minor version of the mesh protocol that an upgraded cluster requires.
-    package static let upgradedMinor: UInt8 = 2
 
     /// Everybody who was ever enrolled, removed ones among them.
     package private(set) var members: [NodeID: EnrolledMember] = [:]
@@ -28,8 +24,8 @@ package struct ClusterState: Hashable, Sendable {
     private var channelBytes = 0
     /// The number of the next member.
     package private(set) var nextNumber: UInt16 = 1
-    /// Whether nodes may write and send what 0.2 cannot read. It never becomes false again.
-    package private(set) var isUpgraded: Bool = false
+    /// What nodes may write and send. It is also the version of the stored form.
+    package private(set) var featureLevel: FeatureLevel = .oldest
     /// Whether an admin has paused the moves that only improve the balance or drain a member.
     package private(set) var isPaused: Bool = false
 
@@ -66,9 +62,10 @@ package struct ClusterState: Hashable, Sendable {
             let confirmed = list.filter { placement.confirm($0.shard, epoch: $0.epoch) }.map(\.shard)
             if !confirmed.isEmpty { changes.append(.confirmed(shards: confirmed)) }
         case .channel(let key, let value): setChannel(key, value, into: &changes)
-        case .upgrade: isUpgraded = true
-        case .override(let node, let value): if isUpgraded { members[node]?.override = value }
-        case .pause(let value): isPaused = isUpgraded && value
+        case .upgrade(let level): featureLevel = max(featureLevel, level)
+        case .override(let node, let value):
+            if featureLevel.supports(.placementCommands) { members[node]?.override = value }
+        case .pause(let value): isPaused = featureLevel.supports(.placementCommands) && value
         }
     }
 
@@ -179,7 +176,7 @@ package struct ClusterState: Hashable, Sendable {
             nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
             channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
         stored.isPaused = isPaused
-        if isUpgraded { stored.version = Self.layoutVersions.upperBound }
+        stored.level = featureLevel
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }
     }
 
@@ -187,7 +184,7 @@ package struct ClusterState: Hashable, Sendable {
     package init?(bytes: [UInt8]) {
         var stored = Stored(placement: placement)
         guard Coder.decode(bytes, { stored.code(&$0) }) else { return nil }
-        isUpgraded = stored.version == Self.layoutVersions.upperBound
+        featureLevel = stored.level
         isPaused = stored.isPaused
         nextNumber = stored.nextNumber
         placement = stored.placement
@@ -203,7 +200,7 @@ package struct ClusterState: Hashable, Sendable {
 
     /// The state with its dictionaries as lists.
     private struct Stored {
-        var version: UInt8 = ClusterState.layoutVersions.lowerBound
+        var level: FeatureLevel = .oldest
         var nextNumber: UInt16 = 0
         var members: [EnrolledMember] = []
         var placement: Placement
@@ -213,8 +210,7 @@ package struct ClusterState: Hashable, Sendable {
         private var hasOverrides: Bool { isPaused || members.contains { !$0.override.isEmpty } }
 
         mutating func code(_ coder: inout Coder) {
-            coder.field(&version)
-            coder.require(layoutVersions.contains(version))
+            coder.choice(&level)
             coder.field(&nextNumber)
             let blank = EnrolledMember(number: 0, generation: 0, member: .blank)
             coder.list(&members, limit: membersMax + removedMax + 1, smallest: 53, blank: blank) { $0.code(&$1) }
@@ -223,7 +219,7 @@ package struct ClusterState: Hashable, Sendable {
                 coder.bytes(&row.key, limit: ClusterCommand.keyBytesMax)
                 coder.bytes(&row.value, limit: ClusterCommand.valueBytesMax)
             }
-            guard version == layoutVersions.upperBound, coder.isReading ? coder.remaining > 0 : hasOverrides else {
+            guard level.supports(.placementCommands), coder.isReading ? coder.remaining > 0 : hasOverrides else {
                 return
             }
             coder.field(&isPaused)

@@ -62,10 +62,11 @@ extension Coordinator {
     /// Upgrades the cluster once all members, including those that are down or joining, speak the new protocol. The
     /// command goes first, so a new cluster is upgraded before it has a shard to serve.
     func reconcileVersion(_ situation: Situation, into commands: inout [ClusterCommand]) {
-        guard !situation.state.isUpgraded else { return }
+        guard situation.state.featureLevel < .newest else { return }
         let members = situation.present.map(\.member) + asks.values.map(\.member)
-        guard members.allSatisfy({ $0.minor >= ClusterState.upgradedMinor }) else { return }
-        if pending.start(.upgrade, now: situation.now) || !commands.isEmpty { commands.insert(.upgrade, at: 0) }
+        let level: FeatureLevel = members.map { FeatureLevel(meshMinor: $0.minor) }.min() ?? .newest
+        guard level > situation.state.featureLevel else { return }
+        if pending.start(.upgrade, now: situation.now) || !commands.isEmpty { commands.insert(.upgrade(level), at: 0) }
     }
 
     // MARK: Voters

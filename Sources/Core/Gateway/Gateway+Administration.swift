@@ -1,6 +1,7 @@
 import Cluster
 import Codes
 import Coordination
+import CoreTypes
 import Delivery
 import Wire
 
@@ -8,8 +9,10 @@ import Wire
 extension Gateway {
     mutating func carry(placement request: PlacementRequest, _ call: Call, _ core: NodeCore, now: Moment) {
         let kind: PendingRequest.Kind = request.isReadOnly ? .document : .recovery
-        guard core.isClusterUpgraded else {
-            let isMixed = core.present.contains { $0.member.minor < ClusterState.upgradedMinor }
+        guard core.featureLevel.supports(.placementCommands) else {
+            let isMixed = core.present.contains {
+                !FeatureLevel(meshMinor: $0.member.minor).supports(.placementCommands)
+            }
             let detail = "Draining and rebalancing by command need version 0.3 on all nodes"
             let fault = isMixed ? Fault(.placementRefused, detail) : Fault(.noCoordinator)
             return refuse(pending(request.sequence, kind, call), fault)
@@ -26,7 +29,7 @@ extension Gateway {
         }
         switch way(toNode: reload.node, core) {
         case .here: effects.append(.reload(origin: remember(reload.sequence, .reload, call), isTrial: reload.isTrial))
-        case .node(let member) where member.minor < ClusterState.upgradedMinor:
+        case .node(let member) where !FeatureLevel(meshMinor: member.minor).supports(.forwardedReload):
             let detail = "\(member.name) runs an older version, which only reloads over a direct connection"
             refuse(pending(reload.sequence, .reload, call), Fault(.unknownCommand, detail))
         case .node(let member):

@@ -1,6 +1,7 @@
 import Activities
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import Wire
 
@@ -11,7 +12,7 @@ extension Gateway {
     ) {
         let way = core.routeCoordinator()
         // An older coordinator would ignore the ID and create a second channel.
-        if case .node = way, !core.isClusterUpgraded {
+        if case .node = way, !core.featureLevel.supports(.channelAdoption) {
             let detail = "Adopting a channel needs every node to be upgraded"
             let nack = Nack(.upgradeIncomplete, sequence: channel.sequence, detail: detail)
             return finish(pending(channel.sequence, .channel(channel), call), .nack(nack))

@@ -1,6 +1,7 @@
 import Activities
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import LiveActivity
 import Wire
@@ -177,7 +178,9 @@ extension Gateway {
         _ request: ProducerMessage, _ registration: Registration, isNew: Bool, _ app: UInt16,
         _ call: Call, _ core: NodeCore, now: Moment
     ) {
-        if let environment = Destination.Environment(registration.environment), !core.isClusterUpgraded {
+        if let environment = Destination.Environment(registration.environment),
+            !core.featureLevel.supports(.tokenEnvironments)
+        {
             if isNew, let fault = settings.environments(ofApp: app).upgradeRefusal(for: environment) {
                 return refuse(pending(request.sequence, .register(instance: nil), call), fault)
             }

@@ -1,6 +1,7 @@
 import Activities
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import LiveActivity
 import Wire
@@ -39,9 +40,9 @@ extension Gateway {
 
     /// Refuses lists, translations and lifecycle fields while the owner may be a node that would ignore them.
     func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
-        guard publish.audience != nil || !inspection.alerts.isEmpty || !publish.lifecycle.isEmpty,
-            !core.isClusterUpgraded
-        else { return nil }
+        let hasAudience: Bool = publish.audience != nil || !inspection.alerts.isEmpty
+        let lacksLifecycle: Bool = !publish.lifecycle.isEmpty && !core.featureLevel.supports(.lifecycleFields)
+        guard lacksLifecycle || hasAudience && !core.featureLevel.supports(.audiences) else { return nil }
         // A node that has just started does not know the cluster's version yet.
         if case .nowhere(let fault) = core.route(publish.target.name, now: now) {
             let retry: Int64? = fault.code.retryable ? Self.moveRetryMilliseconds : nil

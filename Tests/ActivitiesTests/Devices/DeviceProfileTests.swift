@@ -148,7 +148,7 @@ import Wire
 
     @Test mutating func noNewKindOfRowIsWrittenDuringARollingUpgrade() {
         send(.updating([DeviceUpdate("u/d", token: "s")]))
-        owner.core.isClusterUpgraded = false
+        owner.core.featureLevel = .release02
         #expect(send(.signingOut("u/d", ends: true)).refusals == ["upgrade-incomplete"])
         let move = DeviceTokenInput(
             origin: 1, name: DeviceName("v/d"), destination: CoreDriver.startToken("s"), attributesType: [1])

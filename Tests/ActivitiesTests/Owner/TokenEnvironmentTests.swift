@@ -1,4 +1,5 @@
 import CoreFixtures
+import CoreTypes
 import Delivery
 import Testing
 
@@ -58,7 +59,7 @@ import Testing
 
     @Test func noEnvironmentIsStoredDuringAnUpgrade() {
         var driver: CoreDriver = makeDriver()
-        driver.core.isClusterUpgraded = false
+        driver.core.featureLevel = .release02
         #expect(register(.sandbox, &driver).refusals == ["upgrade-incomplete"])
         #expect(register(.production, &driver).offers.count == 1)
         #expect(driver.core.tokens.environment(of: CoreDriver.token("t")) == nil)

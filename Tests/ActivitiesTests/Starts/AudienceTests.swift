@@ -130,7 +130,7 @@ import Wire
     }
 
     @Test mutating func duringAnUpgradeAStartSurvivesInTheRowsOfTheOlderRelease() {
-        stadium.driver.core.isClusterUpgraded = false
+        stadium.driver.core.featureLevel = .release02
         stadium.driver.registerStart("phone", "a")
         stadium.driver.core.maySend = false
         stadium.publish(Stadium.start("s", user: "u1"))

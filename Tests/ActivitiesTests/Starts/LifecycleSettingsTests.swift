@@ -1,4 +1,5 @@
 import CoreFixtures
+import CoreTypes
 import Delivery
 import LiveActivity
 import Testing
@@ -99,7 +100,7 @@ import Wire
 
     @Test func nothingNewIsStoredBeforeTheUpgrade() throws {
         var stadium = make(LifecycleOptions(endAfterIdleSeconds: 600))
-        stadium.driver.core.isClusterUpgraded = false
+        stadium.driver.core.featureLevel = .release02
         stadium.publish(Stadium.event("u"))
         let record: Record = try #require(stadium.driver.core.keys.newestRecord(of: CoreDriver.activity()))
         #expect(record.lifecycle == nil)

@@ -1,3 +1,4 @@
+import CoreTypes
 import Testing
 import Wire
 
@@ -99,7 +100,7 @@ import Wire
         let core = net.nodes["n4"]!.core
         let (term, last) = (core.term + 1, core.stateIndex)
         let row = ClusterCommand.encode([.channel(key: [1], value: [2])])
-        let form = ClusterCommand.layoutVersion + (isNewer ? 1 : 0)
+        let form = FeatureLevel.newest.rawValue + (isNewer ? 1 : 0)
         let entries = [
             LogEntry(term: term, index: last + 1, kind: .command, payload: [form, 0xff]),
             LogEntry(term: term, index: last + 2, kind: .command, payload: row),

@@ -1,3 +1,4 @@
+import CoreTypes
 import Delivery
 import Testing
 import Wire
@@ -10,7 +11,7 @@ import Wire
 @Suite struct UpgradeGateTests {
     private let names: [String] = ["n1", "n2", "n3"]
 
-    private func upgraded(_ net: NodeNet) -> [String] { net.up.filter { net.nodes[$0]!.core.isClusterUpgraded } }
+    private func upgraded(_ net: NodeNet) -> [String] { net.up.filter { net.nodes[$0]!.core.featureLevel == .newest } }
 
     @Test(arguments: [1, 3]) func aNewClusterIsUpgradedBeforeItServesAndAfterARestart(size: Int) {
         var net = NodeNet(Array(names.prefix(size)), placedOnly: [0])
@@ -45,12 +46,23 @@ import Wire
         #expect(isKeptOut && !net.maySend("n3") && upgraded(net).starts(with: ["n1", "n2"]))
     }
 
+    @Test func aMemberHasTheHighestLevelThatItsProtocolCovers() {
+        #expect((0...3).map(FeatureLevel.init(meshMinor:)) == [.release02, .release02, .release03, .release03])
+        #expect(FeatureLevel(meshMinor: MeshHeader.minor) == .newest)
+    }
+
+    @Test func anUpgradeInAnEntryOfTheOldestVersionIsMalformed() {
+        let entry = ClusterCommand.encode([.upgrade(.release03)])
+        #expect(ClusterCommand.decode(entry) == [.upgrade(.release03)])
+        #expect(ClusterCommand.decode([2] + entry.dropFirst()) == nil)
+    }
+
     @Test func onlyTheUpgradeChangesTheStoredVersions() {
         var state = ClusterState()
         #expect(state.encode().first == 2 && ClusterCommand.encode([.remove(.none)]).first == 2)
-        let entry = ClusterCommand.encode([.upgrade])
+        let entry = ClusterCommand.encode([.upgrade(.release03)])
         _ = state.apply(entry)
         #expect(entry.first == 3 && state.encode().first == 3)
-        #expect(ClusterState(bytes: state.encode())?.isUpgraded == true)
+        #expect(ClusterState(bytes: state.encode())?.featureLevel == .release03)
     }
 }

@@ -1,4 +1,5 @@
 import Codes
+import CoreTypes
 import Delivery
 import Wire
 
@@ -165,7 +166,8 @@ final class DeviceEditor {
     /// Whether a token's move is an account switch. Only a token identifies a phone: many users may give theirs the
     /// same device name.
     private func isSwitch(from holder: DeviceName, to name: DeviceName) -> Bool {
-        context.isClusterUpgraded && !holder.user.isEmpty && !name.user.isEmpty && holder.user != name.user
+        context.featureLevel.supports(.deviceProfiles) && !holder.user.isEmpty && !name.user.isEmpty
+            && holder.user != name.user
     }
 
     // MARK: Permissions and limits

@@ -1,4 +1,5 @@
 import Codes
+import CoreTypes
 import Delivery
 import Wire
 
@@ -109,7 +110,7 @@ final class DeviceRequests {
     }
 
     private func answer(_ input: DeviceInput) throws(Fault) -> DeviceAnswer? {
-        guard context.isClusterUpgraded else { throw Fault(.upgradeIncomplete) }
+        guard context.featureLevel.supports(.deviceProfiles) else { throw Fault(.upgradeIncomplete) }
         switch input.operation {
         case .update(let updates): return try apply(updates, of: input)
         case .signOut(let pattern, let ends): return try editor.signOut(pattern, ends: ends)

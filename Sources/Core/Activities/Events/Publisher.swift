@@ -131,7 +131,7 @@ final class Publisher {
         check(event, key, name).flatMap { instance in
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
-            guard context.isClusterUpgraded else {
+            guard context.featureLevel.supports(.lifecycleFields) else {
                 guard !event.lifecycle.isEmpty else { return .success((event, instance)) }
                 return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
             }

@@ -110,7 +110,7 @@ final class Renewer {
     /// Starts the devices that are due and schedules the others. Returns how many records it has looked at.
     @discardableResult private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
         guard !places.isEmpty, !plan.hasEnded(now: context.now), let policy = records.policy(of: plan) else { return 0 }
-        guard shards.releases(plan.name.shard), context.knowsDevices, context.isClusterUpgraded,
+        guard shards.releases(plan.name.shard), context.knowsDevices, context.featureLevel.supports(.cards),
             plan.attempts.count < Self.inFlightMax, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spreading the blocks over a second lets them use the room as it appears.

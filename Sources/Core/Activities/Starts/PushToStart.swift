@@ -110,7 +110,7 @@ final class PushToStart {
         if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
         if let fault = context.memoryRoom.refusal(ofStartFor: followerCount(of: event)) { return fault }
         guard let targets = event.targets else { return nil }
-        guard context.isClusterUpgraded else {
+        guard context.featureLevel.supports(.audiences) else {
             return Fault(.upgradeIncomplete, "audiences need all nodes to be upgraded")
         }
         let most = context.settings.topicStartsMax
@@ -131,7 +131,9 @@ final class PushToStart {
         let running = Fault(.superseded, "the activity is already running; send an update, or end it first")
         guard let audience = event.audience else { return running }
         let (targets, plan) = (event.targets ?? StartTargets(audience), records[name])
-        if context.isClusterUpgraded, selector.addsAnybody(targets, attributesType: audience.attributesType, to: name) {
+        if context.featureLevel.supports(.audiences),
+            selector.addsAnybody(targets, attributesType: audience.attributesType, to: name)
+        {
             guard let plan,
                 plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
             else { return nil }
@@ -142,7 +144,7 @@ final class PushToStart {
         if devices.compactMap(ledger.place).contains(where: { ledger.status(at: $0).state == .dismissed }) {
             return Fault(.dismissed)
         }
-        guard context.isClusterUpgraded else { return running }
+        guard context.featureLevel.supports(.audiences) else { return running }
         return Fault(.superseded, "the activity is already running, and this start adds nobody to its audience")
     }
 
@@ -162,7 +164,7 @@ final class PushToStart {
     /// during and right after an upgrade from 0.2.
     func preserveStart(of name: Name) {
         guard let start = records[name]?.anchor, start.storage == .newestRecord else { return }
-        guard !context.isClusterUpgraded else { return records.store(start) }
+        guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
         guard !start.outcome.isFinal, start.sending.isDue(now: context.now), name.beside == nil else { return }
         var none = RecentEvents()
         buffer.write(name.shard, start.sending.record.moveIntoRow(.beside, key: name.stem.bytes, recent: &none))

@@ -105,7 +105,7 @@ final class StartRecords {
 
     /// Stores a card and schedules its renewal. No card is added while a member could not read it.
     func setCard(_ card: Card?, at place: Int, in plan: StartPlan) {
-        guard context.isClusterUpgraded || plan.ledger.hasCards else { return }
+        guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
         plan.ledger.setCard(card, at: place)
         write(place, plan)
         scheduleRenewal(at: place, in: plan)
@@ -138,7 +138,9 @@ final class StartRecords {
 
     /// Writes a request's own row, unless a member could not read it yet.
     func store(_ request: StartRequest) {
-        guard request.plan.isCurrent, context.isClusterUpgraded || request.storage == .ownRow else { return }
+        guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
+            return
+        }
         leaveBesideRow(request)
         request.storage = .ownRow
         let row = StartRequestRow(

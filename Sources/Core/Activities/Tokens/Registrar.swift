@@ -200,7 +200,7 @@ final class Registrar {
     }
 
     private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
-        guard !context.isClusterUpgraded else { return input }
+        guard !context.featureLevel.supports(.tokenEnvironments) else { return input }
         var input: RegisterInput = input
         let environments: AppEnvironments = context.settings.environments(ofApp: input.destination.app)
         if let fault = environments.upgradeRefusal(for: input.destination.environment.take()) {

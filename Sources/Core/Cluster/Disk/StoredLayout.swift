@@ -43,6 +43,6 @@ package enum StoredLayout {
 
     /// Whether this program knows the form of a snapshot's state.
     private static func isUnderstood(state: [UInt8]) -> Bool {
-        state.first.map { ClusterState.layoutVersions.contains($0) } ?? true
+        state.first.map { FeatureLevel(rawValue: $0) != nil } ?? true
     }
 }

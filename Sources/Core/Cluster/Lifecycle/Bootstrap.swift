@@ -131,7 +131,7 @@ final class Bootstrap {
         if settings.isRestored { consensus.beginAgain() }
         consensus.start()
         log.join(charter, consensus: consensus)
-        owner.isClusterUpgraded = log.isUpgraded
+        owner.featureLevel = log.featureLevel
         let voters = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
         trust.begin(voters: voters, now: now.bootMilliseconds)
         var coordination = settings.coordinator

@@ -1,5 +1,6 @@
 import Consensus
 import Coordination
+import CoreTypes
 import Delivery
 import Wire
 
@@ -29,8 +30,8 @@ final class ClusterLog {
     private(set) var isLeftBehind: Bool = false
     /// When this node's recovered log was replaced by that of another recovered node, in milliseconds since boot.
     private(set) var gaveWayAt: Int64?
-    /// The index of an `upgrade` entry that was in the log at startup.
-    private var storedUpgrade: UInt64?
+    /// The indexes of the `upgrade` entries that were in the log at startup.
+    private var storedUpgrades: [UInt64] = []
 
     init(entriesKept: Int) {
         self.entriesKept = entriesKept
@@ -40,11 +41,11 @@ final class ClusterLog {
     var charter: Charter? { joined?.charter }
     var consensus: Consensus? { joined?.consensus }
 
-    /// Whether the cluster is upgraded. After a restart, the stored entry counts until a leader commits or removes it.
-    var isUpgraded: Bool {
-        if state.isUpgraded { return true }
-        guard let storedUpgrade, let entry = consensus?.log.entry(at: storedUpgrade) else { return false }
-        return ClusterCommand.upgrades(entry)
+    /// The cluster's level. After a restart, a stored entry counts until a leader commits or removes it.
+    var featureLevel: FeatureLevel {
+        guard state.featureLevel < .newest else { return state.featureLevel }
+        let entries: [LogEntry] = storedUpgrades.compactMap { consensus?.log.entry(at: $0) }
+        return entries.map(ClusterCommand.level).reduce(state.featureLevel, max)
     }
 
     /// The members that vote.
@@ -78,7 +79,9 @@ final class ClusterLog {
     func join(_ charter: Charter, consensus: Consensus) {
         phase = .member(Joined(charter: charter, consensus: consensus))
         let stored = consensus.log.slice(from: consensus.log.baseIndex + 1, countMax: .max, bytesMax: .max)
-        storedUpgrade = stored.first(where: ClusterCommand.upgrades)?.index
+        storedUpgrades = FeatureLevel.allCases.dropFirst().compactMap { level in
+            stored.first { ClusterCommand.level(of: $0) == level }?.index
+        }
     }
 
     /// Applies the commands of a committed entry.

@@ -71,18 +71,18 @@ final class LogApplier {
         membership.setEnrolled(Set(log.state.members.keys).subtracting(removed))
     }
 
-    /// With `mesh_protocol = "previous"`, this node would drop fields that an upgraded cluster relies on.
-    private var speaksOldProtocol: Bool { membership.me.minor < ClusterState.upgradedMinor }
+    /// With `mesh_protocol = "previous"`, this node would drop fields that a cluster of a higher level relies on.
+    private var ownLevel: FeatureLevel { FeatureLevel(meshMinor: membership.me.minor) }
 
     private func apply(_ entry: LogEntry, now: Moment) {
         guard !log.isLeftBehind else { return }
         if entry.kind == .command, ClusterCommand.isNewer(entry.payload) { return stayBehind(now: now) }
-        if speaksOldProtocol, ClusterCommand.upgrades(entry) { return stayBehind(now: now) }
+        if ownLevel < .newest, ownLevel < ClusterCommand.level(of: entry) { return stayBehind(now: now) }
         membership.setStateIndex(entry.index)
         if entry.kind == .command {
             let before = log.state.placement
             let changes = log.apply(entry.payload)
-            owner.isClusterUpgraded = log.isUpgraded
+            owner.featureLevel = log.featureLevel
             for change in changes { take(change, before, now: now) }
             countMembers()
         }
@@ -128,10 +128,10 @@ final class LogApplier {
 
     private func install(_ bytes: [UInt8], _ index: UInt64, now: Moment) {
         guard let installed = ClusterState(bytes: bytes) else { return stayBehind(now: now) }
-        if speaksOldProtocol, installed.isUpgraded { return stayBehind(now: now) }
+        if ownLevel < installed.featureLevel { return stayBehind(now: now) }
         let before = log.state
         if log.install(installed, now: now.bootMilliseconds) { outbox.emit(.clusterNotice(.gaveWay)) }
-        owner.isClusterUpgraded = log.isUpgraded
+        owner.featureLevel = log.featureLevel
         countMembers()
         membership.setStateIndex(index)
         noteMembers()

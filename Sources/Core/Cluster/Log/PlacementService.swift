@@ -23,7 +23,9 @@ final class PlacementService {
 
     func handle(_ request: PlacementRequest, origin: UInt64, _ coordinator: Coordinator, now: Moment) {
         do throws(Fault) {
-            guard log.state.isUpgraded, log.hasQuorum(now: now) else { throw Fault(.noCoordinator) }
+            guard log.state.featureLevel.supports(.placementCommands), log.hasQuorum(now: now) else {
+                throw Fault(.noCoordinator)
+            }
             guard request.isReadOnly || pending == nil else {
                 throw Fault(.overloaded, "Another change of the placement is being committed")
             }

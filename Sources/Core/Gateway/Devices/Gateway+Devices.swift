@@ -1,6 +1,7 @@
 import Activities
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import Wire
 
@@ -15,7 +16,7 @@ extension Gateway {
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
         // An older owner would only say that it does not know the command.
-        if case .node = way, !core.owner.isClusterUpgraded {
+        if case .node = way, !core.featureLevel.supports(.deviceProfiles) {
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence)
             return finish(pending(request.sequence, .devices(state), call), .nack(nack))
         }

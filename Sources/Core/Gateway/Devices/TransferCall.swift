@@ -1,6 +1,7 @@
 import Activities
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import Wire
 
@@ -48,7 +49,7 @@ extension Gateway {
         _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) {
         let (state, shard) = (TransferCall(transfer), transfer.shard(by: core.shard))
-        guard core.owner.isClusterUpgraded else {
+        guard core.featureLevel.supports(.transfer) else {
             let detail = "Export and import need every node to be upgraded"
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
             return finish(pending(request.sequence, .transfer(state), call), .nack(nack))

@@ -67,7 +67,7 @@ struct StatusDocument {
         json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
         let readings = readings(gateway, now: now)
         Figures.top.writeMembers(readings, &json)
-        reloader.configuration.write(settings, isUpgraded: core.isClusterUpgraded, &json)
+        reloader.configuration.write(settings, level: core.featureLevel, &json)
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
         view.write(core, health.troubles(view, gateway, now: now), mesh.peers, &json)
         writeMesh(readings, &json)

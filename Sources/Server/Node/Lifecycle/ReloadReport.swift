@@ -1,5 +1,6 @@
 package import Codes
 package import Configuration
+import CoreTypes
 internal import LiveActivity
 internal import Loops
 
@@ -54,7 +55,7 @@ struct ConfigurationState {
     var readingTaken: UInt64 = 0
 
     /// Writes the `configuration` object. `settings` are the ones in effect.
-    func write(_ settings: Settings, isUpgraded: Bool, _ json: inout JSONWriter) {
+    func write(_ settings: Settings, level: FeatureLevel, _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
         Figures.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
@@ -66,7 +67,8 @@ struct ConfigurationState {
             // These stand apart, because a node that does not report one of the sections is said to lack it.
             json.object("values") { json in
                 // 0.2 has lower default limits, which is no mistake while an upgrade lasts.
-                for (key, value) in values.prefix(JSONWriter.listMax) where isUpgraded || !key.hasPrefix("limits.") {
+                let hasLimits: Bool = level.supports(.raisedLimits)
+                for (key, value) in values.prefix(JSONWriter.listMax) where hasLimits || !key.hasPrefix("limits.") {
                     json.member(key, value)
                 }
             }

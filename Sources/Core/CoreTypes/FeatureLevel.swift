@@ -1,0 +1,58 @@
+/// Which rows and messages all members of a cluster understand. The coordinator raises it, and nothing lowers it.
+///
+/// The raw value is the first byte of the cluster's stored state and of the log entries that need the level, so an
+/// older release refuses both. A release that adds a `Feature` adds a case here.
+package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
+    case release02 = 2
+    case release03 = 3
+
+    /// The level of a cluster whose log has no `upgrade` command.
+    package static let oldest: FeatureLevel = allCases[0]
+    package static let newest: FeatureLevel = allCases[allCases.count - 1]
+
+    /// The highest level of a member that speaks this minor version of the mesh protocol.
+    package init(meshMinor: UInt8) { self = Self.allCases.last { $0.meshMinor <= meshMinor } ?? .oldest }
+
+    private var meshMinor: UInt8 {
+        switch self {
+        case .release02: 1
+        case .release03: 2
+        }
+    }
+
+    package func supports(_ feature: Feature) -> Bool { self >= feature.level }
+
+    package static func < (left: FeatureLevel, right: FeatureLevel) -> Bool { left.rawValue < right.rawValue }
+}
+
+extension FeatureLevel {
+    /// Something that an older member would refuse, drop or misread.
+    package enum Feature: Sendable {
+        /// Starts with topics, several recipients or localized alerts, and the rows of start requests.
+        case audiences
+        /// The records of cards, and their renewal.
+        case cards
+        case channelAdoption
+        /// Profiles, topics, sign-outs and erasure.
+        case deviceProfiles
+        /// Reloading a node's configuration through another node.
+        case forwardedReload
+        case lifecycleFields
+        /// Draining, weights and pausing by command.
+        case placementCommands
+        /// The higher defaults of the `limits` settings.
+        case raisedLimits
+        case tokenEnvironments
+        /// Export and import.
+        case transfer
+
+        /// The first level that has the feature.
+        package var level: FeatureLevel {
+            switch self {
+            case .audiences, .cards, .channelAdoption, .deviceProfiles, .forwardedReload, .lifecycleFields,
+                .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
+                .release03
+            }
+        }
+    }
+}
