@@ -71,7 +71,7 @@ package final class OwnerCore {
         publisher = Publisher(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
             monitor: monitor, starts: starts, scheduler: scheduler, settler: settler, conflation: conflation,
-            deduplication: deduplication, dispatcher: dispatcher, retention: retention)
+            deduplication: deduplication, retention: retention)
         registrar = Registrar(
             context: context, outbox: outbox, shards: shards, buffer: buffer, keys: keys, access: access,
             registry: registry, tokens: tokens, starts: starts, settler: settler, retention: retention)
@@ -132,7 +132,12 @@ package final class OwnerCore {
         case .storeFailed(let batch): buffer.storeFailed(batch)
         case .storeRecovered: buffer.storeRecovered()
         case .report(let batch):
-            for report in batch where !registrar.signOuts.ends.settle(report) { reports.settle(report) }
+            for report in batch {
+                switch report.offer.subject {
+                case .event: reports.settle(report)
+                case .dismissal: registrar.signOuts.ends.settle(report)
+                }
+            }
         case .tick: break
         }
     }
@@ -189,12 +194,14 @@ package final class OwnerCore {
         // A new channel of this name has other followers, and begins afresh.
         guard !wasDeleted else { return retention.forget(name, unoffered: .failed(reason: "channel-deleted")) }
         let app = name.account.app
-        name.account = keys.channels.account(of: key, app: app)
+        name.charge(to: keys.channels.account(of: key, app: app))
         let destinations = keys.channels.destinations(of: key, app: app)
         name.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
-        if context.mutant == .newChannelLacksNothing { for channel in name.owed { channel.has = name.lastSequence } }
+        if context.mutant == .newChannelLacksNothing {
+            for channel in name.owed { channel.skip(upTo: name.lastSequence) }
+        }
         // A channel that has left the catalogue has no followers to be late for.
-        if entry == nil { name.unsentSinceMilliseconds = nil }
+        if entry == nil { name.clearUnsent() }
         settler.review(name)
     }
 

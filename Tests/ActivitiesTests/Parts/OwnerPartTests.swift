@@ -37,7 +37,7 @@ import Wire
     }
 
     @discardableResult private func accept(_ event: PublishInput) -> Sending {
-        name.accept(event, instance: 1, epoch: 1, stamp: context.now.wallSeconds, priority: 10, now: context.now)
+        name.accept(event, instance: 1, epoch: 1, rule: .next, priority: 10, now: context.now)
     }
 
     @Test func closedShardReturnsItsKeysAndTakesNoMore() {

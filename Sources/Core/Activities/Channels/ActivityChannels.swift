@@ -158,7 +158,7 @@ final class ActivityChannels {
         bindings[key] = binding
         let name = name(of: binding)
         if let name {
-            name.followers.channels += followers(of: binding, name)
+            name.restore(channels: followers(of: binding, name))
             if row.instance == name.instance { latest[name] = binding }
         }
         guard row.deleteAt != nil || row.instance != name?.instance else { return }
@@ -217,19 +217,7 @@ final class ActivityChannels {
     /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
     private func subscribe(_ binding: Binding, repeats: Bool) {
         guard let name = name(of: binding) else { return }
-        let former = name.followers.channels.filter { $0.instance == binding.row.instance }
-        let current: [Follower] = followers(of: binding, name).map { fresh in
-            if let known = former.first(where: { $0.destination == fresh.destination }),
-                !repeats || name.current.map(known.lacks) ?? true
-            {
-                return known
-            }
-            name.catchUp(fresh, hasSettled: false)
-            name.owe(fresh, now: now)
-            return fresh
-        }
-        for channel in former where !current.contains(where: { $0 === channel }) { name.dismiss(channel, now: now) }
-        name.followers.channels = name.followers.channels.filter { $0.instance != binding.row.instance } + current
+        name.setChannels(followers(of: binding, name), of: binding.row.instance, repeats: repeats, now: now)
         settler.review(name)
     }
 }

@@ -16,9 +16,9 @@ final class Conflation {
 
     private var now: Moment { context.now }
 
-    /// Moves or drops the record that is about to be replaced. Returns a stamp that the new record may reuse, if any.
-    func makeWay(_ name: Name, for next: PublishInput) -> Int64? {
-        guard let old = name.newest else { return nil }
+    /// Moves or drops the record that is about to be replaced. Returns the rule for the new record's timestamp.
+    func makeWay(_ name: Name, for next: PublishInput) -> KeyTimestamps.Rule {
+        guard let old = name.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(name)
         let alertStamp = name.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
         if let alert = name.beside, next.replacesAlert(alert, now) {
@@ -28,29 +28,24 @@ final class Conflation {
         }
         let fate = name.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
-            if alertStamp != nil, old.unusedStamp != nil, name.beside?.isTooOld == true { old.isTooOld = true }
+            let unused: Int64? = alertStamp.flatMap(name.inheritTimestamp)
             settler.dropBeside(name)
-            // The timestamp of a displaced alert is passed on too, or timestamps would run ahead of the clock.
-            let unused = alertStamp == nil ? nil : old.unusedStamp
-            if let alertStamp, unused != nil { old.record.fields.stampSeconds = alertStamp }
             name.moveAside(stands: fate == .stands)
             buffer.writeBeside(name)
-            return unused
+            return KeyTimestamps.Rule(unused: unused)
         }
         let unused = old.unusedStamp
         if !old.isReleased { outbox.counters.conflated += 1 }
         settler.giveUp(old, of: name, as: .superseded)
         // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
-        guard let unused else { return nil }
-        if let freed { name.lastStamp = freed }
-        return freed ?? unused
+        guard let unused else { return .next }
+        return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
     }
 
     /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
     /// standing record's stamp for reuse if the record is dropped unsent.
     @discardableResult func endStanding(_ name: Name) -> Int64? {
-        guard let standing = name.standing else { return nil }
-        standing.stands = false
+        guard let standing = name.endStanding() else { return nil }
         // An important record or an alert keeps its place until it has reached its followers.
         if standing.keepsPlace, name.isAwaited(standing) { return nil }
         let unused = standing.unusedStamp

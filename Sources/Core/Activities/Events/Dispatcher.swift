@@ -104,7 +104,7 @@ final class Dispatcher {
     /// The name's turn. No follower gets more than one record in it.
     private func takeTurn(_ name: Name) {
         // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
-        let releases = name.asked.take()?.releases == true
+        let releases = name.takeAskedTurn()?.releases == true
         guard !shards[name.shard].isPaused else { return finishGivenBack(name) }
         outbox.counters.released += 1
         defer { settler.review(name) }
@@ -127,7 +127,7 @@ final class Dispatcher {
         let count = name.followers.count(of: sending.record.instance)
         let isBulk = count > Self.smallAudienceMax
         // A large audience takes seconds to send to, so it needs the whole life of a stamp.
-        if isBulk, sending.record.stampSeconds < now.wallSeconds - 1 { sending.isTooOld = true }
+        if isBulk, sending.record.stampSeconds < now.wallSeconds - 1 { sending.requireFreshTimestamp() }
         // Without an audience the stamp may stay stale, which saves a take-over from rewriting every such record.
         if count > 0 { refreshStamp(sending, of: name) }
         if sending.isEnd, sending === name.newest { starts.noteEnd(of: name) }
@@ -143,7 +143,7 @@ final class Dispatcher {
         // A start that is still to be sent will carry the state.
         let awaitsStart = starts.records[name]?.anchor.map { !$0.sending.isDue(now: now) } ?? false
         if sending.record.event == .update, !awaitsStart { monitor.noteTokenless(name) }
-        if !keys.channels.isAwaited(by: name) { name.unsentSinceMilliseconds = nil }
+        if !keys.channels.isAwaited(by: name) { name.clearUnsent() }
     }
 
     private func serveOwed(_ sending: Sending, of name: Name) {
@@ -173,7 +173,7 @@ final class Dispatcher {
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
         if !sending.isSettled { monitor.unmarkTokenless(name) }
         outbox.counters.offered += UInt64(followers.count)
-        name.offerCount += 1
+        name.numberOffer()
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
         var flight: Follower.Flight?
         let demotes: Bool =
@@ -189,7 +189,7 @@ final class Dispatcher {
             } else {
                 groups.insert((treatment, [follower.destination]), at: treatment.isChannel ? 0 : groups.count)
             }
-            if treatment.counts { sending.inLanes += 1 } else { sending.wentToOthers = true }
+            if treatment.counts { sending.enterLanes(1) } else { sending.noteSentToOthers() }
             follower.noteOffer(of: sending, number: name.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { follower.giveWay() }
         }
@@ -231,27 +231,20 @@ final class Dispatcher {
         return id.event
     }
 
-    /// Rule S1.
-    func nextStamp(_ name: Name, unused: Int64?) -> Int64 {
-        if context.mutant == .stampFromClockOnly { return now.wallSeconds }
-        return Stamp.next(clockSeconds: now.wallSeconds, last: name.lastStamp, unused: unused)
-    }
-
     /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.
     private func refreshStamp(_ sending: Sending, of name: Name) {
         guard sending.isTooOld || Stamp.isStale(sending.record.stampSeconds, clockSeconds: now.wallSeconds),
             context.mutant != .staleStampSent, let newest = name.newest
         else { return }
-        guard !name.isApart(sending) else { return restamp(sending, of: name, nextStamp(name, unused: nil)) }
-        let stamp = nextStamp(name, unused: newest.unusedStamp)
-        restamp(sending, of: name, stamp)
-        if sending !== newest { restamp(newest, of: name, stamp + 1) }
+        guard !name.isApart(sending) else { return restamp(sending, of: name, by: context.effective(.next)) }
+        restamp(sending, of: name, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
+        if sending !== newest { restamp(newest, of: name, by: .reusing(sending.record.stampSeconds + 1)) }
     }
 
-    private func restamp(_ sending: Sending, of name: Name, _ stamp: Int64) {
+    private func restamp(_ sending: Sending, of name: Name, by rule: KeyTimestamps.Rule) {
         outbox.counters.restamped += 1
         let former = sending.sequence
-        name.restamp(sending, stamp, epoch: shards[name.shard].epoch)
+        name.restamp(sending, by: rule, epoch: shards[name.shard].epoch, now: now)
         monitor.renumberMiss(former, to: sending.sequence, of: name)
         if sending === name.newest { buffer.touchRecord(name) } else { buffer.writeBeside(name) }
     }
@@ -260,5 +253,12 @@ final class Dispatcher {
     private func finishGivenBack(_ name: Name) {
         guard name.recordToPutBack == nil, let sending = name.owedBeforeHandOver, !withhold(name) else { return }
         serveOwed(sending, of: name)
+    }
+}
+
+extension OwnerContext {
+    /// The rule itself, unless the simulation has switched its fault on.
+    func effective(_ rule: KeyTimestamps.Rule) -> KeyTimestamps.Rule {
+        mutant == .stampFromClockOnly ? .reusing(now.wallSeconds) : rule
     }
 }

@@ -81,20 +81,3 @@ struct PriorityAllowance {
         return use
     }
 }
-
-extension RecordFields.Flags {
-    /// The priority was lowered from 10 to 5.
-    fileprivate static let demoted: Self = Self(rawValue: 128)
-}
-
-extension Sending {
-    /// Whether the allowance has lowered its priority.
-    var isDemoted: Bool { record.flags.contains(.demoted) }
-
-    fileprivate func demote() {
-        var fields = record.fields
-        fields.priority = 5
-        fields.flags.insert(.demoted)
-        record.fields = fields
-    }
-}

@@ -20,13 +20,12 @@ final class Publisher {
     private let settler: Settler
     private let conflation: Conflation
     private let deduplication: Deduplication
-    private let dispatcher: Dispatcher
     private let retention: Retention
 
     init(
         context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, keys: KeyStore,
         access: RightsCheck, monitor: DeliveryMonitor, starts: PushToStart, scheduler: SendScheduler, settler: Settler,
-        conflation: Conflation, deduplication: Deduplication, dispatcher: Dispatcher, retention: Retention
+        conflation: Conflation, deduplication: Deduplication, retention: Retention
     ) {
         self.context = context
         self.outbox = outbox
@@ -40,7 +39,6 @@ final class Publisher {
         self.settler = settler
         self.conflation = conflation
         self.deduplication = deduplication
-        self.dispatcher = dispatcher
         self.retention = retention
     }
 
@@ -147,7 +145,7 @@ final class Publisher {
     /// A start that only adds devices does not become the newest record, so it postpones that record's automatic end.
     private func scheduleIdleEnd(of name: Name, at seconds: Int64) {
         if let former = name.idleEndMilliseconds, former < seconds * 1000 {
-            name.newest?.record.fields.lifecycle?.idleEndSeconds = seconds
+            name.setIdleEnd(atSeconds: seconds)
             buffer.touchRecord(name)
         }
         retention.idleEnds.watch(name)
@@ -211,10 +209,9 @@ final class Publisher {
         let (epoch, copies) = (shards[name.shard].epoch, shards[name.shard].copies)
         let sending =
             addsAudience
-            ? name.makeEvent(
-                event, instance: instance, epoch: epoch, stamp: name.lastStamp, priority: event.priority, now: now)
+            ? name.acceptAddedStart(event, epoch: epoch, now: now)
             : replaceState(with: event, name, instance: instance)
-        sending.firstBatch = buffer.batchNumber
+        sending.noteAccepted(inBatch: buffer.batchNumber)
         outbox.counters.accepted += 1
         if context.mutant != .eventIsNoUse { retention.noteUse(name, notBefore: event.notBeforeMilliseconds) }
         if sending.isPushToStart { starts.add(sending, event, to: name) }
@@ -240,13 +237,13 @@ final class Publisher {
         access.endHold(of: name)
         settler.settleWhatIsOver(name)
         let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
-        let stamp = dispatcher.nextStamp(name, unused: conflation.makeWay(name, for: event))
+        let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(name, for: event))
         let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
         let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
         starts.noteCreator(name, event.producer)
         if isNext { name.closeInstance(nextTicket: keys.makeTicket(for: name), now: now) }
         let epoch = shards[name.shard].epoch
-        let sending = name.accept(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let sending = name.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
         // The name remembers no more events than these, so it cannot follow more either.
         if name.unsettled.count > RecentEvents.countMax,
             let oldest = name.unsettled.first(where: { $0 !== name.beside && !$0.isPushToStart })

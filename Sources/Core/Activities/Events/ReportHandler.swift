@@ -51,7 +51,7 @@ final class ReportHandler {
         if name.isReplayRecalled(report, from: follower, now: now) {
             (report.outcome, report.mayHaveArrived) = (.superseded, true)
         }
-        if context.mutant == .givenBackForgotten, report.isGivenBack { follower?.has = report.offer.event }
+        if context.mutant == .givenBackForgotten, report.isGivenBack { follower?.skip(upTo: report.offer.event) }
         let sending = name.take(report, from: follower, now: now)
         if let follower { noteAnswer(report, of: follower, name) }
         rejections.noteDeath(report, name)
@@ -84,8 +84,8 @@ final class ReportHandler {
             outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
         // Otherwise an event that found only tokens that were replaced since would not count as sent.
         case .accepted where !report.offer.counts && sending.tally.accepted == 0:
-            sending.tally.offered += 1
-            sending.tally.accepted += 1
+            sending.addDestinations(1)
+            sending.count(.accepted)
         default: break
         }
         if name.maySettle(sending) { settler.conclude(sending, of: name, sending.outcome) }
@@ -103,21 +103,21 @@ final class ReportHandler {
             // The event may have got a new version for another channel while this request was out.
             let sequence = name.sending(born: report.offer.event)?.sequence ?? report.sequence
             guard name.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
-            name.recent.settle(sequence, .apnsAccepted)
+            name.correctOutcome(of: sequence, .apnsAccepted)
             buffer.touchSettlement(name)
         case .failed(_, let reason) where !report.offer.counts:
             monitor.noteOutcome(name, report.sequence, .failed(reason: reason))
         // The answer was lost, so the report on the newer record decides.
         case .unknown where !isNewest && follower.instance == name.instance: return
         case .gone where name.isChannel: return
-        case .failed, .unknown, .expired, .gone: break
+        case .failed, .unknown, .expired, .gone, .environmentUnavailable: break
         case .superseded, .stale, .overloaded, .deferred: return
         }
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
-        if isNewest, name.newest?.isSettled == true { name.unsentSinceMilliseconds = nil }
+        if isNewest, name.newest?.isSettled == true { name.clearUnsent() }
         // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
         if follower.isBehind, !name.hasPassedOn(after: report.offer.event) {
-            name.followers.setBehind(follower, false)
+            name.setBehind(follower, false)
             buffer.write(name, .behind, tokens.tokenKey(follower.destination), nil)
         }
         if isNewest { monitor.noteTokensBehind(name) }

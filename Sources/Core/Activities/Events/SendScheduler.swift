@@ -35,7 +35,7 @@ final class SendScheduler {
     /// Asks Admit for the turn that the name needs, or withdraws the request if it has nothing to send.
     func requestTurn(_ name: Name) {
         guard var turn = name.nextTurn(now: now) else {
-            if name.asked.take() != nil { admission.withdraw(ticket: name.tickets.first) }
+            if name.takeAskedTurn() != nil { admission.withdraw(ticket: name.tickets.first) }
             return
         }
         if access.hasHold(on: name) {
@@ -43,8 +43,7 @@ final class SendScheduler {
         }
         if context.mutant == .audienceNotCounted { turn.cost = 1 }
         if !name.isChannel, !name.followers.channels.isEmpty { turn.charge = name.channelCharge(of: turn) }
-        guard turn != name.asked else { return }
-        name.asked = turn
+        guard name.ask(for: turn) else { return }
         admission.request(
             ticket: name.tickets.first, account: name.budgetAccount, payer: name.payer, cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)

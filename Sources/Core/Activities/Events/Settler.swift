@@ -42,7 +42,7 @@ final class Settler {
         if let state = token.instance == name.instance ? name.newest : name.beside, token.follows(state),
             !state.isExpired(now: now)
         {
-            name.followers.setBehind(token, true)
+            name.setBehind(token, true)
             buffer.write(name, .behind, token.stored.key, [1])
             if state === name.newest, token.doubt == nil { monitor.noteUnsent(name, since: now.bootMilliseconds) }
         }
@@ -138,7 +138,7 @@ final class Settler {
 
     func noteDeferred(_ sending: Sending, _ reason: String, _ name: Name) {
         let isKnown = sending.isDeferred
-        sending.deferral = reason
+        sending.noteDeferral(reason)
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
         guard !isKnown else { return }
         if context.settings.traces { outbox.emit(.stage(TraceID(sending, of: name), .retried(reason: reason))) }

@@ -130,8 +130,7 @@ final class WriteBuffer {
         guard let beside = name.beside else { return }
         beside.batch = openBatch.number
         guard beside.isStored else { return }
-        var none = RecentEvents()
-        write(name.shard, beside.record.moveIntoRow(.beside, key: name.stem.bytes, recent: &none))
+        write(name.shard, name.moveIntoBesideRow(beside))
         // Without an intent a restart would take it for unsent, and might send it after the newest.
         if beside.isReleased, !name.hasIntent(for: beside) { writeIntent(for: beside, of: name) }
     }

@@ -4,7 +4,6 @@ import Wire
 
 /// The timers of `end_after_idle_s`. A key's newest record stores the time, so every owner can set the timer.
 final class IdleEnds {
-    static let eventID: [UInt8] = Array("carillon-idle-end".utf8)
     /// How long a loaded key waits at most for events that producers could not publish while it had no owner.
     private static let graceMilliseconds: Int64 = 60_000
 
@@ -40,30 +39,5 @@ final class IdleEnds {
             if name.idleEndMilliseconds ?? .max <= now.wallMilliseconds { due.append(name) } else { watch(name) }
         }
         return due
-    }
-}
-
-extension Name {
-    /// When the instance ends unless another event arrives, in milliseconds since 1970.
-    var idleEndMilliseconds: Int64? {
-        guard let seconds = newest?.record.lifecycle?.idleEndSeconds, seconds > 0, !hasEnded else { return nil }
-        return seconds * 1000
-    }
-
-    /// The automatic end. It repeats the last state, unless that was never to be shown.
-    func makeIdleEnd(now: Moment) -> PublishInput? {
-        guard let newest, let lifecycle = newest.record.lifecycle else { return nil }
-        let payload = DismissalPayload(
-            state: newest.isRetired || newest.isSettledExpired ? nil : Array(newest.record.payload),
-            nowSeconds: now.wallSeconds, afterSeconds: lifecycle.dismissAfterSeconds)
-        return PublishInput(
-            origin: 0, producer: newest.record.producer, app: account.app, key: key, eventID: IdleEnds.eventID,
-            event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
-    }
-
-    /// The refusal's detail for an event that comes after the end.
-    var endedDetail: String {
-        guard newest?.record.eventID == IdleEnds.eventID else { return "" }
-        return "instance \(instance) had no event within end_after_idle_s; publish a start, or an update with `begin`"
     }
 }

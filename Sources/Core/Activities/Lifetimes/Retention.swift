@@ -73,7 +73,7 @@ final class Retention {
 
     /// Records an event or a registration as the name's last use.
     func noteUse(_ name: Name, notBefore: Int64? = nil) {
-        name.lifetime.noteUse(now: now, notBefore: notBefore)
+        name.noteUse(now: now, notBefore: notBefore)
         if !name.lifetime.isWatched { watchAge(name) }
     }
 
@@ -90,7 +90,7 @@ final class Retention {
 
     /// Schedules the name's next age check: when it could expire, or within an hour for a channel, which may end.
     func watchAge(_ name: Name) {
-        name.lifetime.isWatched = true
+        name.markAgeWatched()
         // Drop obsolete entries, left by names that were handed over and adopted again.
         if aging.count > 2 * keys.names.count + 1024 { aging.keep { $0.name.isUsed } }
         var wait =
@@ -109,14 +109,14 @@ final class Retention {
             aging.removeFirst()
             let name = first.name
             guard name.isUsed else { continue }
-            if starts.renewer.isRenewing(name) { name.lifetime.noteUse(now: now, notBefore: nil) }
+            if starts.renewer.isRenewing(name) { name.noteUse(now: now, notBefore: nil) }
             let isOver = keepMilliseconds(name).map { name.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
             if isOver, name.waiting == nil, !shards.mayAwaitCopies(name) {
                 guard keys.isKnownChannel(name) else {
                     forget(name, unoffered: .failed(reason: "no-follower"))
                     continue
                 }
-                if name.deletion.request(now: now) { outbox.emit(.channelOver(name.key)) }
+                if name.requestDeletion(now: now) { outbox.emit(.channelOver(name.key)) }
             }
             watchAge(name)
         }
@@ -191,8 +191,7 @@ final class Retention {
 
     /// If need be, makes room for a new instance by dropping the tokens of the oldest finished one.
     func evictOldestInstance(_ name: Name, for instance: UInt32) {
-        let (newest, ending) = (name.instance, name.beside?.record.instance)
-        guard let oldest = name.followers.evictInstance(for: instance, newest: newest, ending: ending) else {
+        guard let oldest = name.evictInstance(for: instance) else {
             return
         }
         var rest = Remains(of: name)

@@ -53,7 +53,7 @@ final class OwnedShards {
     }
 
     func keepStamp(_ name: Name, now: Moment) {
-        let (shard, stamp) = (Int(name.shard), name.lastStamp)
+        let (shard, stamp) = (Int(name.shard), name.timestamps.last)
         guard stamp <= now.wallMilliseconds / 1000 + Self.keptStampLead else { return }
         places[shard].forgottenStamp = max(places[shard].forgottenStamp, stamp)
     }
@@ -107,7 +107,7 @@ final class OwnedShards {
     /// Lists a new key, whose timestamps continue after those of the shard's forgotten keys.
     func add(_ name: Name) {
         let shard = Int(name.shard)
-        name.lastStamp = places[shard].forgottenStamp
+        name.timestamps.resume(after: places[shard].forgottenStamp)
         name.position = Int32(truncatingIfNeeded: places[shard].names.count)
         places[shard].names.append(name)
     }

@@ -154,7 +154,7 @@ final class ShardHandoff {
 
     private func recall(_ sending: Sending, of name: Name, from followers: [Follower]) {
         guard !sending.isRecalled else { return }
-        sending.isRecalled = true
+        sending.markRecalled()
         for recall in followers.compactMap(name.recall) {
             // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
             // They hear of it again after those writes, which the record's own offer may be waiting for.
@@ -217,13 +217,14 @@ final class ShardHandoff {
                 guard !unrung.isEmpty else { continue }
                 // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
                 if alert === name.beside {
-                    (alert.isStored, storesBeside) = (true, true)
+                    alert.markStored()
+                    storesBeside = true
                     buffer.writeBeside(name)
                     shards.notePutBack(in: shard, batch: buffer.batchNumber)
                 }
                 guard unrung.count <= room else { continue }
                 room -= unrung.count
-                alert.isPassedOn = true
+                alert.markPassedOn()
                 recall(alert, of: name, from: unrung)
                 recalledNames.append(name)
             }
@@ -237,8 +238,8 @@ final class ShardHandoff {
         guard let alert = alerts.first(where: { follower.sent < $0.born && follower.lacks($0) }),
             let last = alerts.last, let token = tokens.active[follower.destination], token.doubt == nil
         else { return }
-        follower.sent = last.born
-        name.followers.setBehind(follower, true)
+        follower.markSent(upTo: last.born)
+        name.setBehind(follower, true)
         let epoch = alert === name.beside ? shards[name.shard].epoch : 0
         let row = UnrungRow(alert.record, wasServed: token.wasServed, besideIn: epoch)
         buffer.write(name, .behind, tokens.tokenKey(follower.destination), row.bytes)
@@ -266,95 +267,19 @@ final class ShardHandoff {
             for follower in unrung {
                 buffer.write(name, .behind, tokens.tokenKey(follower.destination), [1])
                 tokens.active[follower.destination]?.setServed(rows[follower.destination]?.wasServed == true)
-                follower.sent = 0
+                follower.allowAlerts()
                 name.owe(follower, now: now)
             }
             if context.mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
-                for follower in name.audience(of: alert) { follower.sent = 0 }
+                for follower in name.audience(of: alert) { follower.allowAlerts() }
             }
             // The newest alert also rings on the tokens that have yet to get the older one.
             guard !unrung.isEmpty || resumed != nil else { continue }
             name.queueOffer(after: buffer.batchNumber)
             // The intent must never be taken back, because the alert may have rung on tokens that have left since.
-            alert.wentToOthers = true
+            alert.noteSentToOthers()
             if !unrung.isEmpty { resumed = alert }
         }
         return resumed === name.newest
-    }
-}
-
-extension Name {
-    /// The offer that takes back what a follower's lane has of this name; nil if it has nothing.
-    func recall(from follower: Follower) -> OwnerEffect? {
-        follower.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [follower.destination]) }
-    }
-
-    /// Whether a recall has stopped the retry after a lost answer. The event must stay unsettled to be sent again.
-    func isReplayRecalled(_ report: LaneReport, from follower: Follower?, now: Moment) -> Bool {
-        guard report.outcome == .unknown, let follower, follower.awaits(report.offer), let sending = follower.underWay
-        else { return false }
-        return sending.isRecalled && isWanted(sending, by: follower, now: now)
-    }
-
-    fileprivate var isSendingFragile: Bool {
-        unsettled.contains { $0.isFragile && $0.tally.outstanding > 0 && $0 !== recordToPutBack }
-    }
-
-    /// The put-off record that has reached no device, unless a later record has been offered since.
-    var recordToPutBack: Sending? {
-        unsettled.first {
-            ($0 === newest || $0 === beside) && intended <= $0.born && $0.tally.outstanding > 0
-                && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
-                && isPutOffForOnlyFollower($0)
-        }
-    }
-
-    /// Whether APNs has put off a record that a hand-over would harm, or an older one that it waits behind. A record
-    /// with several followers is left alone, because a recall would hold up those that APNs does serve.
-    private func isPutOffForOnlyFollower(_ sending: Sending) -> Bool {
-        guard sending.isFragile, sending.tally.offered == 1, !sending.wentToOthers, !sending.isPassedOn,
-            sending.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == sending.ticket })
-        else { return false }
-        let audience = audience(of: sending)
-        return audience.count == 1 && sending.counts(audience[0]) && audience[0].isNew(to: sending)
-    }
-
-    fileprivate func takeBackRelease(of sending: Sending, now: Moment) {
-        (sending.release, sending.tally) = (nil, Tally())
-        sending.isStored = sending === beside
-        intended = min(intended, sending.born - 1)
-        takeOwed(nil, now: now)
-    }
-}
-
-extension Name {
-    /// The records that were recalled for the next owner to ring, the older one first.
-    var passedOnAlerts: [Sending] { [beside, newest].compactMap { $0?.isPassedOn == true ? $0 : nil } }
-
-    /// Whether the newest record is an important alert that was passed on. Its tokens' rows would not hold beside a
-    /// later event, so that has to wait for the next owner.
-    var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.isImportant } ?? false }
-
-    /// Whether a record was passed on that is newer than this event.
-    func hasPassedOn(after born: UInt64) -> Bool {
-        newest.map { $0.isPassedOn && $0.born > born } == true || beside.map { $0.isPassedOn && $0.born > born } == true
-    }
-
-    /// Whether a record is an alert for tokens that may have begun to leave, and is the newest or holds that back.
-    fileprivate func mayPassOn(_ sending: Sending) -> Bool {
-        !isChannel && sending.record.layout.hasAlert && !sending.isStart && hasIntent(for: sending)
-            && (sending === newest || sending === beside && holdsBack(sending) && !sending.stands)
-    }
-
-    /// The alerts that can be passed on and have no outcome, the older one first.
-    fileprivate var unfinishedAlerts: [Sending] { unsettled.filter(mayPassOn) }
-
-    /// Releases the loaded record beside the newest to these tokens alone, because any other may show a newer state.
-    /// Tokens that register from now on are latecomers, and skip it.
-    fileprivate func releaseLoaded(_ older: Sending, onlyTo unrung: [Follower], now: Moment) {
-        for follower in audience(of: older) { follower.has = older.born }
-        for follower in unrung { follower.has = 0 }
-        release(older, now: now)
-        for follower in audience(of: older) { catchUp(follower, hasSettled: false) }
     }
 }

@@ -141,8 +141,7 @@ final class ShardLoader {
         guard let (record, recent) = Record.decode(row), let name = keys.name(for: row.key, in: shard) else {
             return false
         }
-        name.restore(record, recent: recent)
-        name.stem.share(row)
+        name.restore(record, recent: recent, from: row)
         starts.noteCreator(name, record.producer)
         return true
     }
@@ -157,7 +156,7 @@ final class ShardLoader {
         restoreTokens(rows, &summary)
         for (shard, destination) in rows.behind {
             guard let token = tokens.active[destination], token.name.shard == shard else { continue }
-            token.name.followers.setBehind(token, true)
+            token.name.setBehind(token, true)
             token.setServed(false)
         }
         if adoptions.contains(where: { $0.shard == Shard.registry }) {
@@ -174,8 +173,7 @@ final class ShardLoader {
                 monitor.resumeMiss(name)
                 keys.resumeChannelDoubt(of: name)
                 retention.watchAge(name)
-                // The time of the previous instance's end is unknown, and producers resend unanswered events.
-                if name.instance > 1 { name.formerRepeatsUntil = now.bootMilliseconds + Name.repetitionMilliseconds }
+                name.resumeRepetitions(now: now)
             }
         }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
@@ -201,7 +199,7 @@ final class ShardLoader {
         }
         for (shard, rowKey, born) in rows.intents {
             guard let name = keys.name(stored: rowKey, in: shard) else { continue }
-            name.intended = born
+            name.restore(intent: born)
         }
         for (shard, rowKey, record) in rows.besides {
             guard let name = keys.name(stored: rowKey, in: shard) else { continue }
@@ -224,7 +222,7 @@ final class ShardLoader {
     private func name(of token: TokenRow, in shard: UInt16) -> Name? {
         let name = keys.name(for: token.activity, in: shard)
         name?.noteToken(of: token.instance)
-        name?.lifetime.noteUse(stored: token.registeredAtMilliseconds)
+        name?.noteUse(stored: token.registeredAtMilliseconds)
         return name
     }
 
@@ -290,23 +288,19 @@ final class ShardLoader {
         }
         if adoption.isPartial || newest.record.acceptedAtMilliseconds < retiresBefore { retire(name) }
         if context.mutant == .noReassertion { giveUpLoaded(name) }
-        if context.mutant != .timesForgotten, name.isStillToCome(now: now) {
-            newest.dueAtMilliseconds = newest.record.notBeforeMilliseconds ?? .min
-            name.beside?.stands = name.beside?.record.event == .update
-        }
+        if context.mutant != .timesForgotten { name.resumeSchedule(now: now) }
         let older = name.loadedAlertBeside
         let isPassedOn = older.map { !handoff.tokensUnrung(by: $0, of: name, unrung).isEmpty } ?? false
         if older != nil, !isPassedOn { summary.quieted += 1 }
         if !name.needsLoadedBeside, !isPassedOn { clearLoadedBeside(name) }
         if let beside = name.beside, beside.record.instance != name.instance {
-            name.tickets.renew(keys.makeTicket(for: name))
-            newest.ticket = name.tickets.current
+            name.resumeInstance(ticket: keys.makeTicket(for: name))
         }
         if name.resumeEvents(mutant: context.mutant) { buffer.touchSettlement(name) }
         let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(name)
         let sendsAgain = reasserts || mayHaveMissedChannel(name)
         summary.tokensBehind += name.resumeFollowers(sendsAgain: sendsAgain, now: now)
-        if context.mutant == .reassertionRings { for follower in name.followers.all { follower.sent = 0 } }
+        if context.mutant == .reassertionRings { for follower in name.followers.all { follower.allowAlerts() } }
         let rings = handoff.resumeAlerts(of: name, unrung)
         summary.count(name, isSentAgain: reasserts, rings: rings, now: now)
         if !newest.isSettled {
@@ -345,7 +339,7 @@ final class ShardLoader {
     /// usual.
     private func retire(_ name: Name) {
         name.newest?.expire()
-        name.newest?.record.fields.lifecycle?.idleEndSeconds = 0
+        name.setIdleEnd(atSeconds: nil)
         buffer.touchRecord(name)
         giveUpLoaded(name)
     }
@@ -354,12 +348,12 @@ final class ShardLoader {
     private func giveUpLoaded(_ name: Name) {
         clearLoadedBeside(name)
         guard let sequence = name.newest?.sequence, name.recent.isPending(sequence) else { return }
-        name.recent.settle(sequence, .unknown)
+        name.correctOutcome(of: sequence, .unknown)
         buffer.touchSettlement(name)
     }
 
     private func clearLoadedBeside(_ name: Name) {
-        if name.beside.take() != nil { buffer.writeNamed(name, .beside, nil) }
+        if name.takeLoadedBeside() != nil { buffer.writeNamed(name, .beside, nil) }
     }
 
     private func open(_ adoption: Adoption) -> Bool {

@@ -59,6 +59,15 @@ class Follower {
     /// Whether it has not had the record, and would not go back to an older state by getting it.
     func lacks(_ sending: Sending) -> Bool { has < sending.born && sent <= sending.born && follows(sending) }
 
+    func skip(upTo event: UInt64) { has = event }
+
+    func markSent(upTo event: UInt64) { sent = event }
+
+    /// Nothing that the subscriber lacks has arrived, so it gets those events with their alerts.
+    func allowAlerts() { sent = 0 }
+
+    func markForestallingStart() { forestallsStart = true }
+
     // MARK: Offers
 
     /// The record of the latest offer, while its lane has that.

@@ -31,6 +31,11 @@ extension Name {
         unsettled.remove(sending)
     }
 
+    /// Changes the remembered outcome of a version. Returns false if it is no longer remembered.
+    @discardableResult func correctOutcome(of sequence: UInt64, _ outcome: EventOutcome) -> Bool {
+        recent.settle(sequence, outcome)
+    }
+
     func receipt(for sending: Sending, _ outcome: EventOutcome) -> Receipt {
         Receipt(
             producer: sending.record.producer, origin: sending.origin,
@@ -79,6 +84,11 @@ extension Name {
         unsentSinceMilliseconds = milliseconds
         return true
     }
+
+    /// Moves the mark to the time when a scheduled event became due.
+    func postponeUnsent(to milliseconds: Int64) { unsentSinceMilliseconds = milliseconds }
+
+    func clearUnsent() { unsentSinceMilliseconds = nil }
 
     /// Clears the mark that a new token has set, if that token has left again. No event's outcome would clear it.
     func clearUnsentIfNobodyWaits() {

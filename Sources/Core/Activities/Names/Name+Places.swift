@@ -17,6 +17,12 @@ extension Name {
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
     var standing: Sending? { beside?.stands == true ? beside : nil }
 
+    /// Ends the standing state, and returns its record.
+    func endStanding() -> Sending? {
+        defer { beside?.stands = false }
+        return standing
+    }
+
     /// The record that devices are to show now.
     var current: Sending? { standing ?? newest }
 
@@ -110,7 +116,4 @@ extension PublishInput {
 
     /// Whether it is not to be sent yet.
     func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
-
-    /// Whether it is an end that is not scheduled for later.
-    func endsAtOnce(_ now: Moment) -> Bool { event == .end && !waits(now) }
 }

@@ -1,16 +1,30 @@
 import CoreTypes
 import Delivery
 import LiveActivity
+import Wire
 
 /// What a name's rows say after a restart or take-over. An unsettled record simply waits for its release again.
 extension Name {
-    /// Loads the newest record.
-    func restore(_ record: Record, recent: RecentEvents) {
+    /// Loads the newest record, which was decoded from `row`.
+    func restore(_ record: Record, recent: RecentEvents, from row: RowContent) {
+        restore(record, recent: recent)
+        stem.share(row)
+    }
+
+    /// Loads the newest record from an export.
+    func restore(imported record: Record, recent: RecentEvents) {
+        restore(record, recent: recent)
+        lastSequence = recent.items.reduce(lastSequence) { max($0, $1.sequence) }
+    }
+
+    func restore(intent born: UInt64) { intended = born }
+
+    private func restore(_ record: Record, recent: RecentEvents) {
         newest = Sending(loaded: record, ticket: tickets.current)
         self.recent = recent
         instance = record.instance
         lastSequence = record.version.sequence
-        lastStamp = record.stampSeconds
+        timestamps.resume(after: record.stampSeconds)
         lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
     }
 
@@ -18,7 +32,7 @@ extension Name {
     func restoreBeside(_ record: Record) {
         guard newest != nil else { return }
         lastSequence = max(lastSequence, record.version.sequence)
-        lastStamp = max(lastStamp, record.stampSeconds)
+        timestamps.resume(after: record.stampSeconds)
         beside = Sending(loaded: record, ticket: tickets.current)
         beside?.isStored = true
     }
@@ -30,11 +44,45 @@ extension Name {
         if sequence < Version.sequenceMax { lastSequence = max(lastSequence, sequence) }
     }
 
-    /// Whether the newest record has never left, because it is not yet due.
-    func isStillToCome(now: Moment) -> Bool {
-        guard let newest, (newest.record.notBeforeMilliseconds ?? .min) > now.wallMilliseconds else { return false }
-        return recent.isPending(newest.sequence) && !hasIntent(for: newest)
+    /// Loads a start that has a row of its own.
+    func restore(start: Sending, outcome: EventOutcome, mayHaveArrived: Bool) {
+        (start.isSettled, start.mayHaveArrived) = (outcome.isFinal, mayHaveArrived)
+        if !outcome.isFinal, recent.isPending(start.sequence) { unsettled.append(start) }
+        lastSequence = max(lastSequence, start.sequence)
     }
+
+    /// Loads a start from an export. Returns whether it is among the recent events, whose rows have then changed.
+    func restore(importedStart start: Sending, outcome: EventOutcome, replacing known: Sending?) -> Bool {
+        start.isSettled = outcome.isFinal
+        if newest === known { newest = start }
+        if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .min }
+        guard recent.settle(start.sequence, outcome) else { return false }
+        if !outcome.isFinal { unsettled.append(start) }
+        return true
+    }
+
+    /// Makes the newest record wait for its time again, if it has never left because it is not yet due.
+    func resumeSchedule(now: Moment) {
+        guard let newest, let due = newest.record.notBeforeMilliseconds, due > now.wallMilliseconds,
+            recent.isPending(newest.sequence), !hasIntent(for: newest)
+        else { return }
+        newest.dueAtMilliseconds = due
+        if let beside { beside.stands = beside.record.event == .update }
+    }
+
+    /// Gives the newest instance a ticket of its own, because the other loaded record is of an earlier one.
+    func resumeInstance(ticket: UInt64) {
+        tickets.renew(ticket)
+        newest?.ticket = ticket
+    }
+
+    /// The time of the previous instance's end is unknown, and producers resend events that got no response.
+    func resumeRepetitions(now: Moment) {
+        if instance > 1 { formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds }
+    }
+
+    /// Removes the older of the loaded records, before any subscriber waits for it.
+    func takeLoadedBeside() -> Sending? { beside.take() }
 
     /// Whether the loaded record beside the newest is still of use. An older state must not follow a newer one, and
     /// is useless without its alert, so it is kept only if neither record can have been sent. An end is of use without

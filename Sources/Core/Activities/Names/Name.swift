@@ -8,8 +8,8 @@ import Wire
 /// All instances of a name share this state: versions and stamps go on growing from one instance to the next, because
 /// on a channel they reach the same devices.
 ///
-/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. `OwnerCore`
-/// adds rows, budgets and answers.
+/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. Other modules
+/// can change it only through its methods.
 final class Name {
     /// Rarely used fields, allocated on demand to keep a name small.
     private final class Rare {
@@ -36,7 +36,7 @@ final class Name {
     /// The name's index in `ShardPlace.names`.
     var position: Int32 = 0
     var lastSequence: UInt64 = 0
-    var lastStamp: Int64 = 0
+    var timestamps: KeyTimestamps = KeyTimestamps()
     /// Alerts of events up to this one may have been handed to a lane.
     var intended: UInt64 = 0
 
@@ -104,6 +104,12 @@ final class Name {
         return row
     }
 
+    /// Makes the row of a record that is not the newest.
+    func moveIntoBesideRow(_ event: Sending) -> RowContent {
+        var none: RecentEvents = RecentEvents()
+        return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
+    }
+
     /// The key of the newest instance, for people and answers.
     var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
@@ -118,6 +124,12 @@ final class Name {
     @discardableResult func queueOffer(after batch: UInt64) -> UInt64 {
         offeredBatch = max(offeredBatch, batch)
         return offeredBatch
+    }
+
+    /// Numbers a new offer.
+    @discardableResult func numberOffer() -> UInt64 {
+        offerCount += 1
+        return offerCount
     }
 
     /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.

@@ -239,6 +239,9 @@ final class Sending {
         case .gone(_, let reason, _):
             tally.gone += 1
             if refusal.isEmpty { refusal = reason }
+        case .environmentUnavailable:
+            tally.gone += 1
+            if refusal.isEmpty { refusal = TokenFault.environmentUnavailable.name }
         case .deferred: break
         }
     }

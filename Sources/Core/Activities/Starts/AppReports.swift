@@ -32,7 +32,7 @@ final class AppReports {
     func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }
         let (plan, isCertain) = (records[token.name], input.instance != nil || instance == 1)
-        if input.instance != nil, instance > 1 { token.forestallsStart = true }
+        if input.instance != nil, instance > 1 { token.markForestallingStart() }
         guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
         let state = plan.ledger.status(at: place).state
         records.scheduleRenewal(at: place, in: plan)
@@ -95,7 +95,7 @@ final class AppReports {
 
     private func recall(_ place: Int, in plan: StartPlan) {
         for token in registry.table.tokens(of: plan.ledger.device(at: place)) {
-            for request in sender.recall(from: token.destination, in: plan) { request.sending.foundRunning = true }
+            for request in sender.recall(from: token.destination, in: plan) { request.sending.noteFoundRunning() }
         }
     }
 

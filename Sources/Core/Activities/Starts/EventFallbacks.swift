@@ -30,8 +30,6 @@ final class EventFallbacks {
     /// A pass pauses while the lanes have this many of its notifications.
     private static let windowMax: Int = 4_096
     private static let pauseMilliseconds: Int64 = 20
-    /// The low half of the budget tickets, which is that of no key and no start.
-    private static let ticketSlot: UInt64 = 0xffff_fff0
 
     /// By the boot clock.
     private var waiting: TimeLine<Pass> = TimeLine()
@@ -132,7 +130,7 @@ final class EventFallbacks {
             return checked.count
         }
         serial += 1
-        let ticket: UInt64 = serial << 32 | Self.ticketSlot
+        let ticket: UInt64 = ChunkKind.fallbacks.ticket(serial: serial)
         chunks[ticket] = (pass, found)
         scheduler.request(ticket: ticket, for: name, cost: found.count, isUrgent: false)
         return checked.count

@@ -18,16 +18,16 @@ final class FallbackEvent {
 
     func open() {
         openCount += 1
-        sending.inLanes += 1
-        if request == nil { sending.tally.offered += 1 }
+        sending.enterLanes(1)
+        if request == nil { sending.addDestinations(1) }
     }
 
     /// Counts a notification's result; nil takes the notification out of the counts.
     func close(as outcome: LaneReport.Outcome?) {
         openCount -= 1
-        sending.inLanes -= min(1, sending.inLanes)
-        if outcome == .accepted { sending.tally.fallbacks += 1 }
+        sending.leaveLane()
+        if outcome == .accepted { sending.countFallback() }
         guard request == nil else { return }
-        if let outcome { sending.count(outcome) } else { sending.tally.offered -= min(1, sending.tally.offered) }
+        if let outcome { sending.count(outcome) } else { sending.removeDestination() }
     }
 }

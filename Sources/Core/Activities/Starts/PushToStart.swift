@@ -95,8 +95,11 @@ final class PushToStart {
 
     /// Sends the starts or fallback notifications that the budget has released.
     func release(_ ticket: UInt64) {
-        reconciler.release(ticket)
-        eventFallbacks.release(ticket)
+        switch ChunkKind(ticket: ticket) {
+        case .starts: reconciler.release(ticket)
+        case .fallbacks: eventFallbacks.release(ticket)
+        case nil: break
+        }
     }
 
     // MARK: Events
@@ -166,8 +169,7 @@ final class PushToStart {
         guard let start = records[name]?.anchor, start.storage == .newestRecord else { return }
         guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
         guard !start.outcome.isFinal, start.sending.isDue(now: context.now), name.beside == nil else { return }
-        var none = RecentEvents()
-        buffer.write(name.shard, start.sending.record.moveIntoRow(.beside, key: name.stem.bytes, recent: &none))
+        buffer.write(name.shard, name.moveIntoBesideRow(start.sending))
         start.storage = .besideRecord
     }
 

@@ -35,7 +35,7 @@ struct StartComposer {
     private let channel: [UInt8]?
     private let languages: [[UInt8]]
     private let stamp: Int64
-    private let nowSeconds: Int64
+    private let now: Moment
     private let storedSeconds: Int64
 
     /// `update` is the event whose state the start carries; nil for its own.
@@ -47,15 +47,8 @@ struct StartComposer {
         let isBehind = name.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
-        stamp = Self.timestamp(for: name, now: now)
-        nowSeconds = now.wallSeconds
-    }
-
-    /// The timestamp stays below every one that a later event can get. So a start uses none up, however long its
-    /// audience takes, and phones accept the update that follows.
-    static func timestamp(for name: Name, now: Moment) -> Int64 {
-        let lowestFree = name.beside?.unusedStamp ?? name.newest?.unusedStamp ?? name.lastStamp + 1
-        return max(now.wallSeconds, lowestFree) - 1
+        stamp = name.startTimestamp(now: now)
+        self.now = now
     }
 
     /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
@@ -77,19 +70,14 @@ struct StartComposer {
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
         if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
             let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
-            item.expirationSeconds = min(latest, nowSeconds + Int64(seconds))
+            item.expirationSeconds = min(latest, now.wallSeconds + Int64(seconds))
         }
         // The published alert must not ring again, even if APNs then refuses the start.
         item.quiet = built == nil && variant.isQuiet
         item.collapseID = SipHash.hash(
             request.name.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born
-        request.name.lastStamp = max(request.name.lastStamp, stamp)
-        for case let event? in [request.name.beside, request.name.newest] where event.record.stampSeconds <= stamp {
-            if !event.isStart, event.born > state || !event.isReleased || merged == nil && event === update {
-                event.isTooOld = true
-            }
-        }
+        request.name.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
         if variant.subscription == .token { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)

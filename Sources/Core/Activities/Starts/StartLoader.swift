@@ -58,7 +58,7 @@ final class StartLoader {
 
     /// Takes over a start that is stored only as one of the name's records, as in 0.2.
     func loadFromRecords(of name: Name) {
-        let beside = name.beside?.isPushToStart == true ? name.beside.take() : nil
+        let beside = name.beside?.isPushToStart == true ? name.takeLoadedBeside() : nil
         guard let sending = name.newest?.isPushToStart == true ? name.newest : beside else { return }
         var request: StartRequest?
         if sending.record.instance == name.instance, records[name]?.anchor == nil {
@@ -127,10 +127,8 @@ final class StartLoader {
     /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a
     /// broadcast that may have overtaken it.
     private func followStarts(of name: Name, sentUpTo time: Int64) {
-        let stamp: Int64 = time / 1000 - 1
-        name.lastStamp = max(name.lastStamp, stamp)
+        name.resumeStarts(sentUpTo: time)
         for case let event? in [name.beside, name.newest] where !event.isStart {
-            if event.record.stampSeconds <= stamp, name.recent.isPending(event.sequence) { event.isTooOld = true }
             if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(name) }
         }
     }
@@ -169,11 +167,10 @@ final class StartLoader {
         let (name, request) = (plan.name, StartRequest(sending, options: options, targets: targets, in: plan))
         if isAnchor { plan.anchor = request }
         request.loadedAt = context.now.wallMilliseconds
-        (request.outcome, sending.isSettled) = (outcome, outcome.isFinal)
-        sending.mayHaveArrived = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
-        if !outcome.isFinal, name.recent.isPending(sending.sequence) { name.unsettled.append(sending) }
-        name.lastSequence = max(name.lastSequence, sending.sequence)
-        name.lifetime.noteUse(stored: request.dueAt)
+        request.outcome = outcome
+        let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
+        name.restore(start: sending, outcome: outcome, mayHaveArrived: wasSent)
+        name.noteUse(stored: request.dueAt)
         reconciler.open(request)
         return request
     }

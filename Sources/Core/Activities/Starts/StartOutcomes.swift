@@ -25,7 +25,7 @@ final class StartOutcomes {
         if name.unsettled.contains(where: { $0 === sending }) {
             settler.conclude(sending, of: name, request.outcome)
         } else {
-            sending.isSettled = true
+            sending.settleAddedStart()
             settler.announce(request.outcome, of: sending, name)
         }
     }
@@ -39,7 +39,7 @@ final class StartOutcomes {
         // A late device was started after all. The status changes, but there is no second receipt.
         request.outcome = .apnsAccepted
         records.store(request)
-        guard request.name.recent.settle(request.sending.sequence, .apnsAccepted) else { return }
+        guard request.name.correctOutcome(of: request.sending.sequence, .apnsAccepted) else { return }
         buffer.touchSettlement(request.name)
         monitor.clearMiss(request.name, upTo: request.sending.sequence)
         if request.name.newest === request.sending { monitor.unmarkTokenless(request.name) }

@@ -70,7 +70,7 @@ final class StartQueue {
     /// Each chunk has a ticket of its own, which belongs to no key, so the key interval does not apply.
     func requestBudget(for chunk: Chunk) {
         serial += 1
-        let ticket = serial << 32 | UInt64(UInt32.max)
+        let ticket = ChunkKind.starts.ticket(serial: serial)
         chunks[ticket] = chunk
         chunk.request.wait = .budget(ticket: ticket)
         let isUrgent = chunk.request.sending.record.important && !chunk.request.hasTopics

@@ -64,7 +64,7 @@ final class StartRequest {
     func narrow(to recipients: [StartTargets.Recipient]) {
         (targets.recipients, walk) = (recipients, AudienceWalk())
         (options.user, options.device) = ([], [])
-        sending.record.fields.audience = options.packed
+        sending.narrowAudience(to: options)
     }
 
     /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
@@ -78,7 +78,7 @@ final class StartRequest {
         } else if status.state.hasFailed || status.state == .dismissed || status.state == .ended {
             finding = finding ?? .failed(reason: status.state.name)
         } else {
-            sending.foundRunning = true
+            sending.noteFoundRunning()
         }
     }
 }

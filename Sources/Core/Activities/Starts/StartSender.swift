@@ -62,7 +62,7 @@ final class StartSender {
             if policy != nil { variant.follow(plan.ledger.card(at: choice.place), for: choice.purpose) }
             groups.change(variant, from: []) { $0.append(choice) }
         }
-        name.offerCount += 1
+        name.numberOffer()
         var offers: [OwnerEffect] = []
         for (variant, group) in groups.all {
             let built = composer.start(variant)
@@ -96,7 +96,7 @@ final class StartSender {
         if name.newest?.isReleased == false {
             if name.beside?.isReleased == false { states.insert(name.beside, at: 0) }
             if let broadcast = name.followers.channels.first(where: { $0.instance == name.instance })?.underWay,
-                broadcast.record.stampSeconds >= StartComposer.timestamp(for: name, now: now)
+                broadcast.record.stampSeconds >= name.startTimestamp(now: now)
             {
                 states.insert(broadcast, at: 0)
             }
@@ -136,7 +136,7 @@ final class StartSender {
         let plan = request.plan
         plan.ticket = item.ticket
         busy.updateValue(plan, forKey: item.ticket)
-        if state != request.sending.born { plan.name.sending(born: state)?.wentToOthers = true }
+        if state != request.sending.born { plan.name.sending(born: state)?.noteSentToOthers() }
         for choice in group {
             if choice.purpose == .first {
                 records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
@@ -148,10 +148,10 @@ final class StartSender {
             plan.attempts.updateValue(attempt, forKey: choice.key)
             request.window.take()
         }
-        if !item.offer.counts { request.sending.wentToOthers = true }
+        if !item.offer.counts { request.sending.noteSentToOthers() }
         if item.offer.counts {
-            request.sending.tally.offered += UInt32(group.count)
-            request.sending.inLanes += UInt32(group.count)
+            request.sending.addDestinations(group.count)
+            request.sending.enterLanes(group.count)
         }
         outbox.counters.offered += UInt64(group.count)
         outbox.counters.startsSent += UInt64(group.count)
@@ -186,15 +186,15 @@ final class StartSender {
 
     private func tally(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
         let sending = attempt.request.sending
-        sending.inLanes -= 1
+        sending.leaveLane()
         if !report.isGivenBack {
             sending.count(report.outcome)
         } else if attempt.isObsolete {
-            sending.tally.gone += 1
+            sending.countRemoved()
         } else if let closure = attempt.request.closure {
             sending.count(closure == .expired ? .expired : .superseded)
         } else {
-            sending.tally.offered -= 1
+            sending.removeDestination()
         }
         guard case .failed(let status, let reason) = report.outcome, sending.tally.failed == 1 else { return }
         outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
@@ -213,6 +213,9 @@ final class StartSender {
             (status.state, needsFallback) = (.unknown, context.mutant == .fallbackAfterLostAnswer)
         case .failed(_, let reason), .gone(_, let reason, _):
             (status.state, status.reason, needsFallback) = (.refused, reason, !attempt.isObsolete)
+        case .environmentUnavailable:
+            (status.state, status.reason) = (.refused, TokenFault.environmentUnavailable.name)
+            needsFallback = !attempt.isObsolete
         case .expired, .superseded, .stale, .overloaded:
             if context.mutant == .startNotPutBack, report.outcome == .superseded { return }
             status.marks.subtract([.sent, .onChannel])

@@ -131,14 +131,14 @@ final class DeliveryMonitor {
         guard name.newest?.isExpired(now: now) != true else {
             context.now = now
             if let sequence = name.newest?.record.version.sequence { noteOutcome(name, sequence, .expired) }
-            name.unsentSinceMilliseconds = nil
+            name.clearUnsent()
             return false
         }
         // An event with `not_before_ms` is late only from that time on.
         guard let wanted = name.newest?.record.notBeforeMilliseconds else { return true }
         let due = now.bootMilliseconds - (now.wallMilliseconds - Moment.bounded(milliseconds: wanted))
         guard due > entry.milliseconds else { return true }
-        name.unsentSinceMilliseconds = due
+        name.postponeUnsent(to: due)
         unsent.append(TimeLine.Entry(name: name, milliseconds: due))
         return false
     }
@@ -202,7 +202,7 @@ final class DeliveryMonitor {
         case .deferred(let reason):
             let time = now.bootMilliseconds
             stragglers.change(name, from: Stragglers()) { $0.add(report.destination, reason: reason, now: time) }
-        case .accepted, .failed, .gone:
+        case .accepted, .failed, .gone, .environmentUnavailable:
             stragglers.change(name) { $0.since[report.destination] = nil }
             stragglers.removeValue(forKey: name, if: \.since.isEmpty)
         case .superseded, .expired, .unknown, .stale, .overloaded: break
@@ -224,7 +224,7 @@ final class DeliveryMonitor {
     // MARK: Future timestamps
 
     private func hasFutureStamp(_ name: Name, now: Moment) -> Bool {
-        name.isUsed && name.lastStamp > now.wallSeconds + Self.futureSeconds
+        name.isUsed && name.timestamps.last > now.wallSeconds + Self.futureSeconds
     }
 
     /// Records adopted names whose stamps are far in the future. The stamps stay in force, because devices may have
@@ -244,7 +244,7 @@ final class DeliveryMonitor {
     func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
         let found: Set<Name> = futureStamped.filter { hasFutureStamp($0, now: now) }
         guard let name = found.min() else { return nil }
-        return (found.count, name.key.name, name.lastStamp - now.wallSeconds)
+        return (found.count, name.key.name, name.timestamps.last - now.wallSeconds)
     }
 }
 

@@ -20,8 +20,6 @@ final class SignOutEnds {
         }
     }
 
-    /// `Offer.event` of these ends, which no published event has.
-    private static let event: UInt64 = .max
     private static let checkMilliseconds: Int64 = 1_000
 
     private var pending: LargeMap<Destination, End> = LargeMap()
@@ -59,7 +57,8 @@ final class SignOutEnds {
         let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
-            ticket: name.tickets.current, sequence: name.lastSequence, stampSeconds: name.lastStamp + 1, event: .end,
+            ticket: name.tickets.current, sequence: name.lastSequence,
+            stampSeconds: name.timestamps.preview(.next, clockSeconds: now.wallSeconds), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant
@@ -78,16 +77,13 @@ final class SignOutEnds {
         }
     }
 
-    /// Returns false if the report is about something else.
-    func settle(_ report: LaneReport) -> Bool {
-        guard report.offer.event == Self.event, report.destination.kind == .token else { return false }
+    func settle(_ report: LaneReport) {
         guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
             end.item.offer == report.offer
-        else { return true }
+        else { return }
         let isSuspended: Bool = report.outcome == .environmentUnavailable
         if isSuspended { end.notBefore = now.bootMilliseconds + SuspendedTokens.pauseMilliseconds }
         if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
-        return true
     }
 
     /// Gives up the end of a token that is about to be registered again.
@@ -107,8 +103,7 @@ final class SignOutEnds {
         guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend, shards.releases(name.shard) else {
             return
         }
-        name.offerCount += 1
-        end.item.offer = Offer(event: Self.event, number: name.offerCount)
+        end.item.offer = Offer(subject: .dismissal, number: name.numberOffer())
         end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)
         end.isInLane = true
         buffer.afterWrites(name.shard, .offer(end.item, [end.token.destination]))

@@ -49,11 +49,11 @@ final class SignOutEnforcer {
     }
 
     func stopIfSignedOut(_ token: TokenEntry) {
-        guard let signOut = tokens.signOut(of: token, token.row), token.name.isUsed,
+        guard let departure = tokens.departure(of: token, token.row), token.name.isUsed,
             tokens.active[token.destination] === token
         else { return }
         guard shards.serves(token.name.shard) else { return parked[token.name.shard, default: []].append(token) }
-        stop(token, ends: token.registeredAtMilliseconds <= signOut.endsUpTo)
+        stop(token, ends: departure == .withEnd)
     }
 
     func stop(_ token: TokenEntry, ends sendsEnd: Bool) {

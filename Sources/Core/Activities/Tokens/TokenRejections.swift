@@ -274,6 +274,7 @@ final class TokenRejections {
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
     func noteDeath(_ report: LaneReport, _ name: Name) {
+        if case .environmentUnavailable = report.outcome { return suspend(report.destination) }
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
         guard report.destination.kind != .channel else { return keys.reportLostChannel(report.destination, of: name) }
         let registeredAt =
@@ -281,11 +282,6 @@ final class TokenRejections {
             ? tokens.active[report.destination]?.registeredAtMilliseconds
             : registry.table.token(report.destination)?.registeredAtMilliseconds
         guard let registeredAt, isFromCurrentHost(report.destination) else { return }
-        guard report.outcome != .environmentUnavailable else {
-            // A device token stays in use, because only the next start or fallback can test it.
-            if let doubt = takeOut(report.destination, .environmentUnavailable) { wait(for: report.destination, doubt) }
-            return
-        }
         // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
         // the present clock may be the wrong one, and the time also decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
@@ -302,5 +298,11 @@ final class TokenRejections {
             refused(report.destination, .dead)
         }
         outbox.emit(.notice(.tokenGone(app: report.destination.app, status: status, reason: reason)))
+    }
+
+    /// A device token stays in use, because only the next start or fallback can test it.
+    private func suspend(_ token: Destination) {
+        guard isFromCurrentHost(token), let doubt = takeOut(token, .environmentUnavailable) else { return }
+        wait(for: token, doubt)
     }
 }

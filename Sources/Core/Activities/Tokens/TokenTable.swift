@@ -98,8 +98,7 @@ struct TokenTable {
         let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
         entry.setServed(false)
-        name.catchUp(entry, hasSettled: false)
-        name.followers.add(entry, to: row.instance)
+        name.add(entry, to: row.instance)
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
         if !row.device.isEmpty, !row.isReplaced {
@@ -141,15 +140,13 @@ struct TokenTable {
 
     /// Takes a name's followers from it and hides its tokens.
     mutating func letGo(of name: Name) {
-        name.hasLeft = true
         hiddenCount += name.followers.tokenCount
-        leaving += name.followers.tokensByInstance
-        name.followers = Followers()
+        leaving += name.leave()
     }
 
     /// Parts all tokens from their names, so that both can be freed with the table.
     func dissolve() {
-        for entry in entries.all { entry.key.token.name.followers = Followers() }
+        for entry in entries.all { entry.key.token.name.leave() }
     }
 
     /// Frees one turn's share of the hidden tokens.

@@ -87,15 +87,20 @@ final class UpdateTokens {
         return token
     }
 
-    /// The sign-out that has followed the token's registration, if any. A replaced card is ended in the same way.
-    func signOut(of token: TokenEntry, _ row: TokenRow) -> SignOut? {
-        if row.isReplaced { return SignOut(stopsUpTo: .max, endsUpTo: .max) }
-        let signOut = registry?.signOuts.covering(row.deviceName(app: token.destination.app))
-        return signOut.flatMap { row.registeredAtMilliseconds <= $0.stopsUpTo ? $0 : nil }
+    /// How a token leaves its activity.
+    enum Departure { case silent, withEnd }
+
+    /// Nil unless the token's card was replaced, or a sign-out has followed its registration.
+    func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
+        if row.isReplaced { return .withEnd }
+        guard let signOut = registry?.signOuts.covering(row.deviceName(app: token.destination.app)),
+            row.registeredAtMilliseconds <= signOut.stopsUpTo
+        else { return nil }
+        return row.registeredAtMilliseconds <= signOut.endsUpTo ? .withEnd : .silent
     }
 
     func noteIfSignedOut(_ token: TokenEntry, _ row: TokenRow) {
-        if signOut(of: token, row) != nil { signedOut.append(token) }
+        if departure(of: token, row) != nil { signedOut.append(token) }
     }
 
     func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
@@ -137,9 +142,7 @@ final class UpdateTokens {
         guard let entry = active.remove(destination) else { return nil }
         if context.mutant != .tokenStaysStored { buffer.write(entry.name, .token, tokenKey(destination), nil) }
         if entry.isBehind { buffer.write(entry.name, .behind, tokenKey(destination), nil) }
-        entry.name.dismiss(entry, now: now)
-        entry.name.followers.remove(entry)
-        entry.name.clearUnsentIfNobodyWaits()
+        entry.name.remove(entry, now: now)
         return entry.name
     }
 

@@ -38,7 +38,7 @@ extension RecordImporter {
         let sending = Sending(loaded: Record(event.fields), ticket: name.tickets.current)
         let request = StartRequest(
             sending, options: recipient, targets: StartTargets(audience), in: core.starts.records.plan(of: name))
-        (request.outcome, sending.isSettled) = (event.outcome, event.outcome.isFinal)
+        request.outcome = event.outcome
         install(request, replacing: known)
         return true
     }
@@ -51,8 +51,7 @@ extension RecordImporter {
         if isOwn, core.starts.records[name]?.anchor == nil, name.sending(born: event.version) == nil {
             return event.version
         }
-        name.lastSequence += 1
-        return name.lastSequence
+        return name.nextSequence()
     }
 
     private func install(_ request: StartRequest, replacing known: StartRequest?) {
@@ -63,16 +62,13 @@ extension RecordImporter {
         } else {
             plan.anchor = request
         }
-        if name.newest === known?.sending { name.newest = sending }
-        core.retention.idleEnds.watch(loaded: name, now: now)
-        if name.recent.settle(sending.sequence, request.outcome) {
-            if !request.outcome.isFinal { name.unsettled.append(sending) }
+        if name.restore(importedStart: sending, outcome: request.outcome, replacing: known?.sending) {
             core.buffer.touchRecord(name)
             core.buffer.touchSettlement(name)
         }
-        if !sending.isSettled { sending.dueAtMilliseconds = sending.record.notBeforeMilliseconds ?? .min }
+        core.retention.idleEnds.watch(loaded: name, now: now)
         request.loadedAt = now.wallMilliseconds
-        name.lifetime.noteUse(stored: request.dueAt)
+        name.noteUse(stored: request.dueAt)
         core.starts.records.store(request)
         core.starts.reconciler.open(request)
         if sending.isRetired { core.starts.reconciler.stop(request, as: .expired) }

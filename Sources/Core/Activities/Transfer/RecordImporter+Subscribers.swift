@@ -37,7 +37,7 @@ extension RecordImporter {
         } else if name.newest != nil {
             core.settler.welcome(entry)
         } else {
-            name.followers.setBehind(entry, true)
+            name.setBehind(entry, true)
             core.buffer.write(name, .behind, entry.stored.key, [1])
         }
         return true

@@ -40,7 +40,7 @@ struct RecordImporter {
     func findOrCreate(_ key: Key, usedAt time: Int64) throws(Fault) -> Name {
         let app: UInt16 = try index(ofApp: key.app)
         guard let name = core.keys.names[key] ?? core.keys.makeName(key, app: app) else { throw core.outbox.keyLimit }
-        name.lifetime.noteUse(stored: time)
+        name.noteUse(stored: time)
         if !name.lifetime.isWatched { core.retention.watchAge(name) }
         return name
     }
@@ -65,11 +65,8 @@ struct RecordImporter {
         guard try find(state.key)?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
         let name: Name = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
-        let lastStamp: Int64 = name.lastStamp
         core.retention.forgetStarts(name, before: state.newest.instance)
-        name.restore(Record(newest.fields), recent: recent)
-        name.lastStamp = max(name.lastStamp, lastStamp)
-        name.lastSequence = recent.items.reduce(name.lastSequence) { max($0, $1.sequence) }
+        name.restore(imported: Record(newest.fields), recent: recent)
         core.starts.noteCreator(name, state.newest.producer)
         core.buffer.touchRecord(name)
         if events.count > 1 {

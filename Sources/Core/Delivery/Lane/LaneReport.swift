@@ -21,10 +21,8 @@ public struct LaneReport: Sendable, Hashable {
         case overloaded
         /// The item could not be sent yet and will be tried again; `reason` says why. This outcome is not final.
         case deferred(reason: String)
-
         /// The app's other environment cannot be used now. The lane does not retry, so that no event waits for it.
-        package static let environmentUnavailable: Outcome = .gone(
-            status: 0, reason: "environment-unavailable", sinceMilliseconds: nil)
+        case environmentUnavailable
     }
 
     /// The lane's destination.

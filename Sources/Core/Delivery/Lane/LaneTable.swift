@@ -526,7 +526,7 @@ public final class LaneTable {
         case .expired: counters.expired += 1
         case .stale: counters.stale += 1
         case .overloaded: counters.overloaded += 1
-        case .accepted, .failed, .gone, .unknown, .deferred: break
+        case .accepted, .failed, .gone, .environmentUnavailable, .unknown, .deferred: break
         }
         effects.append(.report(report))
     }

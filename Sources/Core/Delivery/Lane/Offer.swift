@@ -1,14 +1,25 @@
 /// What the core needs to recognise an offer in the lane's reports on it. Lanes only repeat it.
 public struct Offer: Sendable, Hashable {
+    /// What is offered.
+    public enum Subject: Sendable {
+        /// A published event, or a start or notification that stands for it.
+        case event
+        /// The end that removes one card after a sign-out or a renewal. It belongs to no event.
+        case dismissal
+    }
+
     /// Identifies the event within its name. Unlike the version, it stays when the event gets a fresh stamp.
     public var event: UInt64
     /// Numbers the offers of a name, so that a late report is not taken for one on the latest offer.
     public var number: UInt64
     /// Whether the outcome counts for the event's receipt.
     public var counts: Bool
+    /// Decides which part of the owner gets the report.
+    public var subject: Subject
 
     /// Makes an offer; the defaults belong to no event.
-    public init(event: UInt64 = 0, number: UInt64 = 0, counts: Bool = false) {
+    public init(subject: Subject = .event, event: UInt64 = 0, number: UInt64 = 0, counts: Bool = false) {
+        self.subject = subject
         self.event = event
         self.number = number
         self.counts = counts

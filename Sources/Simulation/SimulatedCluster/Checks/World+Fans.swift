@@ -98,5 +98,5 @@ extension World {
 }
 
 extension PushItem {
-    var isSignOutEnd: Bool { event == .end && offer.event == .max }
+    var isSignOutEnd: Bool { offer.subject == .dismissal }
 }
