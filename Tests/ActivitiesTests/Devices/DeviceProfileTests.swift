@@ -35,7 +35,7 @@ import Wire
 
     @Test mutating func anUpdateChangesOnlyItsFieldsAndARepeatWritesNothing() {
         var first = DeviceUpdate("u/d", token: "s", topics: ["b", "a", "b"])
-        (first.osVersion, first.language) = (Array("18.2".utf8), Array("de".utf8))
+        (first.traits.osVersion, first.traits.language) = (Array("18.2".utf8), Array("de".utf8))
         #expect(send(.updating([first])).replies == [.devices(.updated(accepted: 1, created: 1, refused: []))])
         owner.wait(milliseconds: 60_000)
         #expect(send(.updating([first])).writes.isEmpty)
@@ -44,7 +44,7 @@ import Wire
         #expect(send(.updating([second])).writes.count == 1)
         #expect(topics("u/d") == ["b", "c"])
         let candidate = table.candidate(first.name, attributesType: CoreDriver.type)
-        #expect(candidate?.osMajor == 18 && candidate?.language == first.language)
+        #expect(candidate?.osMajor == 18 && candidate?.language == first.traits.language)
         #expect(candidate?.token?.destination == CoreDriver.startToken("s"))
     }
 

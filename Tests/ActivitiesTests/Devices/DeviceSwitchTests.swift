@@ -10,7 +10,9 @@ import Wire
 
     @Test(arguments: values, values) func bothReadersFindTheSwitches(enabled: Bool?, frequent: Bool?) {
         for count in [0, 1, 300] {
-            var profile = DeviceProfile(language: [100, 101], activitiesEnabled: enabled, frequentUpdates: frequent)
+            var profile = DeviceProfile()
+            profile.traits.language = [100, 101]
+            (profile.traits.activitiesEnabled, profile.traits.frequentUpdates) = (enabled, frequent)
             profile.topics = (0..<count).map { Array("topic.\($0)".utf8) }
             if count == 1 { (profile.cards, profile.cardsReportedAt) = ([ReportedCard(activity: [97])], 5) }
             let row = profile.row(of: DeviceName(app: 0, user: [117], device: [100]), app: "shop")

@@ -14,7 +14,7 @@ import Wire
 
     @Test mutating func overlappingTopicsReachEachDeviceOnceInItsLanguage() throws {
         var german = Stadium.fan("b", topics: ["red", "blue"])
-        german.language = Array("de-AT".utf8)
+        german.traits.language = Array("de-AT".utf8)
         stadium.add([Stadium.fan("a"), german, Stadium.fan("c", topics: ["green"]), Stadium.fan("d", token: false)])
         var start = Stadium.start(topics: ["red", "blue"])
         start.targets?.alerts = [.init(language: Array("de".utf8), json: Array(#"{"title":"Los","body":"b"}"#.utf8))]
@@ -31,7 +31,7 @@ import Wire
 
     @Test mutating func aFollowerWithActivitiesOffDoesNotMakeARepeatedStartNew() {
         var off = Stadium.fan("off")
-        off.activitiesEnabled = false
+        off.traits.activitiesEnabled = false
         stadium.add([Stadium.fan("a"), off])
         stadium.publish(Stadium.start())
         stadium.run()

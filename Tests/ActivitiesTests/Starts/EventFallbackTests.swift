@@ -54,7 +54,7 @@ import Wire
         stadium.reportToken(of: "dismissed", end: .dismissed)
         for user in ["ended", "off"] { stadium.reportToken(of: user, end: .ended) }
         var off: DeviceUpdate = fan("off")
-        off.activitiesEnabled = false
+        off.traits.activitiesEnabled = false
         var listed: DeviceUpdate = fan("listed")
         listed.cards = [ReportedCard(activity: Array("order".utf8))]
         stadium.add([off, listed, Stadium.fan("left", topics: [], token: false)])

@@ -51,7 +51,7 @@ import Wire
         var stadium = flight()
         for user in ["ann", "bob"] {
             var update = DeviceUpdate(name: Stadium.fan(user).name)
-            if cause == "off" { update.activitiesEnabled = false }
+            if cause == "off" { update.traits.activitiesEnabled = false }
             if cause == "unfollow" { update.topics = [] }
             stadium.add([update])
             if cause == "dismissal" { stadium.report(user, 1, end: .dismissed, hasToken: user == "ann") }
@@ -144,12 +144,12 @@ import Wire
 
     @Test func aDeviceWithLiveActivitiesOffIsStartedWhenItTurnsThemOn() {
         var (stadium, ann) = (Stadium(), Stadium.fan("ann"))
-        ann.activitiesEnabled = false
+        ann.traits.activitiesEnabled = false
         stadium.add([ann])
         stadium.deliver(Stadium.start())
         stadium.run(after: Stadium.hour)
         #expect(stadium.started.isEmpty)
-        ann.activitiesEnabled = true
+        ann.traits.activitiesEnabled = true
         stadium.add([ann])
         stadium.run()
         #expect(stadium.started == ["ann"])
@@ -157,7 +157,7 @@ import Wire
 
     @Test func frequentUpdatesOffLeavesAQuarterOfTheAllowance() {
         var (admission, bob) = (AdmissionSettings(), Stadium.fan("bob"))
-        (admission.priority10PerHour, bob.frequentUpdates) = (4, false)
+        (admission.priority10PerHour, bob.traits.frequentUpdates) = (4, false)
         var stadium = Stadium(driver: CoreDriver(admission: admission))
         stadium.add([Stadium.fan("ann"), bob])
         for user in ["ann", "bob"] { stadium.reportToken(of: user) }

@@ -28,7 +28,7 @@ struct Stadium {
     static func fan(_ user: String, os: String = "18.2", topics: [String] = ["red"], token: Bool = true) -> DeviceUpdate
     {
         var fan = DeviceUpdate(name: DeviceName(app: 0, user: Array(user.utf8), device: Array("iphone".utf8)))
-        (fan.osVersion, fan.topics) = (Array(os.utf8), topics.map { Array($0.utf8) })
+        (fan.traits.osVersion, fan.topics) = (Array(os.utf8), topics.map { Array($0.utf8) })
         if token { fan.tokens = [DeviceUpdate.Token(CoreDriver.startToken(user))] }
         return fan
     }

@@ -106,6 +106,20 @@ import Wire
         #expect(target.arrived.map(\.address).sorted() == (isStart ? ["aa", "bb"] : ["0b", "Q0g="]))
     }
 
+    @Test(arguments: DeviceTraits.fields) mutating func everyTraitIsStoredAndRestored(field: DeviceTraits.Field) throws
+    {
+        var fan = DeviceUpdate(name: Stadium.fan("cc").name)
+        switch field.kind {
+        case .text(_, let bytesMax): fan.traits[field] = .text([UInt8](repeating: 0x31, count: bytesMax))
+        case .flag: fan.traits[field] = .flag(false)
+        }
+        source.add([fan])
+        let lines = try export()
+        #expect(try target.restore(lines).refused == 0)
+        let page = try target.driver.core.registry.table.page(DeviceQuery(app: 0), epoch: 1) { $0 == fan.name }
+        #expect(page.devices.map(\.traits) == [fan.traits])
+    }
+
     @Test mutating func liveDataWins() throws {
         play()
         let lines = try export()

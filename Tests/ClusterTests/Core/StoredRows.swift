@@ -108,7 +108,9 @@ enum StoredRows {
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
         let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
         let unrung = UnrungRow(Record.decode(alert)!.record, wasServed: true, besideIn: 3)
-        let profile = DeviceProfile(osVersion: [49], language: [100], topics: [[1], [2, 3]], updatedAtMilliseconds: 4)
+        var traits = DeviceTraits()
+        (traits.osVersion, traits.language) = ([49], [100])
+        let profile = DeviceProfile(traits: traits, topics: [[1], [2, 3]], updatedAtMilliseconds: 4)
             .row(of: device, app: "cricket")
         let signOut = SignOut(stopsUpTo: 6, endsUpTo: 5).row(of: device, app: "cricket")
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [

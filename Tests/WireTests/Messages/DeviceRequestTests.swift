@@ -43,8 +43,8 @@ import Wire
 
     @Test(arguments: ["18", "18.2", "18.10", "\"18\"", "\"18.2.1\"", "\"\""]) func versions(json: String) throws {
         let line = try DeviceLine(Array(#"{"device":"d","language":null,"os_version":\#(json)}"#.utf8))
-        #expect(line.osVersion == json.utf8.filter { $0 != 0x22 })
-        #expect(line.language == nil && line.topics == nil)
+        #expect(line.traits.osVersion == json.utf8.filter { $0 != 0x22 })
+        #expect(line.traits.language == nil && line.topics == nil)
     }
 
     @Test(arguments: [

@@ -12,11 +12,8 @@ enum DeviceCommands {
         .text("user", "ID", "Your ID for the user."),
         .text("device", "ID", "Your ID for the device. Without --user, a device that has no user."),
     ]
-    private static let profile: [CommandOption] = [
-        .text("os-version", "VERSION", "The iOS version, such as 18.2."),
-        .text("language", "TAG", "The language, such as de or pt-BR."),
-        .word("activities-enabled", ["true", "false"], "Whether the user allows Live Activities."),
-        .word("frequent-updates", ["true", "false"], "Whether the user allows frequent updates."),
+    private static let profile: [CommandOption] = DeviceTraits.fields.map(\.option) + topicsAndTokens
+    private static let topicsAndTokens: [CommandOption] = [
         .text("topic", "NAME", "A topic to follow.").repeatable(),
         .text("remove-topic", "NAME", "A topic to stop following.").repeatable(),
         .flag("replace-topics", "Stop following all topics that --topic does not name."),
@@ -82,14 +79,13 @@ enum DeviceCommands {
         guard let name = invocation.text("device") else { throw Fault(.argumentMissing, "specify --device or --file") }
         let (topics, replaces) = (invocation.all("topic"), invocation.flag("replace-topics"))
         var device = DeviceRegistration(
-            user: invocation.text("user") ?? "", device: name, osVersion: invocation.text("os-version"),
-            language: invocation.text("language"), topics: replaces ? topics : nil, addTopics: replaces ? [] : topics,
+            user: invocation.text("user") ?? "", device: name, topics: replaces ? topics : nil,
+            addTopics: replaces ? [] : topics,
             removeTopics: invocation.all("remove-topic"), startToken: try token("start-token", invocation),
             attributesType: invocation.text("attributes-type") ?? "",
             ordinaryToken: try token("ordinary-token", invocation),
             environment: invocation.text("environment").flatMap(TokenEnvironment.init(word:)))
-        device.activitiesEnabled = invocation.text("activities-enabled").map { $0 == "true" }
-        device.frequentUpdates = invocation.text("frequent-updates").map { $0 == "true" }
+        for field in DeviceTraits.fields { device.traits[field] = field.value(in: invocation) }
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
             try await client.register(devices: [device], app: app)
         }
@@ -121,14 +117,17 @@ enum DeviceCommands {
             } while left > 0 && cursor != nil
             return pages
         }
-        var table = Table(["USER", "DEVICE", "IOS", "LANGUAGE", "TOPICS", "TOKENS"].map { Table.Column.text($0) })
+        let shown: [DeviceTraits.Field] = DeviceTraits.fields.filter { $0.help.column != nil }
+        let headings: [String] = shown.compactMap(\.help.column)
+        var table = Table((["USER", "DEVICE"] + headings + ["TOPICS", "TOKENS"]).map { Table.Column.text($0) })
         for device in pages.flatMap(\.devices) {
             let tokens = device.tokens.map { token -> String in
                 let notes: [String] = [token.environment?.rawValue ?? "", token.quarantine].filter { !$0.isEmpty }
                 return "\(token.kind) \(token.token)" + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
             }
             let lists: [String] = [device.topics, tokens].map { $0.joined(separator: ", ") }
-            let texts: [String] = [device.user, device.device, device.osVersion, device.language] + lists
+            let traits: [String] = shown.map { device.traits[$0]?.string ?? "" }
+            let texts: [String] = [device.user, device.device] + traits + lists
             table.append(texts.map { Table.Cell($0.isEmpty ? "-" : Printable.text($0)) })
         }
         let (total, next) = (pages.last?.total ?? 0, pages.last?.next)
@@ -174,5 +173,24 @@ enum DeviceCommands {
             ]),
             json: ["topic": .string(topic), "size": .count(size)])
         return .success
+    }
+}
+
+extension DeviceTraits.Field {
+    /// The field's option of `device add`.
+    fileprivate var option: CommandOption {
+        let spelling: String = name.description.split(separator: "_").joined(separator: "-")
+        switch kind {
+        case .text(let format, _): return .text(spelling, format.rawValue, help.option)
+        case .flag: return .word(spelling, ["true", "false"], help.option)
+        }
+    }
+
+    fileprivate func value(in invocation: Invocation) -> DeviceTraits.Value? {
+        guard let text = invocation.text(option.name) else { return nil }
+        switch kind {
+        case .text: return .text(Array(text.utf8))
+        case .flag: return .flag(text == "true")
+        }
     }
 }

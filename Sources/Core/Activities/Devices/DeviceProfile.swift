@@ -7,27 +7,18 @@ struct DeviceProfile: Hashable, Sendable {
     /// Set in the byte of the switches if a report of cards follows.
     private static let cardsBit: UInt8 = 0x10
 
-    var osVersion: [UInt8] = []
-    var language: [UInt8] = []
+    var traits: DeviceTraits = DeviceTraits()
     /// In byte order, without repeats.
     var topics: [[UInt8]] = []
     var updatedAtMilliseconds: Int64 = 0
-    /// The user's two switches in iOS Settings; nil until they are reported.
-    var activitiesEnabled: Bool?
-    var frequentUpdates: Bool?
     var cards: [ReportedCard] = []
     /// In milliseconds since 1970; 0 if the device has never reported its cards.
     var cardsReportedAt: Int64 = 0
     /// Fields that a later release has appended to the row. They are written back unchanged.
     var laterFields: [UInt8] = []
 
-    var osMajor: UInt8? { Self.major(of: osVersion[...]) }
-
     mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]]) {
-        osVersion = update.osVersion ?? osVersion
-        language = update.language ?? language
-        activitiesEnabled = update.activitiesEnabled ?? activitiesEnabled
-        frequentUpdates = update.frequentUpdates ?? frequentUpdates
+        traits.apply(update.traits)
         guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
         if update.topics != nil, !topics.isEmpty {
             let replaced: PrefixSet? = update.topicPrefixes.map(PrefixSet.init)
@@ -46,7 +37,8 @@ struct DeviceProfile: Hashable, Sendable {
 
     /// Whether the device has reported its cards, or switched Live Activities back on.
     func mayNeedStart(since old: DeviceProfile) -> Bool {
-        cardsReportedAt > old.cardsReportedAt || old.activitiesEnabled == false && activitiesEnabled == true
+        cardsReportedAt > old.cardsReportedAt
+            || old.traits.activitiesEnabled == false && traits.activitiesEnabled == true
     }
 
     func row(of name: DeviceName, app: String) -> RowContent {
@@ -85,18 +77,19 @@ struct DeviceProfile: Hashable, Sendable {
             activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2))
     }
 
+    /// A new trait goes just before `laterFields`, where older releases preserve it.
     private mutating func code(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
-        coder.bytes(&osVersion, limit: .max)
-        coder.bytes(&language, limit: .max)
+        Self.code(&traits.osVersion, &coder)
+        Self.code(&traits.language, &coder)
         coder.time(&updatedAtMilliseconds)
         coder.list(&topics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
         // The byte with the switches is left out if it is zero and nothing follows.
-        var switches: UInt8 = Self.bits(of: activitiesEnabled) | Self.bits(of: frequentUpdates) << 2
+        var switches: UInt8 = Self.bits(of: traits.activitiesEnabled) | Self.bits(of: traits.frequentUpdates) << 2
         if cardsReportedAt != 0 { switches |= Self.cardsBit }
         guard coder.isReading ? coder.remaining > 0 : switches != 0 || !laterFields.isEmpty else { return }
         coder.field(&switches)
-        (activitiesEnabled, frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))
+        (traits.activitiesEnabled, traits.frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))
         if switches & Self.cardsBit != 0 {
             coder.time(&cardsReportedAt)
             coder.list(&cards, limit: .max, smallest: 8, blank: ReportedCard()) { card, coder in
@@ -106,6 +99,13 @@ struct DeviceProfile: Hashable, Sendable {
             }
         }
         coder.rest(&laterFields)
+    }
+
+    /// An unknown text is stored as an empty one.
+    private static func code(_ text: inout [UInt8]?, _ coder: inout Coder) {
+        var bytes: [UInt8] = text.take() ?? []
+        coder.bytes(&bytes, limit: .max)
+        if !bytes.isEmpty { text = bytes }
     }
 
     /// Bit 1 says that a switch is known, and bit 0 that it is on.

@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Wire
 
 /// Lists devices in pages. A cursor holds a slot and the owner's epoch, because slots differ between nodes.
 extension DeviceTable {
@@ -24,7 +25,7 @@ extension DeviceTable {
             guard let name = name(at: slot), isVisible(name) else { continue }
             let device = summary(of: name, at: slot)
             page.devices.append(device)
-            byteCount += name.user.count + name.device.count + device.osVersion.count + device.language.count
+            byteCount += name.user.count + name.device.count + device.traits.textByteCount
             for topic in device.topics { byteCount += topic.count + 3 }
             for token in device.tokens { byteCount += token.attributesType.count + 100 }
         }
@@ -48,8 +49,6 @@ extension DeviceTable {
                 destination: $0.destination, attributesType: $0.attributesType,
                 registeredAtMilliseconds: $0.registeredAtMilliseconds, fault: $0.fault)
         }
-        return DeviceSummary(
-            name: name, osVersion: profile.osVersion, language: profile.language, topics: profile.topics,
-            tokens: tokens, activitiesEnabled: profile.activitiesEnabled, frequentUpdates: profile.frequentUpdates)
+        return DeviceSummary(name: name, traits: profile.traits, topics: profile.topics, tokens: tokens)
     }
 }

@@ -238,7 +238,7 @@ final class DeviceTable {
             noteChange(of: device)
         }
         countIfTokenless(device, -1)
-        noteFrequency(isOff: new.frequentUpdates == false, key, app: app)
+        noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
         if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
         entries[device].profile = row.hasValue ? row.bytes : []

@@ -1,5 +1,6 @@
 import Codes
 import Delivery
+import Wire
 
 /// The rules of an update that need no other device.
 extension DeviceUpdate {
@@ -12,8 +13,9 @@ extension DeviceUpdate {
         guard Int(name.app) < appCount else { throw Fault(.badField, "the app is not configured", at: "app") }
         try Self.check(name.user, 0...DeviceName.bytesMax, "user")
         try Self.check(name.device, 1...DeviceName.bytesMax, "device")
-        try Self.check(osVersion ?? [], 0...Self.labelBytesMax, "os_version")
-        try Self.check(language ?? [], 0...Self.labelBytesMax, "language")
+        if let (field, bytes) = traits.oversizedText {
+            try Self.check(bytes, 0...DeviceTraits.storedBytesMax, field.name.description)
+        }
         for topic in topics ?? [] { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
         for topic in addedTopics { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
         guard tokens.count <= DeviceTable.tokensPerDeviceMax else {

@@ -1,5 +1,6 @@
 package import Codes
 package import Delivery
+package import Wire
 
 /// The response to a `DeviceInput`.
 package enum DeviceAnswer: Hashable, Sendable {
@@ -38,11 +39,8 @@ package struct DeviceSummary: Hashable, Sendable {
     }
 
     package var name: DeviceName
-    package var osVersion: [UInt8]
-    package var language: [UInt8]
+    package var traits: DeviceTraits
     /// In byte order.
     package var topics: [[UInt8]]
     package var tokens: [Token]
-    package var activitiesEnabled: Bool?
-    package var frequentUpdates: Bool?
 }

@@ -49,14 +49,9 @@ package struct DeviceUpdate: Hashable, Sendable {
 
     package static let topicsMax: Int = 1_000
     package static let topicBytesMax: Int = 128
-    /// Longest OS version or language in bytes.
-    package static let labelBytesMax: Int = 64
 
     package var name: DeviceName
-    package var osVersion: [UInt8]?
-    package var language: [UInt8]?
-    package var activitiesEnabled: Bool?
-    package var frequentUpdates: Bool?
+    package var traits: DeviceTraits = DeviceTraits()
     package var cards: [ReportedCard]?
     /// If set, `topics` replaces only the topics that begin with one of these.
     package var topicPrefixes: [[UInt8]]?

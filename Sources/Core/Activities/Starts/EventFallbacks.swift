@@ -154,7 +154,7 @@ final class EventFallbacks {
         let profile: DeviceProfile? = registry.table.profileWithoutTopics(of: device)
         // The app may have started the activity itself. Turning Live Activities off removes every card.
         let hadCard: Bool = wasStarted || hasReportedCard(device, profile, in: pass.plan)
-        guard !hadCard || profile?.activitiesEnabled == false,
+        guard !hadCard || profile?.traits.activitiesEnabled == false,
             !status.marks.contains(.ofTopic) || follows(device, pass.topics)
         else { return nil }
         return token

@@ -132,8 +132,7 @@ extension RecordImporter {
                 fault: try fault(named: entry.quarantine))
         }
         var update = DeviceUpdate(name: name)
-        (update.osVersion, update.language, update.addedTopics) = (device.osVersion, device.language, device.topics)
-        (update.activitiesEnabled, update.frequentUpdates) = (device.activitiesEnabled, device.frequentUpdates)
+        (update.traits, update.addedTopics) = (device.traits, device.topics)
         update.tokens = tokens.map { DeviceUpdate.Token($0.destination, attributesType: $0.attributesType) }
         try update.validate(appCount: core.context.settings.apps.count)
         for (index, token) in tokens.enumerated() where tokens[..<index].contains(where: token.collides) {

@@ -27,8 +27,7 @@ extension TransferRecord {
         var record = Device()
         (record.app, record.user, record.device) = (apps[Int(name.app)], name.user, name.device)
         if let profile = table.profile(at: slot) {
-            (record.osVersion, record.language) = (profile.osVersion, profile.language)
-            (record.activitiesEnabled, record.frequentUpdates) = (profile.activitiesEnabled, profile.frequentUpdates)
+            record.traits = profile.traits
             (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds)
         }
         record.tokens = table.tokens(at: slot).map { token in

@@ -88,8 +88,7 @@ final class DeviceCall {
             let line = try DeviceLine(bytes)
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
-            (update.osVersion, update.language, update.topics) = (line.osVersion, line.language, line.topics)
-            (update.activitiesEnabled, update.frequentUpdates) = (line.activitiesEnabled, line.frequentUpdates)
+            (update.traits, update.topics) = (line.traits, line.topics)
             (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
             update.environment = Destination.Environment(line.environment)
@@ -130,7 +129,6 @@ final class DeviceCall {
     }
 
     private func entry(_ device: DeviceSummary) -> JSONValue {
-        func flag(_ value: Bool?) -> JSONValue { value.map(JSONValue.bool) ?? JSONValue.null }
         func text(_ bytes: [UInt8]) -> JSONValue { .string(String(decoding: bytes, as: UTF8.self)) }
         let tokens: [JSONValue] = device.tokens.map { token in
             [
@@ -142,11 +140,11 @@ final class DeviceCall {
                 "environment": .string(TokenEnvironment(token.destination.environment)?.rawValue ?? ""),
             ]
         }
-        return [
-            "user": text(device.name.user), "device": text(device.name.device), "os_version": text(device.osVersion),
-            "language": text(device.language), "topics": .array(device.topics.filter(rights.covers).map(text)),
-            "tokens": .array(tokens),
-            "activities_enabled": flag(device.activitiesEnabled), "frequent_updates": flag(device.frequentUpdates),
+        let name: [JSONValue.Member] = [
+            .init("user", text(device.name.user)), .init("device", text(device.name.device)),
         ]
+        let topics: [JSONValue] = device.topics.filter(rights.covers).map(text)
+        let lists: [JSONValue.Member] = [.init("topics", .array(topics)), .init("tokens", .array(tokens))]
+        return .object(name + device.traits.listed(around: lists))
     }
 }

@@ -1,3 +1,5 @@
+import Wire
+
 /// The routes for devices and topics.
 extension Route {
     private static let base: String = "/v1/apps/{app}"
@@ -18,12 +20,19 @@ extension Route {
         .integer("instance", 1...Int64(UInt32.max), "The instance number. Default: 1."), generation,
     ]
 
-    private static let profile: [Member] = [
-        user, .text("device", 128, device.meaning, required: true),
-        .text("os_version", 32, "The iOS version, such as 18.2. An empty string clears it."),
-        .text("language", 64, "A language tag, such as de or pt-BR. An empty string clears it."),
-        .flag("activities_enabled", "Whether the user allows Live Activities."),
-        .flag("frequent_updates", "Whether the user allows frequent updates."),
+    private static let identity: [Member] = [user, .text("device", 128, device.meaning, required: true)]
+
+    private static let traits: [Member] = DeviceTraits.fields.map { field -> Member in
+        switch field.kind {
+        case .text(_, let bytesMax):
+            .text(field.name.description, bytesMax, "\(field.help.meaning) An empty string clears it.")
+        case .flag: .flag(field.name.description, field.help.meaning)
+        }
+    }
+
+    private static let profile: [Member] = identity + traits + listsAndTokens
+
+    private static let listsAndTokens: [Member] = [
         Member(name: "cards", kind: .array(.object(cardEntry)), meaning: "The cards of the last 24 hours, up to 64."),
         Member(name: "topic_prefixes", kind: .array(.text(128)), meaning: "Limits which topics `topics` replaces."),
         Member(name: "topics", kind: .array(.text(128)), meaning: "Replaces the topics that the device follows."),

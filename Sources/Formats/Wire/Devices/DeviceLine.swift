@@ -8,18 +8,16 @@ package struct DeviceLine: Hashable, Sendable {
         package var attributesType: [UInt8] = []
     }
 
-    private static let names: [String] = [
-        "user", "device", "os_version", "language", "topics", "add_topics", "remove_topics", "start_token",
-        "attributes_type", "ordinary_token", "tokens", "activities_enabled", "frequent_updates",
-        "cards", "topic_prefixes", "environment",
+    private static let names: [String] =
+        ["user", "device"] + DeviceTraits.fields.map(\.name.description) + otherNames
+    private static let otherNames: [String] = [
+        "topics", "add_topics", "remove_topics", "start_token", "attributes_type", "ordinary_token", "tokens", "cards",
+        "topic_prefixes", "environment",
     ]
 
     package private(set) var user: [UInt8] = []
     package private(set) var device: [UInt8] = []
-    package private(set) var osVersion: [UInt8]?
-    package private(set) var language: [UInt8]?
-    package private(set) var activitiesEnabled: Bool?
-    package private(set) var frequentUpdates: Bool?
+    package private(set) var traits: DeviceTraits = DeviceTraits()
     package private(set) var cards: [ReportedCard]?
     package private(set) var topicPrefixes: [[UInt8]]?
     package private(set) var topics: [[UInt8]]?
@@ -34,10 +32,7 @@ package struct DeviceLine: Hashable, Sendable {
             switch field {
             case "user": user = try field.subject()
             case "device": device = try field.subject()
-            case "os_version": osVersion = try Self.version(field)
-            case "language": language = try Self.languageTag(field)
-            case "activities_enabled": activitiesEnabled = try field.flag()
-            case "frequent_updates": frequentUpdates = try field.flag()
+            case _ where try traits.read(field): break
             case "cards": cards = try ReportedCard.list(field)
             case "topic_prefixes": topicPrefixes = try field.list(Self.topicPrefix)
             case "topics": topics = try field.list(Self.topic)
@@ -62,24 +57,6 @@ package struct DeviceLine: Hashable, Sendable {
 
     private static func topicPrefix(_ field: LineField) throws(WireFault) -> [UInt8] {
         try field.text(0...DeviceRequest.topicBytesMax)
-    }
-
-    private static func version(_ field: LineField) throws(WireFault) -> [UInt8] {
-        let text = try field.text(0...32, allowsDecimal: true)
-        let major = text.firstIndex(of: 0x2E) ?? text.count
-        guard text.isEmpty || (1...2).contains(major), text.allSatisfy({ $0 == 0x2E || (0x30...0x39).contains($0) })
-        else { throw field.fault("is '\(String(decoding: text, as: UTF8.self))', but must be like 18, 18.2 or 18.2.1") }
-        return text
-    }
-
-    private static func languageTag(_ field: LineField) throws(WireFault) -> [UInt8] {
-        var text = try field.text(0...64)
-        // Locale identifiers can end in options, as in en_US@rg=dezzzz.
-        if let options = text.firstIndex(of: UInt8(ascii: "@")) { text.removeSubrange(options...) }
-        for byte in text where !(0x61...0x7A).contains(byte | 0x20) && !"-_0123456789".utf8.contains(byte) {
-            throw field.fault("must be a language tag such as de or pt-BR")
-        }
-        return text
     }
 
     private static func token(_ element: LineField) throws(WireFault) -> Token {

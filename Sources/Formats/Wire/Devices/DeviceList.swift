@@ -24,18 +24,11 @@ public struct DeviceList: Hashable, Sendable {
         public let user: String
         /// Your ID for the device.
         public let device: String
-        /// The iOS version.
-        public let osVersion: String
-        /// The language tag.
-        public let language: String
+        package let traits: DeviceTraits
         /// The topics that the device follows and the caller may see.
         public let topics: [String]
         /// The device's tokens, abbreviated.
         public let tokens: [Token]
-        /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
-        public let activitiesEnabled: Bool?
-        /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
-        public let frequentUpdates: Bool?
     }
 
     /// The devices of this page.
@@ -57,10 +50,8 @@ public struct DeviceList: Hashable, Sendable {
                     environment: TokenEnvironment(word: $0.word("environment")))
             }
             return Entry(
-                user: entry.word("user"), device: entry.word("device"), osVersion: entry.word("os_version"),
-                language: entry.word("language"), topics: (entry["topics"]?.array ?? []).compactMap(\.string),
-                tokens: tokens, activitiesEnabled: entry["activities_enabled"]?.bool,
-                frequentUpdates: entry["frequent_updates"]?.bool)
+                user: entry.word("user"), device: entry.word("device"), traits: DeviceTraits(listed: entry),
+                topics: (entry["topics"]?.array ?? []).compactMap(\.string), tokens: tokens)
         }
     }
 }

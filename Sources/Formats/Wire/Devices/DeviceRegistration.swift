@@ -4,14 +4,7 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var user: String
     /// Your ID for the device, unique for its user.
     public var device: String
-    /// The iOS version, such as `18.2`.
-    public var osVersion: String?
-    /// A language tag, such as `de` or `pt-BR`.
-    public var language: String?
-    /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
-    public var activitiesEnabled: Bool?
-    /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
-    public var frequentUpdates: Bool?
+    package var traits: DeviceTraits = DeviceTraits()
     /// Replaces the topics that the device follows.
     public var topics: [String]?
     /// Topics to follow as well.
@@ -33,20 +26,18 @@ public struct DeviceRegistration: Hashable, Sendable {
         addTopics: [String] = [], removeTopics: [String] = [], startToken: PushToken? = nil,
         attributesType: String = "", ordinaryToken: PushToken? = nil, environment: TokenEnvironment? = nil
     ) {
-        (self.user, self.device, self.osVersion, self.language) = (user, device, osVersion, language)
+        (self.user, self.device) = (user, device)
         (self.topics, self.addTopics, self.removeTopics) = (topics, addTopics, removeTopics)
         (self.startToken, self.attributesType, self.ordinaryToken) = (startToken, attributesType, ordinaryToken)
         self.environment = environment
+        (self.osVersion, self.language) = (osVersion, language)
     }
 
     package var line: [UInt8] {
         var json = HeaderWriter(capacity: 384)
         json.text("user", user)
         json.text("device", device)
-        if let osVersion { json.string("os_version", osVersion) }
-        if let language { json.string("language", language) }
-        if let activitiesEnabled { json.json("activities_enabled", String(activitiesEnabled)) }
-        if let frequentUpdates { json.json("frequent_updates", String(frequentUpdates)) }
+        traits.write(to: &json)
         if let topics { json.strings("topics", topics, omitsEmpty: false) }
         json.strings("add_topics", addTopics)
         json.strings("remove_topics", removeTopics)

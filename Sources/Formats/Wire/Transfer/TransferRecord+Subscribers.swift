@@ -77,10 +77,7 @@ extension TransferRecord {
         package var app: String = ""
         package var user: [UInt8] = []
         package var device: [UInt8] = []
-        package var osVersion: [UInt8] = []
-        package var language: [UInt8] = []
-        package var activitiesEnabled: Bool?
-        package var frequentUpdates: Bool?
+        package var traits: DeviceTraits = DeviceTraits()
         package var topics: [[UInt8]] = []
         /// Nil if the device has only tokens.
         package var updatedAt: Int64?
@@ -92,10 +89,7 @@ extension TransferRecord {
             coder.text("app", &app, 1...Key.appBytesMax)
             coder.text("user", &user)
             coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
-            coder.text("os_version", &osVersion)
-            coder.text("language", &language)
-            coder.optionalFlag("activities_enabled", &activitiesEnabled)
-            coder.optionalFlag("frequent_updates", &frequentUpdates)
+            traits.code(&coder)
             coder.texts("topics", &topics, 1...DeviceRequest.topicBytesMax)
             coder.optional("updated_at_ms", &updatedAt, LineCoder.times)
             coder.objects("tokens", &tokens)

@@ -1,0 +1,102 @@
+/// What a device reports about itself. In an update, a nil field stays as it is and an empty text clears it.
+///
+/// Requests, listings, exports, OpenAPI and the command line all follow `Field`. To add a field, add a case there, fix
+/// what no longer compiles, and append it to the row in `DeviceProfile`. Older nodes refuse fields they do not know.
+package struct DeviceTraits: Hashable, Sendable {
+    package var osVersion: [UInt8]?
+    package var language: [UInt8]?
+    package var activitiesEnabled: Bool?
+    package var frequentUpdates: Bool?
+
+    package init() {}
+
+    /// The fields, in the order in which they are written.
+    package enum Field: CaseIterable, Sendable {
+        case osVersion, language, activitiesEnabled, frequentUpdates
+
+        package var name: StaticString {
+            switch self {
+            case .osVersion: "os_version"
+            case .language: "language"
+            case .activitiesEnabled: "activities_enabled"
+            case .frequentUpdates: "frequent_updates"
+            }
+        }
+
+        package var kind: Kind {
+            switch self {
+            case .osVersion: .text(.version, bytesMax: 32)
+            case .language: .text(.languageTag, bytesMax: 64)
+            case .activitiesEnabled, .frequentUpdates: .flag
+            }
+        }
+
+        package var help: Help {
+            switch self {
+            case .osVersion: Help("The iOS version, such as 18.2.", column: "IOS")
+            case .language:
+                Help(
+                    "A language tag, such as de or pt-BR.", option: "The language, such as de or pt-BR.",
+                    column: "LANGUAGE")
+            case .activitiesEnabled: Help("Whether the user allows Live Activities.")
+            case .frequentUpdates: Help("Whether the user allows frequent updates.")
+            }
+        }
+    }
+
+    /// Uses switches instead of key paths, because bulk registration calls it for every field of every device.
+    package subscript(field: Field) -> Value? {
+        get {
+            switch field {
+            case .osVersion: osVersion.map(Value.text)
+            case .language: language.map(Value.text)
+            case .activitiesEnabled: activitiesEnabled.map(Value.flag)
+            case .frequentUpdates: frequentUpdates.map(Value.flag)
+            }
+        }
+        set {
+            switch field {
+            case .osVersion: osVersion = newValue?.bytes
+            case .language: language = newValue?.bytes
+            case .activitiesEnabled: activitiesEnabled = newValue?.bool
+            case .frequentUpdates: frequentUpdates = newValue?.bool
+            }
+        }
+    }
+}
+
+// MARK: The Swift client's properties
+
+extension DeviceRegistration {
+    /// The iOS version, such as `18.2`.
+    public var osVersion: String? {
+        get { traits[.osVersion]?.string }
+        set { traits.osVersion = newValue.map { Array($0.utf8) } }
+    }
+    /// A language tag, such as `de` or `pt-BR`.
+    public var language: String? {
+        get { traits[.language]?.string }
+        set { traits.language = newValue.map { Array($0.utf8) } }
+    }
+    /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
+    public var activitiesEnabled: Bool? {
+        get { traits.activitiesEnabled }
+        set { traits.activitiesEnabled = newValue }
+    }
+    /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
+    public var frequentUpdates: Bool? {
+        get { traits.frequentUpdates }
+        set { traits.frequentUpdates = newValue }
+    }
+}
+
+extension DeviceList.Entry {
+    /// The iOS version.
+    public var osVersion: String { traits[.osVersion]?.string ?? "" }
+    /// The language tag.
+    public var language: String { traits[.language]?.string ?? "" }
+    /// Whether the user allows Live Activities: `ActivityAuthorizationInfo.areActivitiesEnabled`.
+    public var activitiesEnabled: Bool? { traits.activitiesEnabled }
+    /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
+    public var frequentUpdates: Bool? { traits.frequentUpdates }
+}
