@@ -1,5 +1,6 @@
 package import CoreTypes
 package import Delivery
+package import Primitives
 package import Wire
 
 /// What other modules may ask of the parts. Each member is documented in the part that it forwards to.

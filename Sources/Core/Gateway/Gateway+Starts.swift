@@ -4,6 +4,7 @@ import Codes
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Wire
 
 /// Checks whom a start may reach, and converts its audience for the owner.

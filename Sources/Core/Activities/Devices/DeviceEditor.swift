@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.

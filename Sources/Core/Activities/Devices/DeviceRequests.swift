@@ -1,6 +1,7 @@
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas

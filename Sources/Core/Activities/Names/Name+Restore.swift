@@ -1,5 +1,4 @@
 import CoreTypes
-import Delivery
 import LiveActivity
 import Wire
 

@@ -3,6 +3,7 @@ import Cluster
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Translates one request of an export or import into an input for the core, and the core's reply into its response.
