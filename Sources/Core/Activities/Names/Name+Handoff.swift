@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Primitives
 
 /// What a key can put back or pass on when its shard is handed off.
 extension Name {

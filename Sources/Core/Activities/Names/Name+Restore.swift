@@ -1,5 +1,6 @@
 import CoreTypes
 import LiveActivity
+import Primitives
 import Wire
 
 /// What a name's rows say after a restart or take-over. An unsettled record simply waits for its release again.

@@ -1,4 +1,5 @@
 import Delivery
+import Primitives
 
 /// How subscribers join and leave a key.
 extension Name {
