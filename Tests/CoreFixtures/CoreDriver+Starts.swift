@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 package import Delivery
 import LiveActivity
 package import Wire

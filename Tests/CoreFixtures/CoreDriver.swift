@@ -1,8 +1,9 @@
-package import Activities
+package import ActivityTypes
 import Codes
 package import CoreTypes
 package import Delivery
 package import LiveActivity
+package import Owner
 package import Primitives
 package import Wire
 
@@ -50,7 +51,7 @@ package struct CoreDriver {
         for row in disk.keys.sorted(by: { ($0.kind, $0.key.count) < ($1.kind, $1.key.count) }) {
             adoptions[Int(row.shard)].rows.append(RowContent(kind: row.kind, key: row.key, value: disk[row]))
         }
-        summary = core.adopt(adoptions, now: now)
+        summary = core.loader.adopt(adoptions, now: now)
         endTurn()
     }
 

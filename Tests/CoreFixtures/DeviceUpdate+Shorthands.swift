@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 import Delivery
 
 /// Shorthands for devices and topics.

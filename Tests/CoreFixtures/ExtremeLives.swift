@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 import Delivery
 import LiveActivity
 package import Wire

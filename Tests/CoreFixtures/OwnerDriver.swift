@@ -1,8 +1,9 @@
-package import Activities
+package import ActivityTypes
 import Codes
 package import CoreTypes
 package import Delivery
 import LiveActivity
+package import Owner
 package import Primitives
 package import Wire
 
@@ -44,7 +45,7 @@ package struct OwnerDriver {
                 shard: $0, epoch: epoch, copies: copies, rows: rows(of: $0), isReassertion: isReassertion,
                 isPartial: isPartial)
         }
-        summary = core.adopt(adoptions, now: now)
+        summary = core.loader.adopt(adoptions, now: now)
         return endTurn()
     }
 
@@ -55,7 +56,7 @@ package struct OwnerDriver {
     }
 
     @discardableResult package mutating func relinquish(_ shards: [UInt16]) -> [OwnerEffect] {
-        core.relinquish(shards)
+        core.handoff.relinquish(shards)
         for index in uncommitted.indices { uncommitted[index].writes.removeAll { shards.contains($0.shard) } }
         return endTurn()
     }

@@ -1,13 +1,16 @@
 import CoreTypes
+import Events
+import Keys
 import LiveActivity
 import Primitives
 import Replication
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 @testable import Gateway
+@testable import Owner
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.
 final class LoneNode {
@@ -181,14 +184,14 @@ final class LoneNode {
         let shard = core.owner.shard(of: key)
         let epoch = core.state.placement[shard].epoch
         let rows = core.shards?.rows(of: shard).map(\.content) ?? []
-        _ = core.owner.adopt([Adoption(shard: shard, epoch: epoch, rows: rows)], now: now)
+        _ = core.owner.loader.adopt([Adoption(shard: shard, epoch: epoch, rows: rows)], now: now)
         // Any input for the owner makes the core collect its effects.
         core.handle(.report([]), now: now)
         carryOut()
     }
 
     func newestEventID(of key: Key) -> String? {
-        core.owner.keys.names[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
+        core.owner.events.keys.names[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }

@@ -1,4 +1,3 @@
-import Activities
 import LiveActivity
 import Testing
 import Wire

@@ -64,7 +64,7 @@ import Testing
         for target in table.layers.keys.sorted() {
             #expect(table.dependencies[target] != nil, "\(target) was not found in Package.swift")
         }
-        #expect(table.dependencies["Node"]?.contains("Cluster") == true)
+        #expect(table.declares("Node", "Cluster"))
         #expect(table.dependencies["Codes"] == [])
         #expect(table.layers.count >= 18)
         #expect(Set(table.layers.filter { $0.value == 0 }.keys) == ImportTable.pureTargets)

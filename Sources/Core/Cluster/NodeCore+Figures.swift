@@ -1,10 +1,12 @@
-package import Activities
+package import ActivityTypes
 package import Consensus
 package import Coordination
 package import CoreTypes
 package import Membership
+import Owner
 package import Primitives
 package import Replication
+package import Transfer
 package import Wire
 
 /// Read-only views of the core, for operators and the shell.
@@ -88,16 +90,16 @@ extension NodeCore {
     package func entry(of shard: UInt16) -> ShardEntry { log.state.placement[shard] }
 
     /// The longest time for which the devices of a key owned here have lacked its newest state, in milliseconds.
-    package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.ageOfNewestUnsent(now: now) }
+    package func ageOfNewestUnsent(now: Moment) -> Int64 { owner.status.ageOfNewestUnsent(now: now) }
 
     /// The names owned here that have lacked their newest state for longer than this, by app.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
-        owner.lateStates(longerThan: milliseconds, now: now)
+        owner.inspector.lateStates(longerThan: milliseconds, now: now)
     }
 
     /// What is wrong with the cluster's channels, by app.
     package func channelTroubles(now: Moment) -> [ChannelTroubles] {
-        owner.channelTroubles(now: now)
+        owner.status.channelTroubles(now: now)
     }
 
     /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk

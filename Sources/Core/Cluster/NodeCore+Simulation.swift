@@ -1,10 +1,12 @@
-package import Activities
+package import ActivityTypes
 import Consensus
 import Coordination
 import CoreTypes
 package import Delivery
+import Owner
 package import Primitives
 import Replication
+import Transfer
 package import Wire
 
 /// Exposes internal state, so that the simulation can check a node without relying on its messages. Nothing else uses
@@ -74,7 +76,7 @@ extension NodeCore {
 
     /// The token that this node would use for a device.
     package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
-        owner.deviceToken(of: name, kind, attributesType: attributesType)
+        owner.inspector.deviceToken(of: name, kind, attributesType: attributesType)
     }
 }
 

@@ -1,8 +1,10 @@
-package import Activities
+package import ActivityTypes
 package import Codes
 import Coordination
 package import CoreTypes
-package import Delivery
+import Delivery
+package import Owner
+package import Primitives
 import Replication
 package import Wire
 

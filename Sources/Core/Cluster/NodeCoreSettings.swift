@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 package import Consensus
 package import Coordination
 package import CoreTypes

@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 package import Delivery
 package import Wire
 

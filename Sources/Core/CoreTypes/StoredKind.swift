@@ -18,9 +18,9 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case behind = 8
     /// A push-to-start or ordinary token of a device. Row key: `DeviceRows.tokenKey`.
     case deviceToken = 9
-    /// The start of an activity on a device. Row key: `DeviceRows.startKey`.
+    /// The start of an activity on a device. Row key: `DeviceStartRows.startKey`.
     case start = 10
-    /// When a device had its last starts. Row key: `DeviceRows.timesKey`.
+    /// When a device had its last starts. Row key: `DeviceStartRows.timesKey`.
     case startTimes = 11
     /// A start request or a page of start records. Row key: `StartRowKey`.
     case startPlan = 12

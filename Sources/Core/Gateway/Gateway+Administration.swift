@@ -3,6 +3,7 @@ import Codes
 import Coordination
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Routes placement requests to the coordinator, and reloads to the node that they name.

@@ -1,8 +1,9 @@
-import Activities
+import ActivityTypes
 import Cluster
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 extension Gateway {

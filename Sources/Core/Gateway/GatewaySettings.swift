@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 package import Codes
 package import CoreTypes
 package import LiveActivity

@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 package import Cluster
 package import Codes
 package import CoreTypes

@@ -1,4 +1,5 @@
-import Activities
+import ActivityTypes
+import Cards
 import CoreTypes
 import LiveActivity
 import Wire

@@ -1,11 +1,12 @@
 internal import APNs
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Codes
 internal import CoreTypes
 internal import Gateway
 internal import Loops
 internal import Messaging
+import Owner
 import Primitives
 internal import Wire
 

@@ -3,10 +3,13 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import Primitives
+import Rows
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
+@testable import Owner
 
 /// Partial updates, batches, limits and listings of devices.
 @Suite struct DeviceProfileTests {
@@ -133,8 +136,8 @@ import Wire
         send(.updating([DeviceUpdate("u/d", topics: ["a"])]))
         let reader = OwnerCore(settings: OwnerSettings(apps: []))
         reader.observe(registry: owner.rows(of: Shard.registry), isWhole: true)
-        reader.useApps(of: OwnerSettings(apps: ["shop"]), now: owner.now)
-        reader.adoptUnread(firstApp: 0, now: owner.now)
+        reader.loader.useApps(of: OwnerSettings(apps: ["shop"]), now: owner.now)
+        reader.loader.adoptUnread(firstApp: 0, now: owner.now)
         #expect(reader.registry.table.slots(following: Array("a".utf8), app: 0).count == 1)
     }
 

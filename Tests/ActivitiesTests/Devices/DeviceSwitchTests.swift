@@ -2,7 +2,8 @@ import CoreTypes
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
 
 /// The two authorization switches in a profile's row.
 @Suite struct DeviceSwitchTests {

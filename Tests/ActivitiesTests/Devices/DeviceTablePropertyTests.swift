@@ -4,7 +4,9 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
+@testable import Owner
 
 /// Compares the tables of the registry's owner and of a reader with a simple model, under random changes.
 @Suite struct DeviceTablePropertyTests {

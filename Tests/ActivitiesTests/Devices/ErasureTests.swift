@@ -2,10 +2,12 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Owner
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Transfer
 
 /// What an erasure removes from the rows, and what it leaves to others.
 @Suite final class ErasureTests {
@@ -69,7 +71,7 @@ import Wire
     @Test func theNextOwnerFinishesAnErasure() {
         start(Stadium.start())
         stadium.send(.devices(DeviceInput(origin: 1, .signOut(Stadium.fan("annabel").name, ends: false))))
-        stadium.driver.core.pause(stadium.driver.core.shard(of: CoreDriver.activity()))
+        stadium.driver.core.handoff.pause(stadium.driver.core.shard(of: CoreDriver.activity()))
         erase("annabel")
         #expect(rows(with: "annabel") != [])
         stadium.crash()

@@ -1,11 +1,14 @@
 import CoreFixtures
 import CoreTypes
+import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// Sign-outs and account switches reach update tokens on a node that does not own the registry.
 @Suite struct SignOutTests {
@@ -72,7 +75,7 @@ import Wire
 
     @Test mutating func aUserSignsOutEverywhereAndMaySignInAgain() {
         #expect(change(.signingOut("u1/", ends: false)).offers.isEmpty)
-        #expect(node.core.deviceTokenCount == 2 && storedTokens == 2)
+        #expect(node.core.status.deviceTokenCount == 2 && storedTokens == 2)
         node.send(.register(input("u1/phone", token: "new")))
         node.commitAll()
         node.adopt([node.shard(key)], epoch: 2)

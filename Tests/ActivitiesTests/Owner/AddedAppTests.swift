@@ -5,7 +5,10 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
+@testable import Owner
+@testable import Rows
 
 /// A node takes shards over before it knows an app that has rows in them.
 @Suite struct AddedAppTests {
@@ -20,15 +23,15 @@ import Wire
         for app in ["tennis", "shop", "golf"] {
             let known = driver.settings.apps.count
             driver.settings.apps.append(app)
-            driver.core.useApps(of: driver.settings, now: driver.now)
-            driver.core.adoptUnread(firstApp: known, now: driver.now)
+            driver.core.loader.useApps(of: driver.settings, now: driver.now)
+            driver.core.loader.adoptUnread(firstApp: known, now: driver.now)
             sent.append(driver.wait(milliseconds: 2_000).offers.map(\.item.eventName))
         }
         #expect(sent == [[], ["1"], []])
         let start = Destination(kind: .startToken, app: 2, address: Array("s1".utf8))
         #expect(driver.core.registry.table.token(start) != nil)
-        #expect(driver.core.loader.unread.isEmpty)
-        #expect(driver.core.appsWithoutSettings(now: driver.now).isEmpty)
+        #expect(driver.core.context.unread.isEmpty)
+        #expect(driver.core.loader.appsWithoutSettings(now: driver.now).isEmpty)
     }
 
     @Test func whatIsLeftOutIsCountedByApp() throws {
@@ -44,12 +47,13 @@ import Wire
         driver.restart()
         var expected = UnknownApp(name: "shop")
         (expected.names, expected.tokens, expected.unsent) = (2, 3, 1)
-        #expect(driver.core.appsWithoutSettings(now: driver.now) == [expected])
+        #expect(driver.core.loader.appsWithoutSettings(now: driver.now) == [expected])
         expected.unsent = 0
-        #expect(driver.core.appsWithoutSettings(now: driver.now.advanced(byMilliseconds: 3_600_000)) == [expected])
+        #expect(
+            driver.core.loader.appsWithoutSettings(now: driver.now.advanced(byMilliseconds: 3_600_000)) == [expected])
         // Every node has the device tokens, whichever shards it owns.
-        driver.core.relinquish(Array(0...Shard.registry))
+        driver.core.handoff.relinquish(Array(0...Shard.registry))
         (expected.names, expected.tokens) = (0, 1)
-        #expect(driver.core.appsWithoutSettings(now: driver.now) == [expected])
+        #expect(driver.core.loader.appsWithoutSettings(now: driver.now) == [expected])
     }
 }

@@ -3,8 +3,12 @@ import Delivery
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Keys
+@testable import Owner
 
 /// How old things are, whatever is done to the wall clock.
 @Suite struct AgeTests {
@@ -31,7 +35,7 @@ import Testing
         driver.now.wallMilliseconds -= hours * Self.hour
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.status.keyCount == 0)
     }
 
     @Test func restartsDoNotProlongTheMemoryOfAnEnd() {
@@ -41,7 +45,7 @@ import Testing
         driver.restart(afterMilliseconds: Self.hour)
         // A second look, in case the clock was wrong.
         driver.wait(milliseconds: 600_000)
-        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.status.keyCount == 0)
     }
 
     @Test func aMachineThatStartsWithAWrongClockForgetsNoEnd() {
@@ -53,13 +57,13 @@ import Testing
         driver.wait(milliseconds: 300_000)
         #expect(isEnded(&driver))
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.status.keyCount == 0)
     }
 
     @Test(arguments: [true, false]) func nothingIsForgottenWithoutALeaseOrBeforeItsAck(hasLease: Bool) {
         let owner = OwnerCore(settings: OwnerSettings(apps: ["shop"]))
         var now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
-        _ = owner.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now)
+        _ = owner.loader.adopt((0..<4096).map { Adoption(shard: $0, epoch: 1, rows: []) }, now: now)
         owner.handle(.publish(CoreDriver.event("e", .end)), now: now)
         let committed = OwnerInput.committed(shard: owner.shard(of: CoreDriver.activity()), upTo: 1_000)
         owner.endTurn(now: now)
@@ -67,12 +71,12 @@ import Testing
         now = now.advanced(byMilliseconds: 25 * Self.hour)
         owner.maySend = hasLease
         owner.endTurn(now: now)
-        #expect(owner.keyCount == 1)
+        #expect(owner.status.keyCount == 1)
         now = now.advanced(byMilliseconds: 1_000)
         owner.maySend = true
         owner.handle(committed, now: now)
         owner.endTurn(now: now)
-        #expect(owner.keyCount == 0)
+        #expect(owner.status.keyCount == 0)
     }
 
     @Test(arguments: [24 * 365 * 3_600_000, 5_000] as [Int64], [false, true])
@@ -86,7 +90,7 @@ import Testing
         if restarts { driver.restart() }
         driver.wait(milliseconds: Self.hour)
         driver.wait(milliseconds: 5_000)
-        #expect(driver.core.counters.startsOverdue == 1 && driver.core.starts.limits.history.counts.isEmpty)
+        #expect(driver.core.counters.startsOverdue == 1 && driver.core.cards.limits.history.counts.isEmpty)
     }
 
     @Test(arguments: [false, true]) func anEndUnderAFastClockFreesItsIDsLikeOthers(restarts: Bool) {
@@ -110,10 +114,10 @@ import Testing
         let gone = LaneReport.Outcome.gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start)
         let first = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
         driver.report(first.item, CoreDriver.token("t1"), gone)
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         let again = try #require(driver.wait(milliseconds: 1_000).offers.first)
         driver.report(again.item, CoreDriver.token("t1"), gone)
-        #expect(driver.core.tokenCount == 0)
+        #expect(driver.core.status.tokenCount == 0)
     }
 
     @Test func timeLineGivesTheEarliestFirst() {

@@ -1,11 +1,15 @@
 import Codes
 import CoreFixtures
+import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
 
 /// Alerts, priorities and other things that a phone must get with default options.
 @Suite struct AlertTests {
@@ -84,7 +88,7 @@ import Wire
         let again = driver.deliver(driver.register("t1"), seconds: 3)
         #expect(again.map(\.event) == [.end] && again.map(\.quiet) == [true])
         driver.restart()
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
     }
 
     @Test func aStartTokenIsRefusedAsUpdateToken() {

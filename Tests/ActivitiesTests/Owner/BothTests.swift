@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// One event for a channel and an activity.
@@ -40,7 +42,7 @@ import Wire
         var driver = CoreDriver()
         let refused = publish(&driver, "a")
         #expect(refused.refusals == ["unknown-channel"])
-        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.status.keyCount == 0)
         driver.makeChannel()
         driver.publishDurably(CoreDriver.event("x"))
         driver.publishDurably(CoreDriver.event("e", .end))

@@ -1,9 +1,11 @@
-import Activities
+import ActivityTypes
 import Codes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// The two waiting places of a key, times, and the end.
@@ -152,8 +154,8 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 1_000)
         driver.wait(milliseconds: driver.settings.activityKeepMilliseconds)
-        #expect(driver.core.keyCount == 0)
-        #expect(driver.core.tokenCount == 0)
+        #expect(driver.core.status.keyCount == 0)
+        #expect(driver.core.status.tokenCount == 0)
         #expect(driver.disk.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("again")).acknowledgements.count == 1)
     }

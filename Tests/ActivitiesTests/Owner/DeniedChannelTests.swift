@@ -5,7 +5,7 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// What an owner sends to a channel that APNs has denied for a while.
 @Suite struct DeniedChannelTests {

@@ -1,11 +1,14 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Rows
 
 /// No number ends a node: not one that a producer may send, and not one that lies on a disk already.
 @Suite struct ExtremeTests {
@@ -54,7 +57,7 @@ import Wire
         #expect(driver.summary.rowsUnreadable == 0)
         #expect(driver.publishDurably(CoreDriver.event("e", .end)).acknowledgements.count == 1)
         driver.wait(milliseconds: 25 * 3_600_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) >= 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) >= 0)
     }
 
     private func poisoned(_ kind: StoredKind?, _ value: [UInt8], _ time: Int64) -> [UInt8] {

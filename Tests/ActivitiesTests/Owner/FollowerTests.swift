@@ -1,11 +1,15 @@
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Events
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
+@testable import Owner
 
 /// Each follower gets the record beside the newest first, and is not held up by other followers.
 @Suite struct FollowerTests {
@@ -136,7 +140,7 @@ import Testing
         outcomes += driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted).outcomes
         if beforeTheOldLaneReports { outcomes += driver.report(item, slow, .stale).outcomes }
         #expect(outcomes == ["a apns_accepted"])
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0 && driver.core.missedCount == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0 && driver.core.status.missedCount == 0)
     }
 
     @Test func anEndForATokenThatAPNsCallsDeadDoesNotKeepItsPlace() {
@@ -149,7 +153,7 @@ import Testing
         }
         #expect(outcomes == ["e failed"])
         driver.publishDurably(CoreDriver.event("n", instance: 2))
-        #expect(driver.core.keys.names[CoreDriver.activity()]?.beside == nil)
+        #expect(driver.core.events.keys.names[CoreDriver.activity()]?.beside == nil)
     }
 
     @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {
@@ -192,7 +196,7 @@ import Testing
             driver.register("t\(number)")
             driver.unregister("t\(number)")
         }
-        #expect(driver.core.waitingCount == 0)
+        #expect(driver.core.status.waitingCount == 0)
     }
 
     @Test func everyPromiseHoldsUnderRandomTrouble() {

@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// Names make room when nobody uses them any more, and only then.
@@ -21,10 +23,10 @@ import Wire
         driver.restart()
         driver.commit()
         driver.wait(milliseconds: 11 * Self.hour)
-        #expect(driver.core.keyCount == 1)
+        #expect(driver.core.status.keyCount == 1)
         driver.wait(milliseconds: Self.hour)
         driver.commit()
-        #expect(driver.core.keyCount == 0 && driver.core.tokenCount == 0)
+        #expect(driver.core.status.keyCount == 0 && driver.core.status.tokenCount == 0)
         #expect(driver.disk.isEmpty)
     }
 
@@ -39,7 +41,7 @@ import Wire
             offers += out.offers.map(\.item.eventName)
         }
         #expect(offers == ["later"])
-        #expect(driver.core.keyCount == 1)
+        #expect(driver.core.status.keyCount == 1)
     }
 
     @Test func aChannelIsKeptUntilItIsDeleted() {
@@ -51,7 +53,7 @@ import Wire
         #expect(driver.publish(CoreDriver.event("late", key)).refusals == ["ended"])
         driver.send(.channelChanged(key: key, ChannelEntry(app: 0, policy: .mostRecent, state: .deleting)))
         driver.send(.channelChanged(key: key, nil))
-        #expect(driver.core.keyCount == 0)
+        #expect(driver.core.status.keyCount == 0)
         driver.makeChannel(key, id: "CH2")
         #expect(driver.publishDurably(CoreDriver.event("n", key)).acknowledgements.map(\.instance) == [1])
     }
@@ -116,7 +118,7 @@ import Wire
         driver.report(first.item, first.destinations[0], .stale)
         #expect(driver.wait(milliseconds: 2_000).offers.isEmpty)
         driver.restart()
-        #expect(driver.core.keyCount == 1 && driver.core.tokenCount == 0)
+        #expect(driver.core.status.keyCount == 1 && driver.core.status.tokenCount == 0)
         let again = driver.send(.forget(origin: 1, key: CoreDriver.activity())) + driver.commit()
         #expect(again.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
     }

@@ -4,8 +4,11 @@ import LiveActivity
 import Primitives
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Events
+@testable import Keys
+@testable import Owner
 
 /// One activity whose shard is handed over again and again while real lanes send its alerts. Each step does one thing,
 /// so a crash can fall between any two. Every owner has a new core and new lanes.
@@ -72,7 +75,7 @@ struct HandOverWorld {
     }
 
     private var time: Int64 { driver.now.bootMilliseconds }
-    private var name: Name? { driver.core.keys.names[key] }
+    private var name: Name? { driver.core.events.keys.names[key] }
     private var records: [Sending] { [name?.beside, name?.newest].compactMap { $0 } }
 
     mutating func live(steps: Int) {
@@ -117,7 +120,7 @@ struct HandOverWorld {
 
     private mutating func toggleToken(_ number: Int64) {
         let token = CoreDriver.token("t\(number)")
-        guard driver.core.tokens.active[token] != nil else {
+        guard driver.core.events.tokens.active[token] != nil else {
             note("t\(number) registers")
             return take(driver.register("t\(number)", key))
         }
@@ -132,17 +135,17 @@ struct HandOverWorld {
     /// Takes the next step of a hand-over when its time has come, in the order of `NodeCore.mayGo`.
     private mutating func moveOn() {
         stepsLeft -= 1
-        let isQuiet = phase != .serving && driver.core.isQuiet(shard)
+        let isQuiet = phase != .serving && driver.core.handoff.isQuiet(shard)
         guard stepsLeft <= 0 || isQuiet else { return }
         switch phase {
         case .serving:
             note("pause")
             (phase, stepsLeft) = (.paused, dice.between(1, 4))
-            driver.core.pause(shard)
+            driver.core.handoff.pause(shard)
             take(driver.endTurn())
         case .paused:
             (phase, stepsLeft) = (.passingOn, isRough ? dice.between(1, 12) : 30)
-            _ = driver.core.passOnAlerts(of: shard)
+            _ = driver.core.handoff.passOnAlerts(of: shard)
             let alerts = name?.passedOnAlerts ?? []
             note("pass on \(alerts.map(\.eventNumber))")
             for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === name?.beside) }

@@ -1,13 +1,17 @@
 import Codes
 import CoreFixtures
 import Delivery
+import Devices
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Events
+@testable import Owner
 
 /// What one producer can pile up, and that it goes without a long turn.
 @Suite struct HoarderTests {
@@ -34,7 +38,7 @@ import Wire
                     item, destinations[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
             }
         }
-        #expect((1...80).contains(driver.core.rejections.trials[0]?.queuedCount ?? 0))
+        #expect((1...80).contains(driver.core.events.rejections.trials[0]?.queuedCount ?? 0))
     }
 
     /// Each start is remembered for every device of its user, also when it could not be sent. It goes to all of
@@ -143,9 +147,9 @@ import Wire
         #expect(turns.map(Self.writes).max()! <= 1_100)
         #expect(turns.flatMap(\.replies).count { if case .unregistered(true, 1, 0) = $0 { true } else { false } } == 1)
         #expect(driver.starts() == ["d0 dismissed"] && Self.rows(driver, .start) == 1)
-        #expect(driver.core.tokenCount == 1 && Self.rows(driver, .token) == 1)
+        #expect(driver.core.status.tokenCount == 1 && Self.rows(driver, .token) == 1)
         driver.restart()
-        #expect(driver.starts() == ["d0 dismissed"] && driver.core.tokenCount == 1)
+        #expect(driver.starts() == ["d0 dismissed"] && driver.core.status.tokenCount == 1)
     }
 
     @Test func manyNamesAtOnceAreForgottenInPieces() {
@@ -168,7 +172,7 @@ import Wire
         // The next owner deletes the rows that this one had no time for.
         driver.restart()
         for _ in 0..<20 { driver.wait(milliseconds: 20) }
-        #expect(Self.rows(driver, .start) == 0 && driver.core.keyCount == 0)
+        #expect(Self.rows(driver, .start) == 0 && driver.core.status.keyCount == 0)
     }
 
     @Test func aFallbackCountsAsAStart() {

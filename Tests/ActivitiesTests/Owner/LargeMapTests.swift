@@ -1,7 +1,8 @@
 import CoreFixtures
+import Primitives
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
 
 @Suite struct LargeMapTests {
     private final class CountedKey: Hashable {

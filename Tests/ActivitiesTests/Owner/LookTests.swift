@@ -1,10 +1,12 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// What an operator is told of names.
 @Suite struct LookTests {
@@ -14,16 +16,16 @@ import Wire
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], outcome)
-        let rows = driver.core.recentMisses(atMost: 8, now: driver.now).rows
+        let rows = driver.core.inspector.recentMisses(atMost: 8, now: driver.now).rows
         let expected: EventOutcome = outcome == .expired ? .expired : .failed(reason: "BadTopic")
         #expect(rows.first?.outcome == expected)
         driver.commit()
         driver.restart(afterMilliseconds: 2_000)
         driver.commit()
-        #expect(driver.core.missedCount == 1)
+        #expect(driver.core.status.missedCount == 1)
         let out = driver.publishDurably(CoreDriver.event("b")) + driver.wait(milliseconds: 2_000)
         for (next, places) in out.offers { driver.report(next, places[0], .accepted) }
-        #expect(driver.core.missedCount == 0)
+        #expect(driver.core.status.missedCount == 0)
     }
 
     @Test func aMissIsNewsForAQuarterOfAnHour() {
@@ -33,18 +35,18 @@ import Wire
         driver.report(item, destinations[0], .expired)
         driver.commit()
         _ = driver.wait(milliseconds: 901_000)
-        let rows = driver.core.recentMisses(atMost: 8, now: driver.now).rows
+        let rows = driver.core.inspector.recentMisses(atMost: 8, now: driver.now).rows
         #expect(rows.isEmpty)
     }
 
     @Test func anActivityIsTokenlessUntilATokenComes() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
-        #expect(driver.core.tokenlessCount == 1)
-        #expect(driver.core.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
+        #expect(driver.core.status.tokenlessCount == 1)
+        #expect(driver.core.inspector.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
         driver.register("t1")
         driver.wait(milliseconds: 2_000)
-        #expect(driver.core.tokenlessCount == 0)
+        #expect(driver.core.status.tokenlessCount == 0)
     }
 
     /// Returns an activity whose only token took one state and got this answer to the next.
@@ -60,7 +62,7 @@ import Wire
     }
 
     private func shownOutcome(_ driver: CoreDriver) -> EventOutcome? {
-        driver.core.names(called: "order", now: driver.now).first?.outcome
+        driver.core.inspector.names(called: "order", now: driver.now).first?.outcome
     }
 
     @Test func aRefusalIsShownUntilATrialSucceeds() {
@@ -77,7 +79,7 @@ import Wire
         #expect(shownOutcome(driver) == .failed(reason: "BadDeviceToken"))
         _ = driver.deliver(seconds: 300)
         #expect(shownOutcome(driver) == nil)
-        #expect(driver.core.tokenlessCount == 0 && driver.core.missedCount == 0)
+        #expect(driver.core.status.tokenlessCount == 0 && driver.core.status.missedCount == 0)
     }
 
     @Test func aSecondDeadTokenDoesNotHideTheFirstRefusal() throws {
@@ -89,25 +91,25 @@ import Wire
         driver.commit()
         let next = driver.register("t3")
         _ = driver.deliver(next, seconds: 3)
-        #expect(shownOutcome(driver) == nil && driver.core.tokenlessCount == 0)
+        #expect(shownOutcome(driver) == nil && driver.core.status.tokenlessCount == 0)
     }
 
     @Test(arguments: ["BadDeviceToken", "DeviceTokenNotForTopic"])
     func foreignTokensAreAMissAlsoAfterTheNextState(reason: String) {
         var driver = refusedOnce(400, reason)
-        #expect(driver.core.recentMisses(atMost: 8, now: driver.now).count == 1)
+        #expect(driver.core.inspector.recentMisses(atMost: 8, now: driver.now).count == 1)
         driver.wait(milliseconds: 2_000)
         driver.publishDurably(CoreDriver.event("c"))
-        #expect(driver.core.recentMisses(atMost: 8, now: driver.now).count == 1)
+        #expect(driver.core.inspector.recentMisses(atMost: 8, now: driver.now).count == 1)
         #expect(shownOutcome(driver) == .failed(reason: reason))
     }
 
     @Test func deadAndMissingTokensAreNoMiss() {
         let dead = refusedOnce(410, "Unregistered")
-        #expect(dead.core.missedCount == 0 && dead.core.tokenlessCount == 1)
+        #expect(dead.core.status.missedCount == 0 && dead.core.status.tokenlessCount == 1)
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.start("s"))
-        #expect(driver.core.missedCount == 0)
+        #expect(driver.core.status.missedCount == 0)
         #expect(shownOutcome(driver) == .failed(reason: "no-start-token"))
     }
 
@@ -118,13 +120,13 @@ import Wire
         _ = driver.publishDurably(CoreDriver.start("s"))
         for number in 0..<120 { driver.register("t\(number)", device: "d\(number)") }
         let name = CoreDriver.activity()
-        let first = driver.core.followerPage(of: name, holding: [], from: 0, atMost: 100)
-        let second = driver.core.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
+        let first = driver.core.inspector.followerPage(of: name, holding: [], from: 0, atMost: 100)
+        let second = driver.core.inspector.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
         let devices: [[UInt8]] = (first.rows + second.rows).map { $0.name.device }
         #expect(devices.count == 121)
         #expect(Set(devices).count == 121)
         #expect(second.next == nil)
-        let found = driver.core.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
+        let found = driver.core.inspector.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
         #expect(found.rows.count == 1)
     }
 
@@ -133,11 +135,11 @@ import Wire
         driver.registerStart("phone", "s1")
         let (item, destinations) = driver.publishDurably(CoreDriver.start("s")).offers[0]
         driver.report(item, destinations[0], .accepted)
-        #expect(driver.core.startsPendingCount == 1)
+        #expect(driver.core.status.startsPendingCount == 1)
         driver.register("t1", device: "phone")
-        #expect(driver.core.startsPendingCount == 0)
-        #expect(driver.core.startCounts(of: CoreDriver.activity())["joined"] == 1)
+        #expect(driver.core.status.startsPendingCount == 0)
+        #expect(driver.core.inspector.startCounts(of: CoreDriver.activity())["joined"] == 1)
         driver.makeChannel()
-        #expect(driver.core.channelCounts == ["shop": 1])
+        #expect(driver.core.status.channelCounts == ["shop": 1])
     }
 }

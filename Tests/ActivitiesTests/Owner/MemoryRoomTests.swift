@@ -1,10 +1,11 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// What an owner refuses while a node of the cluster is out of memory, and what goes on.
 @Suite struct MemoryRoomTests {

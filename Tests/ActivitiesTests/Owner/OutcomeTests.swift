@@ -3,9 +3,12 @@ import Delivery
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Events
+@testable import Owner
 
 /// Receipts and `status` tell what has really become of an event.
 @Suite struct OutcomeTests {
@@ -34,7 +37,7 @@ import Wire
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
         let out = driver.wait(milliseconds: 13 * 3_600_000)
-        #expect(driver.core.keyCount == 0 && out.receipts.map(\.outcome) == [.failed(reason: "no-follower")])
+        #expect(driver.core.status.keyCount == 0 && out.receipts.map(\.outcome) == [.failed(reason: "no-follower")])
     }
 
     @Test func anEventThatFoundNoTokenIsToldWhenItExpires() {
@@ -43,10 +46,10 @@ import Wire
             driver.publishDurably(CoreDriver.event("e\(number)", expiresAt: driver.now.wallMilliseconds + 60_000))
             driver.wait(milliseconds: 2_000)
         }
-        #expect(driver.core.settler.expiries.count == 1)
+        #expect(driver.core.events.settler.expiries.count == 1)
         #expect(driver.wait(milliseconds: 57_999).receipts.isEmpty)
         #expect(driver.wait(milliseconds: 1).outcomes == ["e4 expired"])
-        #expect(driver.status(of: "e4")?.outcome == .expired && driver.core.settler.expiries.count == 0)
+        #expect(driver.status(of: "e4")?.outcome == .expired && driver.core.events.settler.expiries.count == 0)
     }
 
     @Test func anExpiredEventStaysUnsentWhenTheClocksAreSetBack() {
@@ -97,9 +100,9 @@ import Wire
         driver.publishDurably(CoreDriver.event("f"))
         driver.restart()
         driver.wait(milliseconds: 1_000)
-        #expect(driver.core.missedCount == 1 && driver.core.tokenlessCount == 0)
+        #expect(driver.core.status.missedCount == 1 && driver.core.status.tokenlessCount == 0)
         _ = driver.deliver(driver.register("good"), seconds: 2)
-        #expect(driver.core.missedCount == 0)
+        #expect(driver.core.status.missedCount == 0)
     }
 
     @Test func aLostAnswerDoesNotHideAWrongEnvironment() throws {
@@ -108,7 +111,7 @@ import Wire
         let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
         let foreign = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
         let out = driver.report(item, places[0], foreign, mayHaveArrived: true)
-        #expect(out.outcomes == ["e failed"] && driver.core.missedCount == 1)
+        #expect(out.outcomes == ["e failed"] && driver.core.status.missedCount == 1)
     }
 }
 

@@ -1,8 +1,11 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
+import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
 /// What an owner tells the status of its node.
@@ -12,7 +15,7 @@ import Wire
         for token in ["a", "b", "c"] { driver.register(token) }
         driver.publishDurably(CoreDriver.event("e"))
         driver.wait(milliseconds: 16_000)
-        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.destinations) == [3])
     }
 
@@ -24,7 +27,7 @@ import Wire
         driver.wait(milliseconds: 16_000)
         driver.publishDurably(CoreDriver.event("b"))
         driver.report(item, destinations[0], .superseded)
-        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.reason) == ["TopicDisallowed"])
     }
 
@@ -42,12 +45,12 @@ import Wire
             driver.report(last, CoreDriver.token("waiting"), .superseded)
             last = next
         }
-        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.reason) == ["InternalServerError"])
         #expect(late.map(\.destinations) == [1])
         for token in ["served", "waiting"] { driver.report(last, CoreDriver.token(token), .accepted) }
         driver.wait(milliseconds: 1_000)
-        let age = driver.core.ageOfNewestUnsent(now: driver.now)
+        let age = driver.core.status.ageOfNewestUnsent(now: driver.now)
         #expect(age == 0)
     }
 
@@ -57,10 +60,10 @@ import Wire
         driver.publishDurably(CoreDriver.event("e"))
         driver.now.wallMilliseconds -= 86_400_000
         driver.restart()
-        let before = driver.core.stampsAhead(now: driver.now)?.names
+        let before = driver.core.status.stampsAhead(now: driver.now)?.names
         driver.send(.forget(origin: 9, key: CoreDriver.activity()))
         driver.commit()
-        let after = driver.core.stampsAhead(now: driver.now)?.names
+        let after = driver.core.status.stampsAhead(now: driver.now)?.names
         #expect(before == 1 && after == nil)
     }
 }

@@ -1,16 +1,20 @@
 import CoreFixtures
 import Delivery
+import Events
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Keys
+@testable import Owner
+@testable import Rows
 
 /// A shard is handed over while an alert has reached only some tokens. A restart stands for the next owner.
 @Suite struct PassedOnAlertTests {
     private func passOn(_ driver: inout CoreDriver) -> Bool {
         let shard = driver.core.shard(of: CoreDriver.activity())
-        driver.core.pause(shard)
-        let passesOn = driver.core.passOnAlerts(of: shard)
+        driver.core.handoff.pause(shard)
+        let passesOn = driver.core.handoff.passOnAlerts(of: shard)
         let effects = driver.endTurn() + driver.commit()
         driver.effects = effects
         return passesOn
@@ -24,7 +28,7 @@ import Testing
         for token in ["rung", "lost", "flying", "early", "late"] { driver.register(token) }
         let goal = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first).item
         driver.report(goal, CoreDriver.token("rung"), .accepted)
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         driver.report(goal, CoreDriver.token("early"), .overloaded)
         #expect(passOn(&driver) == (tokensMax >= 4))
         driver.report(goal, CoreDriver.token("lost"), .unknown, mayHaveArrived: true)
@@ -119,11 +123,11 @@ import Testing
     @Test func anAlertBesideTheNewestIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
         var beyond = try handOverBeside(tokensMax: 1)
         #expect(ringingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
-        #expect(beyond.core.keys.names[CoreDriver.activity()]?.beside == nil)
+        #expect(beyond.core.events.keys.names[CoreDriver.activity()]?.beside == nil)
         var twice = try handOverBeside()
         #expect(ringingAtNextOwner(&twice).contains("slow"))
         _ = ringingAtNextOwner(&twice)
-        #expect(twice.core.keys.names[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
+        #expect(twice.core.events.keys.names[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
     }
 
     @Test func aRowAboutTheRecordBesideHoldsOnlyForTheVeryNextOwner() throws {

@@ -1,7 +1,9 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// `why` follows a user to tokens that were registered without the user.
@@ -29,7 +31,9 @@ import Wire
     }
 
     private func updateTokens(_ text: String, _ driver: inout CoreDriver) -> [ActivityToken] {
-        driver.core.phones(text, now: driver.now).rows.compactMap(\.token).filter { $0.destination.kind == .token }
+        driver.core.lookup.phones(text, now: driver.now).rows.compactMap(\.token).filter {
+            $0.destination.kind == .token
+        }
     }
 
     @Test(arguments: [(true, "phone"), (false, "phone"), (true, "")], ["ann", String(repeating: "a1", count: 16)])

@@ -1,10 +1,12 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// The hourly allowance of priority 10.
 @Suite struct PriorityAllowanceTests {
@@ -37,7 +39,7 @@ import Wire
             CoreDriver.event("7"), CoreDriver.event("8", .end),
         ]
         #expect(try events.map { try priority($0, &driver) } == [10, 10, 5, 10, 10, 10, 5, 10])
-        let use = driver.core.priorityUse(app: 0, now: driver.now)
+        let use = driver.core.status.priorityUse(app: 0, now: driver.now)
         #expect(use.sent == 6 && use.demoted == 2 && use.busiestCount == 5 && use.busiestName == "order")
     }
 
@@ -45,9 +47,9 @@ import Wire
         var driver = driver(perHour: perHour)
         let priorities = try ["1", "2"].map { try priority(CoreDriver.event($0), &driver) }
         #expect(priorities == [10, perHour == nil ? 10 : 5])
-        #expect(driver.core.priorityUse(app: 0, now: driver.now).busiestCount == perHour ?? 2)
+        #expect(driver.core.status.priorityUse(app: 0, now: driver.now).busiestCount == perHour ?? 2)
         driver.wait(milliseconds: 3_600_000)
-        #expect(driver.core.priorityUse(app: 0, now: driver.now).busiestCount == 0)
+        #expect(driver.core.status.priorityUse(app: 0, now: driver.now).busiestCount == 0)
         #expect(try priority(CoreDriver.event("3"), &driver) == 10)
     }
 }

@@ -1,7 +1,7 @@
-import Activities
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
 
 /// A shard is handed over while APNs puts an update off. A restart of the driver stands for the next owner.
@@ -17,12 +17,12 @@ import Testing
 
     /// Pauses the shard, and returns whether anything was recalled.
     @discardableResult private func pause(_ driver: inout CoreDriver) -> Bool {
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         return (driver.endTurn() + driver.commit()).offers.contains { $0.item.isRecall }
     }
 
     private func isQuiet(_ driver: CoreDriver) -> Bool {
-        driver.core.isQuiet(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.isQuiet(driver.core.shard(of: CoreDriver.activity()))
     }
 
     private func names(_ items: [PushItem]) -> [String] { items.map { $0.eventName + ($0.quiet ? " quietly" : "") } }

@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// Tokens that APNs does not take here, and tokens that replace each other.
@@ -20,7 +22,7 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], Self.foreign)
         #expect(out.notices == [.tokenQuarantined(app: 0, fault: .wrongEnvironment, reason: "BadDeviceToken")])
-        #expect(driver.core.tokenCount == 0 && driver.core.quarantinedCount == 1)
+        #expect(driver.core.status.tokenCount == 0 && driver.core.status.quarantinedCount == 1)
         #expect(driver.core.counters.tokensWrongEnvironment == 1 && driver.core.counters.tokensGone == 0)
         driver.wait(milliseconds: 2_000)
         #expect(driver.publishDurably(CoreDriver.event("b")).offers.isEmpty)
@@ -35,7 +37,7 @@ import Wire
         driver.register("t1", device: "phone")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], Self.foreign)
-        let found = driver.core.phones("phone", now: driver.now)
+        let found = driver.core.lookup.phones("phone", now: driver.now)
         #expect(found.rows.map { $0.token?.fault } == [.wrongEnvironment] && found.isWhole)
     }
 
@@ -48,10 +50,10 @@ import Wire
             driver.publishDurably(CoreDriver.event("e\(instance)", .end))
             driver.wait(milliseconds: 2_000)
             driver.publishDurably(CoreDriver.event("b\(instance)", instance: instance))
-            #expect(driver.core.quarantinedCount == kept)
+            #expect(driver.core.status.quarantinedCount == kept)
         }
         driver.restart()
-        #expect(driver.core.quarantinedCount == 0)
+        #expect(driver.core.status.quarantinedCount == 0)
     }
 
     @Test func registeringAgainEndsTheQuarantine() {
@@ -63,7 +65,7 @@ import Wire
         #expect(driver.register("t1", device: "phone").offers.count == 1)
         #expect(faults(&driver) == ["in use"])
         driver.restart()
-        #expect(driver.core.tokenCount == 1 && driver.core.quarantinedCount == 0)
+        #expect(driver.core.status.tokenCount == 1 && driver.core.status.quarantinedCount == 0)
     }
 
     @Test func anotherTokenOfTheDeviceReplacesTheOneInQuarantine() {
@@ -72,9 +74,9 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], Self.foreign)
         driver.register("t2", device: "phone")
-        #expect(driver.core.tokenCount == 1 && driver.core.quarantinedCount == 0)
+        #expect(driver.core.status.tokenCount == 1 && driver.core.status.quarantinedCount == 0)
         driver.restart()
-        #expect(driver.core.tokenCount == 1 && driver.core.quarantinedCount == 0)
+        #expect(driver.core.status.tokenCount == 1 && driver.core.status.quarantinedCount == 0)
     }
 
     @Test func newTokenOfADeviceReplacesTheOldOne() {
@@ -82,7 +84,7 @@ import Wire
         driver.register("t1", device: "phone")
         driver.register("t2", device: "phone")
         driver.register("t3", device: "tablet")
-        #expect(driver.core.tokenCount == 2 && driver.core.counters.tokensReplaced == 1)
+        #expect(driver.core.status.tokenCount == 2 && driver.core.counters.tokensReplaced == 1)
         driver.restart()
         let offers = driver.publishDurably(CoreDriver.event("a")).offers
         #expect(Set(offers.flatMap(\.destinations)) == [CoreDriver.token("t2"), CoreDriver.token("t3")])
@@ -96,14 +98,14 @@ import Wire
         driver.register("t1")
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.report(item, destinations[0], expired(CoreDriver.start - 1))
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         // It is tried once more.
         let again = driver.wait(milliseconds: 2_000).offers + driver.commit().offers
         #expect(again.map(\.item.eventName) == ["a"])
         driver.wait(milliseconds: 2_000)
         let second = driver.publishDurably(CoreDriver.event("b")).offers[0]
         driver.report(second.item, destinations[0], expired(CoreDriver.start + 1))
-        #expect(driver.core.tokenCount == 0 && driver.core.counters.tokensExpired == 1)
+        #expect(driver.core.status.tokenCount == 0 && driver.core.counters.tokensExpired == 1)
     }
 
     @Test func foreignStartTokenIsQuarantinedToo() {
@@ -112,7 +114,7 @@ import Wire
         let offer = driver.publishDurably(CoreDriver.start("s")).offers[0]
         driver.report(
             offer.item, phone, .gone(status: 400, reason: "DeviceTokenNotForTopic", sinceMilliseconds: nil))
-        #expect(driver.core.deviceTokenCount == 1 && driver.core.counters.tokensWrongTopic == 1)
+        #expect(driver.core.status.deviceTokenCount == 1 && driver.core.counters.tokensWrongTopic == 1)
         let other = CoreDriver.activity("other")
         #expect(driver.publishDurably(CoreDriver.start("s", key: other)).receipts.map(\.outcome.reason) == ["refused"])
         // Settings may have changed with the restart: the next start tries it once.

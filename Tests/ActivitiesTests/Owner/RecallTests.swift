@@ -3,7 +3,9 @@ import Delivery
 import LiveActivity
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// A token leaves while APNs is putting off what was sent to it.
 @Suite struct RecallTests {
@@ -25,7 +27,7 @@ import Testing
             out.offers.isEmpty
                 && out.receipts.map(\.outcome) == [.failed(reason: isInLane ? "followers-left" : "no-start-token")])
         #expect(
-            driver.starts() == [isInLane ? "phone refused" : "phone no-start-token"] && !driver.core.starts.isSending)
+            driver.starts() == [isInLane ? "phone refused" : "phone no-start-token"] && !driver.core.cards.isSending)
     }
 
     @Test func anOfferThatWaitsForItsBatchIsWithdrawnWithItsName() {
@@ -57,7 +59,7 @@ import Testing
             driver.publishDurably(CoreDriver.start("s", device: "phone", fallback: true)).offers.first)
         driver.report(offer.item, token, .deferred(reason: "503"))
         #expect((driver.send(.unregisterDevice(input)) + driver.commit()).offers.map(\.item.isRecall) == [true])
-        #expect(driver.core.starts.fallbacks.inFlight.isEmpty)
+        #expect(driver.core.cards.fallbacks.inFlight.isEmpty)
     }
 
     @Test func theStartOfAnInstanceThatHasEndedIsRecalledAndNotTakenForTheNext() throws {

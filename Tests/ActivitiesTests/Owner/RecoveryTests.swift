@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import Codes
 import CoreFixtures
 import CoreTypes
+import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
 import Wire
@@ -177,7 +179,7 @@ import Wire
             (1, name, [1, 2, 3]), (1, name, [9, 2, 3]), (99, name, [1]),
         ]
         for kind in StoredKind.allCases { rows.append((kind.rawValue, [7], [])) }
-        let summary = core.adopt(
+        let summary = core.loader.adopt(
             [Adoption(shard: shard, epoch: 1, rows: rows.map(RowContent.init(kind:key:value:)))],
             now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
         var out: [OwnerEffect] = []
@@ -197,12 +199,12 @@ import Wire
             rows.append((kind.rawValue, [7], [layout]))
             rows.append((kind.rawValue, [8], [layout + 1]))
         }
-        let summary = core.adopt(
+        let summary = core.loader.adopt(
             [Adoption(shard: 5, epoch: 1, rows: rows.map(RowContent.init(kind:key:value:)))],
             now: Moment(wallMilliseconds: 1, bootMilliseconds: 1))
-        #expect(summary.rowsUnreadable == 8 && core.rowsTooNew == 4)
-        core.relinquish([5])
-        #expect(core.rowsTooNew == 0)
+        #expect(summary.rowsUnreadable == 8 && core.loader.rowsTooNew == 4)
+        core.handoff.relinquish([5])
+        #expect(core.loader.rowsTooNew == 0)
     }
 
     // MARK: Disk trouble

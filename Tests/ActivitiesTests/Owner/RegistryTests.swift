@@ -1,8 +1,11 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import CoreTypes
+import Delivery
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
 /// Tokens of devices: one owner, read everywhere; and what else belongs to no single name.
@@ -31,18 +34,18 @@ import Wire
         #expect(first.writes.allSatisfy { $0.shard == Shard.registry } && first.replies.isEmpty)
         #expect(owner.commitAll().replies.count == 1)
         reader.core.observe(registry: changes(first))
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         reader.publish(CoreDriver.start("s"))
         #expect(reader.commitAll().offers.map(\.destinations) == [[CoreDriver.startToken("s1")]])
 
         // Another token of the device, then the token on another device, whichever row comes first.
         reader.core.observe(registry: changes(owner.send(.registerDevice(input("phone", "s2")))))
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         let moved = changes(owner.send(.registerDevice(input("pad", "s2"))))
         reader.core.observe(registry: moved.reversed())
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))))
-        #expect(reader.core.deviceTokenCount == 0 && reader.endTurn().isEmpty)
+        #expect(reader.core.status.deviceTokenCount == 0 && reader.endTurn().isEmpty)
         // Unreadable rows are left out and reported.
         reader.core.observe(registry: [9, 1].map { RowContent(kind: $0, key: [1], value: [1]) })
         #expect(reader.endTurn().count == 2)
@@ -82,19 +85,19 @@ import Wire
         owner.send(.registerDevice(input("pad", "s2")))
         var reader = OwnerDriver()
         reader.core.observe(registry: changes([.write(owner.uncommitted.flatMap(\.writes), batch: 1)]))
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         reader.core.observe(registry: rows, isWhole: true)
-        #expect(reader.core.deviceTokenCount == 1 && reader.endTurn().isEmpty)
+        #expect(reader.core.status.deviceTokenCount == 1 && reader.endTurn().isEmpty)
         // A node that becomes the registry's owner goes by the rows alone.
         reader.tables[Shard.registry] = owner.tables[Shard.registry]
         reader.adopt([Shard.registry], epoch: 2)
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         // The registry's owner ignores rows observed from other nodes.
         reader.core.observe(registry: [], isWhole: true)
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         // A former owner goes on reading the registry.
         reader.relinquish([Shard.registry])
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
     }
 
     @Test(arguments: [(UInt16(410), "Unregistered"), (400, "BadDeviceToken")])
@@ -111,7 +114,7 @@ import Wire
         let fault = status == 400 ? TokenFault.wrongEnvironment : .dead
         #expect(told.contains(.deviceTokenRefused(CoreDriver.startToken("s1"), fault)))
         #expect(told.writes.allSatisfy { $0.shard != Shard.registry })
-        #expect(reader.core.deviceTokenCount == 1)
+        #expect(reader.core.status.deviceTokenCount == 1)
         let rows = owner.send(.deviceTokenRefused(CoreDriver.startToken("s1"), fault)).writes
         #expect(rows.map(\.shard) == [Shard.registry] && rows[0].value != nil)
         #expect(owner.send(.deviceTokenRefused(CoreDriver.startToken("s9"), fault)).isEmpty)
@@ -124,7 +127,7 @@ import Wire
         owner.send(.deviceTokenRefused(CoreDriver.startToken("s1"), .dead))
         if isRegistered { owner.send(.registerDevice(input("phone", "s1"))) }
         owner.send(.deviceTokenRefused(CoreDriver.startToken("s1"), nil))
-        #expect(owner.core.deviceTokenCount == (isRegistered ? 1 : 0))
+        #expect(owner.core.status.deviceTokenCount == (isRegistered ? 1 : 0))
     }
 
     /// Bad tokens count against the producer that registered them, whichever node sends to them.
@@ -163,10 +166,10 @@ import Wire
         owner.now = owner.now.advanced(byMilliseconds: 100 * day)
         owner.relinquish([Shard.registry])
         owner.adopt([Shard.registry], epoch: 2)
-        #expect(owner.core.deviceTokenCount == 3)
+        #expect(owner.core.status.deviceTokenCount == 3)
         owner.wait(milliseconds: 600_000)
         owner.commitAll()
-        #expect(owner.core.deviceTokenCount == 2 && owner.rows(of: Shard.registry).count == 2)
+        #expect(owner.core.status.deviceTokenCount == 2 && owner.rows(of: Shard.registry).count == 2)
     }
 
     @Test func oldTokensGoWithoutATakeOver() {
@@ -179,7 +182,7 @@ import Wire
             owner.send(.registerDevice(input("new", "new")))
             owner.wait(milliseconds: 600_000)
             owner.commitAll()
-            #expect(owner.core.deviceTokenCount == left)
+            #expect(owner.core.status.deviceTokenCount == left)
         }
     }
 
@@ -228,7 +231,7 @@ import Wire
         driver.adopt([shards[isReversed ? 1 : 0]])
         driver.adopt([shards[isReversed ? 0 : 1]])
         driver.commitAll()
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         let rows = shards.map { driver.tables[$0]?.keys.count { $0.kind == StoredKind.token.rawValue } }
         #expect(rows == [0, 1])
     }

@@ -1,11 +1,16 @@
 import Codes
 import CoreFixtures
+import Delivery
+import Keys
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Events
+@testable import Owner
 
 /// What becomes of the data of a producer that is no longer configured, and what a producer may take from others.
 @Suite struct RightsTests {
@@ -66,13 +71,13 @@ import Wire
         driver.publishDurably(event)
         register(by: "p1")
         let shard = driver.core.shard(of: event.key)
-        driver.core.relinquish([shard])
+        driver.core.handoff.relinquish([shard])
         register(by: "p2")
         let rows = driver.disk.filter { $0.key.shard == shard }.map {
             RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value)
         }
-        _ = driver.core.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
-        #expect(driver.core.tokens.active[CoreDriver.token("t")]?.name.key == event.key)
+        _ = driver.core.loader.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
+        #expect(driver.core.events.tokens.active[CoreDriver.token("t")]?.name.key == event.key)
     }
 
     @Test func aTokenOfADeviceMovesOnlyAmongOnesOwnUsers() {
@@ -111,13 +116,13 @@ import Wire
         planned(&driver)
         driver.core.use(Rights(users: []), now: driver.now)
         _ = offers(&driver, minutes: 5)
-        #expect(driver.core.lateStates(longerThan: 15_000, now: driver.now).isEmpty)
-        #expect(driver.core.worstNames(atMost: 1, now: driver.now).first?.delay == .rights)
-        let held = try #require(driver.core.withheldEvents(longerThan: 15_000, now: driver.now).first)
+        #expect(driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now).isEmpty)
+        #expect(driver.core.inspector.worstNames(atMost: 1, now: driver.now).first?.delay == .rights)
+        let held = try #require(driver.core.status.withheldEvents(longerThan: 15_000, now: driver.now).first)
         // The event became due after one minute, and the driver looks every ten seconds.
         #expect(held.producer == "p1" && held.names == 1 && (360_000...380_000).contains(held.millisecondsLeft))
         _ = offers(&driver, minutes: 10)
-        #expect(driver.core.withheldEvents(longerThan: 0, now: driver.now).isEmpty)
+        #expect(driver.core.status.withheldEvents(longerThan: 0, now: driver.now).isEmpty)
     }
 
     @Test func othersDoNotWaitBehindIt() {
@@ -164,6 +169,6 @@ import Wire
         // Nobody is left whose it could be: the backend has another name now.
         driver.core.use(Rights(users: ["p1"]), now: driver.now)
         #expect(register("p1/a", by: "p1").refusals.isEmpty)
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
     }
 }

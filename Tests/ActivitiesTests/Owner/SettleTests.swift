@@ -1,12 +1,16 @@
 import CoreFixtures
 import Delivery
+import Keys
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Events
+@testable import Owner
 
 /// From reports of lanes to outcomes, receipts and rows.
 @Suite struct SettleTests {
@@ -50,7 +54,7 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], .accepted)
         #expect(out.outcomes == ["a apns_accepted"] && driver.core.nextDeadline == driver.now.bootMilliseconds + 20)
-        #expect(!driver.core.isQuiet(driver.core.shard(of: CoreDriver.activity())), "a hand-over would lose it")
+        #expect(!driver.core.handoff.isQuiet(driver.core.shard(of: CoreDriver.activity())), "a hand-over would lose it")
         switch reason {
         case "time": driver.wait(milliseconds: 20)
         case "event": driver.publishDurably(CoreDriver.event("b", CoreDriver.activity("other"), .end))
@@ -81,10 +85,10 @@ import Wire
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         let out = driver.report(item, destinations[0], Self.gone)
         #expect(out.notices == [.tokenGone(app: 0, status: 410, reason: "Unregistered")])
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         driver.restart()
         driver.commit()
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         let next = driver.publishDurably(CoreDriver.event("b")).offers + driver.wait(milliseconds: 1_000).offers
         #expect(next.last?.destinations == [destinations[1]])
     }
@@ -96,13 +100,13 @@ import Wire
         driver.report(
             item, destinations[0],
             .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start - 1))
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         driver.publishDurably(CoreDriver.event("b"))
         let next = driver.wait(milliseconds: 1_000).offers[0]
         driver.report(
             next.item, next.destinations[0],
             .gone(status: 410, reason: "Unregistered", sinceMilliseconds: CoreDriver.start + 1))
-        #expect(driver.core.tokenCount == 0)
+        #expect(driver.core.status.tokenCount == 0)
     }
 
     @Test func channelWithoutStorageGetsNoExpiration() {
@@ -148,7 +152,7 @@ import Wire
             driver.publishDurably(CoreDriver.event("e\(step)"))
             driver.wait(milliseconds: 1_000)
         }
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 5_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 5_000)
     }
 
     /// An event that is scheduled for later does not count as late before its time.
@@ -158,15 +162,15 @@ import Wire
         driver.core.maySend = false
         driver.publishDurably(CoreDriver.event("a", notBefore: CoreDriver.start + 60_000))
         driver.wait(milliseconds: 50_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
         driver.wait(milliseconds: 30_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 20_000)
-        #expect(driver.core.lateStates(longerThan: 15_000, now: driver.now).map(\.names) == [1])
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 20_000)
+        #expect(driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now).map(\.names) == [1])
         driver.publishDurably(CoreDriver.event("b", notBefore: CoreDriver.start + 600_000))
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
         driver.publishDurably(CoreDriver.event("c"))
         driver.wait(milliseconds: 1_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 1_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 1_000)
     }
 
     /// Under load there are many more states that have arrived than any that is late.
@@ -180,7 +184,7 @@ import Wire
         driver.register("t1", CoreDriver.activity("late"))
         driver.publishDurably(CoreDriver.event("a", CoreDriver.activity("late")))
         driver.wait(milliseconds: 20_000)
-        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
+        let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.map(\.names) == [1] && late.first?.example.name == "late")
     }
 
@@ -192,7 +196,7 @@ import Wire
         let (item, destinations) = driver.publishDurably(event).offers[0]
         #expect(driver.report(item, destinations[0], .stale).outcomes == [])
         #expect(driver.wait(milliseconds: 1_000).outcomes == ["a expired"])
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
     }
 
     /// The newer state that took the place of the first one tells whether the token has any.
@@ -203,44 +207,44 @@ import Wire
         let first = driver.register("t1").offers + driver.wait(milliseconds: 1_000).offers
         let next = driver.publishDurably(CoreDriver.event("b")).offers
         driver.report(first[0].item, first[0].destinations[0], .unknown, mayHaveArrived: true)
-        #expect(driver.core.tokens.active[CoreDriver.token("t1")]!.isBehind)
+        #expect(driver.core.events.tokens.active[CoreDriver.token("t1")]!.isBehind)
         let second = (next + driver.wait(milliseconds: 1_000).offers)[0]
         driver.report(second.item, second.destinations[0], .accepted)
-        #expect(!driver.core.tokens.active[CoreDriver.token("t1")]!.isBehind)
+        #expect(!driver.core.events.tokens.active[CoreDriver.token("t1")]!.isBehind)
     }
 
     @Test func namesThatAreLateAreCountedByApp() {
         var driver = CoreDriver()
         driver.register("t1")
-        #expect(driver.core.lateStates(longerThan: 0, now: driver.now) == [])
+        #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now) == [])
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.wait(milliseconds: 16_000)
-        #expect(driver.core.lateStates(longerThan: 16_000, now: driver.now) == [])
-        let late = driver.core.lateStates(longerThan: 15_000, now: driver.now)
+        #expect(driver.core.inspector.lateStates(longerThan: 16_000, now: driver.now) == [])
+        let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
         #expect(late.count == 1 && late[0].names == 1 && late[0].channels == 0 && late[0].waiting == 0)
         #expect(late.first?.milliseconds == 16_000 && late.first?.reason == "")
         driver.report(item, destinations[0], .deferred(reason: "TooManyRequests"))
-        #expect(driver.core.lateStates(longerThan: 0, now: driver.now).first?.reason == "TooManyRequests")
+        #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now).first?.reason == "TooManyRequests")
         driver.report(item, destinations[0], .accepted)
-        #expect(driver.core.lateStates(longerThan: 0, now: driver.now) == [])
+        #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now) == [])
     }
 
     @Test func ageOfTheNewestUnsentStateGrowsUntilAPNsHasIt() {
         var driver = CoreDriver()
         driver.register("t1")
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.wait(milliseconds: 3_000)
         driver.publishDurably(CoreDriver.event("b"))
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 3_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 3_000)
         driver.report(item, destinations[0], .accepted)
         driver.wait(milliseconds: 1_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 1_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 1_000)
         // Nobody follows: nothing is lacking.
         driver.publishDurably(CoreDriver.event("x", CoreDriver.activity("lonely")))
         var other = CoreDriver()
         other.publishDurably(CoreDriver.event("x"))
-        #expect(other.core.ageOfNewestUnsent(now: other.now.advanced(byMilliseconds: 5_000)) == 0)
+        #expect(other.core.status.ageOfNewestUnsent(now: other.now.advanced(byMilliseconds: 5_000)) == 0)
     }
 
     @Test(arguments: [false, true]) func aTokenThatComesAfterTheEventCanBeLateToo(leaves: Bool) throws {
@@ -248,10 +252,10 @@ import Wire
         driver.publishDurably(CoreDriver.event("a"))
         let offer = try #require((driver.register("t") + driver.wait(milliseconds: 1_000)).offers.first)
         driver.report(offer.item, CoreDriver.token("t"), .deferred(reason: "429"))
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 1_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 1_000)
         if leaves { driver.unregister("t") }
         driver.report(offer.item, CoreDriver.token("t"), leaves ? .superseded : .accepted)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 0)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
     }
 
     @Test func aLateTokenIsNotHiddenByAnotherOneOrByARestart() throws {
@@ -264,10 +268,10 @@ import Wire
         let offer = try #require(driver.wait(milliseconds: 1_000).offers.first)
         driver.report(offer.item, CoreDriver.token("fast"), .accepted)
         driver.wait(milliseconds: 3_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 3_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 3_000)
         driver.restart()
         driver.wait(milliseconds: 2_000)
-        #expect(driver.core.ageOfNewestUnsent(now: driver.now) == 2_000)
+        #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 2_000)
     }
 
     /// A token that registers between two events needs only the newest, so no follower is owed the important one.

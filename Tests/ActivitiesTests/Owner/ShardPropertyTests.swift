@@ -1,10 +1,14 @@
 import CoreFixtures
 import Delivery
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Events
+@testable import Keys
+@testable import Owner
 
 /// Shards that come and go in any order, with everything else going on: nothing is said or written for a shard that is
 /// not here, and nothing stays behind.
@@ -62,14 +66,14 @@ import Wire
         run.note(run.driver.commitAll())
         for shard in shards where run.driver.core.owns(shard) { run.note(run.driver.relinquish([shard])) }
         #expect(run.driver.core.heldBackCount == 0)
-        #expect(run.driver.core.keyCount == 0 && run.driver.core.tokenCount == 0)
-        #expect(run.driver.core.tokens.active.ownerCount == 0)
-        #expect(run.driver.core.waitingCount == 0)
+        #expect(run.driver.core.status.keyCount == 0 && run.driver.core.status.tokenCount == 0)
+        #expect(run.driver.core.events.tokens.active.ownerCount == 0)
+        #expect(run.driver.core.status.waitingCount == 0)
         #expect(run.origins.keys.allSatisfy { run.answered.contains($0) })
         // Everything that was acknowledged is in the rows.
         for shard in shards { run.adopt(shard) }
         for key in keys {
-            let sequence = run.driver.core.keys.names[key]?.lastSequence ?? 0
+            let sequence = run.driver.core.events.keys.names[key]?.lastSequence ?? 0
             #expect(sequence >= run.acknowledged[key] ?? 0)
         }
     }

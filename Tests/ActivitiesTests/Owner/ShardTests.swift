@@ -1,10 +1,13 @@
-import Activities
+import ActivityTypes
 import Codes
 import CoreFixtures
 import CoreTypes
+import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
 /// Shards come and go, and each is committed by itself.
@@ -44,13 +47,13 @@ import Wire
         let offers = driver.commitAll().offers
         let out = driver.relinquish([driver.shard(one)])
         #expect(out.withdrawn == [offers[0].item.ticket])
-        #expect(driver.core.keyCount == 1 && driver.core.tokenCount == 1)
+        #expect(driver.core.status.keyCount == 1 && driver.core.status.tokenCount == 1)
         #expect(driver.publish(CoreDriver.event("b", one)).refusals == ["shard-moves"])
         // Reports on what is in flight find nothing.
         #expect(driver.report(offers[0], .accepted).isEmpty)
         #expect(driver.core.counters.reportsUnmatched == 1)
         let again = driver.adopt([driver.shard(one)], epoch: 2) + driver.commitAll()
-        #expect(driver.core.keyCount == 2 && driver.core.tokenCount == 2)
+        #expect(driver.core.status.keyCount == 2 && driver.core.status.tokenCount == 2)
         #expect(driver.summary.unsettled == 1)
         #expect(again.offered == ["a"] && again.offers[0].item.ticket != offers[0].item.ticket)
         #expect(driver.report(offers[0], .accepted).isEmpty)
@@ -85,12 +88,12 @@ import Wire
         driver.relinquish([shard, shard])
         #expect(driver.relinquish([shard]).isEmpty)
         driver.adopt([shard, shard], epoch: 3)
-        #expect(driver.core.tokenCount == 2)
+        #expect(driver.core.status.tokenCount == 2)
         // A shard that is already served is released first.
         driver.publish(CoreDriver.event("a", one))
         let out = driver.adopt([shard], epoch: 4)
         #expect(out.refusals == ["shard-moves"])
-        #expect(driver.core.keyCount == 2)
+        #expect(driver.core.status.keyCount == 2)
     }
 
     @Test func versionsHaveTheEpochAndCountOn() {
@@ -218,7 +221,7 @@ import Wire
         for (name, key) in [("a", one), ("b", two)] {
             driver.core.handle(.publish(CoreDriver.event(name, key)), now: driver.now)
         }
-        driver.core.relinquish([driver.shard(one)])
+        driver.core.handoff.relinquish([driver.shard(one)])
         let out = driver.endTurn()
         #expect(out.refusals == ["shard-moves"])
         #expect(!out.writes.isEmpty && out.writes.allSatisfy { $0.shard == driver.shard(two) })
@@ -228,8 +231,8 @@ import Wire
         var driver = owner()
         let shard = driver.shard(one)
         driver.core.handle(.publish(CoreDriver.event("a", one)), now: driver.now)
-        driver.core.relinquish([shard])
-        _ = driver.core.adopt(
+        driver.core.handoff.relinquish([shard])
+        _ = driver.core.loader.adopt(
             [Adoption(shard: shard, epoch: 2, rows: driver.rows(of: shard))], now: driver.now)
         driver.core.handle(.publish(CoreDriver.event("b", one)), now: driver.now)
         driver.endTurn()
@@ -282,7 +285,7 @@ import Wire
         driver.makeChannel(channel)
         let out = driver.send(
             .publishToBoth(channel: CoreDriver.event("a", channel), activity: CoreDriver.event("a", one)))
-        #expect(out.refusals == ["shard-moves"] && driver.core.keyCount == 0)
+        #expect(out.refusals == ["shard-moves"] && driver.core.status.keyCount == 0)
     }
 
     // MARK: Disk and lease

@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// A phone may have one push-to-start token for each attributes type, or the same for all.
@@ -25,8 +27,8 @@ import Wire
         let out = owner.send(isRemoval ? .unregisterDevice(input) : .registerDevice(input)) + owner.commitAll()
         #expect(out.refusals.isEmpty)
         reader.core.observe(registry: out.writes.map(\.content))
-        #expect(reader.core.deviceTokenCount == owner.core.deviceTokenCount)
-        #expect(owner.rows(of: Shard.registry).count == owner.core.deviceTokenCount)
+        #expect(reader.core.status.deviceTokenCount == owner.core.status.deviceTokenCount)
+        #expect(owner.rows(of: Shard.registry).count == owner.core.status.deviceTokenCount)
         return reader.endTurn() + reader.commitAll()
     }
 
@@ -47,7 +49,7 @@ import Wire
 
     @Test mutating func tokenOfTwoTypesStartsBothUntilItIsUnregistered() {
         for type in ["Ride", "Order", "Ride"] { register("s1", type) }
-        #expect(start("Ride", "Order") == ["s1", "s1"] && owner.core.deviceTokenCount == 1)
+        #expect(start("Ride", "Order") == ["s1", "s1"] && owner.core.status.deviceTokenCount == 1)
         register("s1", "Ride", isRemoval: true)
         #expect(start("Ride", "Order").isEmpty)
     }
@@ -57,7 +59,7 @@ import Wire
         register("s2", "Ride")
         #expect(start("Ride", "Order") == ["s2", "s1"])
         register("s2", "Order")
-        #expect(start("Ride", "Order") == ["s2", "s2"] && owner.core.deviceTokenCount == 1)
+        #expect(start("Ride", "Order") == ["s2", "s2"] && owner.core.status.deviceTokenCount == 1)
     }
 
     @Test mutating func tokensOfOneTypeEachStayApart() {
@@ -71,7 +73,7 @@ import Wire
         for type in ["Order", "Food"] { register("s2", type) }
         #expect(start("Ride") == ["s1"])
         #expect(register("s2", "Ride").offers.isEmpty)
-        #expect(start("Ride") == ["s2"] && owner.core.deviceTokenCount == 1)
+        #expect(start("Ride") == ["s2"] && owner.core.status.deviceTokenCount == 1)
     }
 
     @Test mutating func startIsRecalledFromAnUnregisteredTokenBesideASharedOne() {

@@ -1,7 +1,8 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
 

@@ -1,11 +1,15 @@
 import Codes
 import CoreFixtures
 import Delivery
+import Events
 import LiveActivity
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
+@testable import Owner
 
 /// Starts that meet what the app does itself: it begins activities, and reports their end.
 @Suite struct StartAndAppTests {
@@ -32,7 +36,7 @@ import Wire
         register(&driver)
         let out = driver.publishDurably(CoreDriver.start("s"))
         #expect(out.offers.isEmpty && out.outcomes == ["s superseded"])
-        #expect(driver.core.missedCount == 0 && !isUnsent(driver))
+        #expect(driver.core.status.missedCount == 0 && !isUnsent(driver))
         #expect(driver.publishDurably(CoreDriver.start("again")).refusals == ["superseded"])
     }
 
@@ -64,7 +68,7 @@ import Wire
         out += driver.wait(milliseconds: 5_000)
         #expect(out.offers.map(\.item.isRecall) == (isInLane ? [true] : []))
         #expect(out.outcomes == ["s superseded"] && driver.starts() == ["phone joined"])
-        #expect(driver.core.missedCount == 0 && !isUnsent(driver))
+        #expect(driver.core.status.missedCount == 0 && !isUnsent(driver))
     }
 
     @Test func aTokenThatBeatsTheAnswerLeavesTheReceiptTrue() throws {
@@ -150,6 +154,6 @@ import Wire
     }
 
     private func isUnsent(_ driver: CoreDriver) -> Bool {
-        driver.core.keys.names[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
+        driver.core.events.keys.names[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
     }
 }

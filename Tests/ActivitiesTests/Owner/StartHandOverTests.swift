@@ -1,19 +1,22 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// A shard is handed over while APNs puts a start off. A restart of the driver stands for the next owner.
 @Suite struct StartHandOverTests {
     private func pause(_ driver: inout CoreDriver) -> [OwnerEffect] {
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         return driver.endTurn() + driver.commit()
     }
 
     private func isQuiet(_ driver: CoreDriver) -> Bool {
-        driver.core.isQuiet(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.isQuiet(driver.core.shard(of: CoreDriver.activity()))
     }
 
     private func offersOfNextOwner(_ driver: inout CoreDriver) -> [[Destination]] {
@@ -34,7 +37,7 @@ import Testing
         out += driver.wait(milliseconds: 2_000)
         #expect(out.offers.isEmpty && out.receipts.isEmpty && isQuiet(driver))
         #expect(offersOfNextOwner(&driver) == [[phone]])
-        #expect(driver.core.starts.limits.history.times.all.map(\.value.count) == [1])
+        #expect(driver.core.cards.limits.history.times.all.map(\.value.count) == [1])
     }
 
     @Test(arguments: [false, true]) func aShardKnowsTheDevicesWhoseTimesLeaveWithIt(restarts: Bool) {
@@ -43,9 +46,9 @@ import Testing
         driver.publishDurably(CoreDriver.start("s"))
         if restarts { driver.restart() }
         let shard = driver.core.shard(of: CoreDriver.activity())
-        #expect(driver.core.starts.limits.history.times.count == 1)
-        driver.core.relinquish([shard])
-        #expect(driver.core.starts.limits.history.times.isEmpty && driver.core.starts.limits.history.counts.isEmpty)
+        #expect(driver.core.cards.limits.history.times.count == 1)
+        driver.core.handoff.relinquish([shard])
+        #expect(driver.core.cards.limits.history.times.isEmpty && driver.core.cards.limits.history.counts.isEmpty)
     }
 
     @Test func aStartThatIsGivenBackHoldsTheShardUntilItsRowsAreCommitted() throws {
@@ -53,7 +56,7 @@ import Testing
         let phone = driver.registerStart("phone", "s1")
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item
         driver.send(.report([LaneReport(start, to: phone, .overloaded)]))
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         let before = isQuiet(driver)
         driver.commit()
         #expect([before, isQuiet(driver)] == [false, true])

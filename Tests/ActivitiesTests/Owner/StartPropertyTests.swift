@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity

@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
 
 @Suite struct StartTallyTests {
     private func moment(_ hours: Double) -> Moment {

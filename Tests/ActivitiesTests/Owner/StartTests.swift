@@ -1,9 +1,11 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// Push-to-start: one start per device and instance, and what comes after it.
@@ -239,7 +241,7 @@ import Wire
         // APNs is well: only this token is dead.
         driver.report(out.offers[0].item, ordinary, .accepted)
         driver.wait(milliseconds: 61_000)
-        #expect(driver.core.deviceTokenCount == 1)
+        #expect(driver.core.status.deviceTokenCount == 1)
     }
 
     /// APNs was wrong for some seconds while rides began.
@@ -254,7 +256,7 @@ import Wire
         }
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 90_000)
-        #expect(driver.core.deviceTokenCount == 3)
+        #expect(driver.core.status.deviceTokenCount == 3)
         let next = driver.publishDurably(CoreDriver.start("next")).offers
         #expect(next.map(\.destinations) == [phones])
     }
@@ -304,7 +306,7 @@ import Wire
         var driver = CoreDriver()
         driver.registerStart("phone", "s1")
         let fresh = driver.registerStart("phone", "s2")
-        #expect(driver.core.deviceTokenCount == 1)
+        #expect(driver.core.status.deviceTokenCount == 1)
         driver.restart()
         #expect(driver.publishDurably(CoreDriver.start("s")).offers.map(\.destinations) == [[fresh]])
     }

@@ -1,7 +1,9 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// Push-to-start tokens that APNs has refused through no fault of theirs: a start is asked for now or never.
@@ -58,12 +60,12 @@ import Wire
         var driver = drivers(users)
         let first = ride("first", &driver, users: users)
         #expect(answer(first, &driver, seconds: 8, outcome) == users)
-        #expect(driver.core.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
+        #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
         driver.wait(milliseconds: 37_000)
         let next = ride("next", &driver, users: users)
         #expect(next.count <= 3, "scouts go first")
         #expect(answer(next, &driver, seconds: 8, .accepted) == 2 * users, "the first rides are started too")
-        #expect(driver.core.startTokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == 0)
         #expect(answer(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
     }
 
@@ -75,7 +77,7 @@ import Wire
         }
         driver.wait(milliseconds: 60_000)
         driver.wait(milliseconds: 60_000)
-        #expect(driver.core.deviceTokenCount == 4)
+        #expect(driver.core.status.deviceTokenCount == 4)
         #expect(answer(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4 * 4)
     }
 
@@ -88,7 +90,7 @@ import Wire
             driver.wait(milliseconds: 3_600_000)
         }
         #expect((3...30).contains(count), "\(count)")
-        #expect(driver.core.deviceTokenCount < 100)
+        #expect(driver.core.status.deviceTokenCount < 100)
     }
 
     @Test func aDeadTokenAmongOthersIsForgotten() {
@@ -100,14 +102,14 @@ import Wire
         driver.wait(milliseconds: 2_000)
         #expect(ride("next", &driver, users: 1).isEmpty)
         driver.wait(milliseconds: 60_000)
-        #expect(driver.core.deviceTokenCount == 3)
+        #expect(driver.core.status.deviceTokenCount == 3)
     }
 
     @Test func aDeadTokenInDoubtIsShownAsDead() {
         var driver = drivers(1)
         _ = answer(ride("first", &driver, users: 1), &driver, seconds: 3, Self.dead)
         driver.wait(milliseconds: 120_000)
-        #expect(driver.core.phones("phone", now: driver.now).rows.compactMap { $0.token?.fault } == [.dead])
+        #expect(driver.core.lookup.phones("phone", now: driver.now).rows.compactMap { $0.token?.fault } == [.dead])
     }
 
     /// The node that saw the refusal is gone, so the node that reads the row tries the token.
@@ -118,6 +120,6 @@ import Wire
         }
         driver.restart()
         #expect(answer(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2 * 2)
-        #expect(driver.core.deviceTokenCount == 2)
+        #expect(driver.core.status.deviceTokenCount == 2)
     }
 }

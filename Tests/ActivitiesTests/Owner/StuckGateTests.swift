@@ -1,8 +1,9 @@
-import Activities
+import ActivityTypes
 import Codes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
 import Wire

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
 
 @Suite struct TicketsTests {
     @Test func aNameOutlivesTheWrapOfTheSerial() {

@@ -1,11 +1,15 @@
 import Codes
 import CoreFixtures
+import Delivery
+import Events
 import LiveActivity
 import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
+@testable import Owner
 
 /// Events that are not to be sent before a time, and the state that stands until then.
 @Suite struct TimedEventTests {
@@ -154,6 +158,6 @@ import Wire
         driver.restart(afterMilliseconds: pause)
         driver.commit()
         for _ in 0..<70 { driver.wait(milliseconds: 1_000) }
-        #expect(driver.core.keys.names[CoreDriver.activity()]?.recent.outcome(ofSequence: 1) == .expired)
+        #expect(driver.core.events.keys.names[CoreDriver.activity()]?.recent.outcome(ofSequence: 1) == .expired)
     }
 }

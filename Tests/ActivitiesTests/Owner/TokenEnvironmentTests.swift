@@ -1,9 +1,14 @@
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Keys
+import Rows
 import Testing
+import Transfer
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Events
+@testable import Owner
 
 /// Tokens that are registered with an environment, for an app in production.
 @Suite struct TokenEnvironmentTests {
@@ -31,7 +36,7 @@ import Testing
             driver.commit()
             if restarts { driver.restart() }
             #expect(driver.wait(milliseconds: 9_000).offers.isEmpty)
-            #expect(driver.core.tokenCounts(app: 0).refused == 0)
+            #expect(driver.core.status.tokenCounts(app: 0).refused == 0)
             #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now).isEmpty)
             effects = driver.wait(milliseconds: 1_000) + driver.wait(milliseconds: 1_000)
         }
@@ -54,7 +59,7 @@ import Testing
         #expect(register(.sandbox, &driver).offers.count == 1)
         driver.report(item, tokens[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
         #expect(register(nil, &driver).offers.isEmpty)
-        #expect(driver.core.tokens.active[tokens[0]]?.row.environment == .sandbox)
+        #expect(driver.core.events.tokens.active[tokens[0]]?.row.environment == .sandbox)
     }
 
     @Test func noEnvironmentIsStoredDuringAnUpgrade() {
@@ -62,6 +67,6 @@ import Testing
         driver.core.featureLevel = .release02
         #expect(register(.sandbox, &driver).refusals == ["upgrade-incomplete"])
         #expect(register(.production, &driver).offers.count == 1)
-        #expect(driver.core.tokens.environment(of: CoreDriver.token("t")) == nil)
+        #expect(driver.core.events.tokens.environment(of: CoreDriver.token("t")) == nil)
     }
 }

@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// What APNs, the app and the producer say of one token at about the same time.
@@ -25,7 +27,7 @@ import Wire
             } else {
                 driver.report(item, destinations[0], gone(CoreDriver.start + 2_000))
             }
-            #expect(driver.core.tokenCount == 1)
+            #expect(driver.core.status.tokenCount == 1)
         }
     }
 
@@ -39,7 +41,7 @@ import Wire
         // APNs says the same of what left after it: no third time, and the token stays.
         #expect(driver.report(again[0].item, end.destinations[0], gone(CoreDriver.start - 1)).outcomes == ["e failed"])
         #expect((driver.wait(milliseconds: 5_000) + driver.commit()).offers.isEmpty)
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
     }
 
     @Test func updateAndEndThatMeetOneOlderRefusalDoNotCountTwice() {
@@ -70,7 +72,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("e", .end))
         let next = driver.publishDurably(CoreDriver.start("n")).offers
         driver.report(next[0].item, phone, gone(CoreDriver.start + 3_000))
-        #expect(driver.core.deviceTokenCount == 1)
+        #expect(driver.core.status.deviceTokenCount == 1)
     }
 
     @Test func lateRepetitionDoesNotReplaceTheTokenOfTheNextInstance() {
@@ -102,7 +104,7 @@ import Wire
         #expect(Set(offers.flatMap(\.destinations)) == [CoreDriver.token("t2"), CoreDriver.token("t3")])
         driver.report(
             offers[0].item, CoreDriver.token("t2"), .gone(status: 410, reason: "Unregistered", sinceMilliseconds: nil))
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
     }
 
     /// The token of the instance before is known, so this one can only be the device's next.
@@ -132,7 +134,7 @@ import Wire
             }
             driver.wait(milliseconds: 70_000)
         }
-        #expect(driver.core.tokenCount == 8)
+        #expect(driver.core.status.tokenCount == 8)
     }
 
     /// A phone shows these at once, and they cost its hourly budget little: there are two in an activity's life.

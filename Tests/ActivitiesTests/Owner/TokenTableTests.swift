@@ -1,10 +1,15 @@
 import CoreFixtures
+import Delivery
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Events
+@testable import Keys
+@testable import Owner
 
 @Suite struct TokenTableTests {
     @Test func aLargeAudienceIsGoneAtOnceAndMayComeBackBeforeItIsFreed() {
@@ -20,20 +25,26 @@ import Wire
         let (core, shard) = (driver.core, driver.shard(key))
         driver.adopt([shard])
         for number in 0..<count { register(number) }
-        #expect(core.tokenCount == count)
+        #expect(core.status.tokenCount == count)
 
         driver.relinquish([shard])
-        #expect(core.tokens.active.hasMoreToFree && core.nextDeadline == driver.now.bootMilliseconds + 1)
-        #expect(core.tokenCount == 0 && core.tokenCounts(app: 0).all == 0 && core.tokens.tokenCount(of: producer) == 0)
-        #expect(core.tokens.active[CoreDriver.token("t0")] == nil && core.phones("d0", now: driver.now).rows.isEmpty)
+        #expect(core.events.tokens.active.hasMoreToFree && core.nextDeadline == driver.now.bootMilliseconds + 1)
+        #expect(
+            core.status.tokenCount == 0 && core.status.tokenCounts(app: 0).all == 0
+                && core.events.tokens.tokenCount(of: producer) == 0)
+        #expect(
+            core.events.tokens.active[CoreDriver.token("t0")] == nil
+                && core.lookup.phones("d0", now: driver.now).rows.isEmpty)
 
         driver.adopt([shard], epoch: 2)
-        #expect(core.tokens.active.hasMoreToFree)
+        #expect(core.events.tokens.active.hasMoreToFree)
         register(0)
         driver.endTurn()
-        #expect(!core.tokens.active.hasMoreToFree && core.tokens.active.ownerCount == 1)
-        #expect(core.tokenCount == 1 && core.tokenCounts(app: 0).all == 1 && core.tokens.tokenCount(of: producer) == 1)
-        #expect(core.tokens.active[CoreDriver.token("t0")]?.name.isUsed == true)
+        #expect(!core.events.tokens.active.hasMoreToFree && core.events.tokens.active.ownerCount == 1)
+        #expect(
+            core.status.tokenCount == 1 && core.status.tokenCounts(app: 0).all == 1
+                && core.events.tokens.tokenCount(of: producer) == 1)
+        #expect(core.events.tokens.active[CoreDriver.token("t0")]?.name.isUsed == true)
     }
 
     @Test func namesAndTokensPointIntoTheirNewestRowsAndAreFreedWithTheCore() throws {
@@ -41,7 +52,7 @@ import Wire
         func address(_ bytes: ArraySlice<UInt8>) -> Int { bytes.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }
         var driver = OwnerDriver()
         func check(_ rows: [RowContent]) throws {
-            let name = try #require(driver.core.keys.names[key])
+            let name = try #require(driver.core.events.keys.names[key])
             let record = try #require(rows.last { $0.kind == StoredKind.record.rawValue }).bytes
             let place = address(record[...])..<address(record[...]) + record.count
             for part in [name.stem.bytes, name.recent.stored, name.newest!.record.payload] {
@@ -59,10 +70,10 @@ import Wire
             try check(written)
             if rows.isEmpty { rows = written }
         }
-        weak let name = driver.core.keys.names[key]
+        weak let name = driver.core.events.keys.names[key]
         driver = OwnerDriver()
         #expect(name == nil)
-        _ = driver.core.adopt([Adoption(shard: driver.shard(key), epoch: 2, rows: rows)], now: driver.now)
+        _ = driver.core.loader.adopt([Adoption(shard: driver.shard(key), epoch: 2, rows: rows)], now: driver.now)
         try check(rows)
     }
 }

@@ -1,9 +1,11 @@
-import Activities
+import ActivityTypes
 import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// Tokens that come and go.
@@ -47,7 +49,7 @@ import Wire
         let late = driver.register("t2").offers[0]
         let out = driver.report(late.item, late.destinations[0], SettleTests.gone)
         #expect(out.receipts.isEmpty)
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         #expect(driver.report(item, destinations[0], .accepted).outcomes == ["a apns_accepted"])
     }
 
@@ -135,7 +137,7 @@ import Wire
         var driver = CoreDriver()
         driver.register("t1")
         driver.register("t1", CoreDriver.activity("other"))
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
         #expect(driver.publishDurably(CoreDriver.event("a")).offers.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("b", CoreDriver.activity("other"))).offers.count == 1)
     }
@@ -148,7 +150,7 @@ import Wire
             origin: driver.origin(), key: CoreDriver.activity("former"), destination: CoreDriver.token("t1"))
         let out = driver.send(.unregister(input, end: .dismissed)) + driver.commit()
         #expect(out.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
-        #expect(driver.core.tokenCount == 1)
+        #expect(driver.core.status.tokenCount == 1)
     }
 
     @Test func unregisteredTokenGetsNothing() {
@@ -209,7 +211,7 @@ import Wire
         let input = RegisterInput(
             origin: driver.origin(), key: CoreDriver.activity(), instance: 8, destination: CoreDriver.token("t"))
         let out = driver.send(.register(input)) + driver.commit() + driver.wait(milliseconds: 1_000)
-        #expect(out.offers.map(\.destinations) == [[CoreDriver.token("t")]] && driver.core.tokenCount == 1)
+        #expect(out.offers.map(\.destinations) == [[CoreDriver.token("t")]] && driver.core.status.tokenCount == 1)
     }
 
     @Test func whatALaneStillHasIsRecalledFromATokenThatLeaves() throws {

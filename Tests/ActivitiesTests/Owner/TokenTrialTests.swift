@@ -1,11 +1,13 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// Tokens that APNs refused through no fault of theirs are served again.
 @Suite struct TokenTrialTests {
@@ -61,16 +63,16 @@ import Wire
         driver.settings.appChecksums = [0: 2]
         driver.restart()
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
-        #expect(driver.core.tokenCount == 10 && driver.core.quarantinedCount == 0)
+        #expect(driver.core.status.tokenCount == 10 && driver.core.status.quarantinedCount == 0)
         driver.restart()
-        #expect(driver.core.tokenCount == 10)
+        #expect(driver.core.status.tokenCount == 10)
     }
 
     @Test func otherSettingsDoSoWithoutARestart() {
         var driver = phones()
         _ = send("a", &driver) { _ in Self.foreign }
         driver.settings.appChecksums = [0: 2]
-        driver.core.useApps(of: driver.settings, now: driver.now)
+        driver.core.loader.useApps(of: driver.settings, now: driver.now)
         #expect(pass(seconds: 60, &driver) { _ in .accepted } == 10)
     }
 
@@ -80,7 +82,7 @@ import Wire
         #expect(pass(seconds: 280, &driver) { _ in Self.foreign } == 0)
         let tries = pass(seconds: 24 * 3600, &driver) { _ in Self.foreign }
         #expect((10...40).contains(tries), "\(tries) in a day")
-        #expect(driver.core.quarantinedCount == 10 || driver.core.keyCount == 0)
+        #expect(driver.core.status.quarantinedCount == 10 || driver.core.status.keyCount == 0)
     }
 
     @Test func tokensThatDieTogetherAreKeptAndComeBack() {
@@ -89,13 +91,13 @@ import Wire
             _ = send("a", &driver) { _ in .accepted }
             let notices = send("b", &driver, Self.dead) + driver.wait(milliseconds: 1_000).notices
             #expect(notices.count { $0 == .tokensDied(app: 0) } == 1)
-            #expect(driver.core.tokenCount == 0 && driver.core.quarantinedCount == 0)
-            #expect(driver.core.tokensDoubted(app: 0, now: driver.now) == 10)
+            #expect(driver.core.status.tokenCount == 0 && driver.core.status.quarantinedCount == 0)
+            #expect(driver.core.status.tokensDoubted(app: 0, now: driver.now) == 10)
             // APNs is not well yet when the first are tried.
             #expect(pass(seconds: 15, &driver, Self.dead) == 3)
             if restarts { driver.restart() }
             #expect(pass(seconds: 120, &driver) { _ in .accepted } == 10)
-            #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
+            #expect(driver.core.status.tokenCount == 10 && driver.core.status.deadKeptCount == 0)
         }
     }
 
@@ -124,7 +126,7 @@ import Wire
         var driver = phones()
         _ = send("a", &driver, Self.dead)
         #expect(pass(seconds: 120, &driver) { _ in .accepted } == 10)
-        #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
+        #expect(driver.core.status.tokenCount == 10 && driver.core.status.deadKeptCount == 0)
     }
 
     /// As where events of many names come one after the other.
@@ -139,7 +141,7 @@ import Wire
             }
         }
         _ = pass(seconds: 180, &driver) { _ in .accepted }
-        #expect(driver.core.tokenCount == 10 && driver.core.deadKeptCount == 0)
+        #expect(driver.core.status.tokenCount == 10 && driver.core.status.deadKeptCount == 0)
     }
 
     @Test func aMassRefusalThatGoesOnIsStillToldAfterARestart() {
@@ -149,7 +151,7 @@ import Wire
         driver.wait(milliseconds: 1_000)
         driver.restart()
         _ = pass(seconds: 15, &driver, Self.dead)
-        #expect(driver.core.tokensDoubted(app: 0, now: driver.now) == 10)
+        #expect(driver.core.status.tokensDoubted(app: 0, now: driver.now) == 10)
     }
 
     @Test func tokensThatStayDeadAreForgotten() {
@@ -157,7 +159,7 @@ import Wire
         _ = send("a", &driver) { _ in .accepted }
         _ = send("b", &driver, Self.dead)
         #expect(pass(seconds: 3600, &driver, Self.dead) < 40)
-        #expect(driver.core.tokenCount == 0 && driver.core.deadKeptCount == 0)
+        #expect(driver.core.status.tokenCount == 0 && driver.core.status.deadKeptCount == 0)
         driver.restart()
         #expect(driver.summary.tokens == 0 && driver.summary.tokensQuarantined == 0)
     }
@@ -173,7 +175,7 @@ import Wire
                 driver.report(offer.item, destination, isDead ? Self.dead(driver) : .accepted)
             }
         }
-        #expect(driver.core.tokenCount == 8 && driver.core.tokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(driver.core.status.tokenCount == 8 && driver.core.status.tokensDoubted(app: 0, now: driver.now) == 0)
         #expect(pass(seconds: 100, &driver) { _ in .accepted } == 0)
         driver.restart()
         #expect(driver.summary.tokens == 8 && driver.summary.tokensQuarantined == 0)

@@ -5,12 +5,18 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Devices
+@testable import Events
+@testable import Keys
+@testable import Operations
+@testable import Rows
 
 /// The parts of an owner, each with only the parts that it depends on.
 @Suite struct OwnerPartTests {
-    private let context: OwnerContext = OwnerContext(settings: OwnerSettings(apps: ["shop"]))
-    private let shards: OwnedShards = OwnedShards(seed: (1, 2))
+    private let context: OwnerContext = OwnerContext(settings: OwnerSettings(apps: ["shop"]), shardSeed: (1, 2))
+    private let shards: OwnedShards
     private let outbox: OwnerOutbox
     private let buffer: WriteBuffer
     private let keys: KeyStore
@@ -18,9 +24,8 @@ import Wire
 
     init() throws {
         context.now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
-        outbox = OwnerOutbox(context: context)
-        buffer = WriteBuffer(context: context, outbox: outbox, shards: shards)
-        keys = KeyStore(context: context, outbox: outbox, shards: shards)
+        (shards, outbox, buffer) = (context.shards, context.outbox, context.buffer)
+        keys = KeyStore(context: context)
         for shard in [shards.shard(of: CoreDriver.activity()), Shard.registry] {
             _ = shards.open(Adoption(shard: shard, epoch: 1, rows: []))
         }
@@ -29,7 +34,7 @@ import Wire
     }
 
     private func makeRegistry() -> DeviceRegistry {
-        DeviceRegistry(context: context, outbox: outbox, shards: shards, buffer: buffer, unread: UnreadRows())
+        DeviceRegistry(context: context)
     }
 
     private func addStartToken(to registry: DeviceRegistry) {
@@ -42,7 +47,8 @@ import Wire
     }
 
     @Test func closedShardReturnsItsKeysAndTakesNoMore() {
-        #expect(shards.close(name.shard) == [name])
+        shards.close(name.shard)
+        #expect(keys.unlistAll(in: name.shard) == [name])
         keys.remove(name)
         #expect(keys.makeName(name.key, app: 0) == nil)
     }
@@ -67,7 +73,7 @@ import Wire
     }
 
     @Test func removingAnUpdateTokenDeletesItsRowOnce() {
-        let tokens = UpdateTokens(context: context, buffer: buffer)
+        let tokens = UpdateTokens(context: context, registry: makeRegistry())
         let row = TokenRow(activity: name.rowKey, instance: 1, registeredAtMilliseconds: 0, user: [], device: [])
         let token = tokens.addToken(CoreDriver.token("t"), name, row)
         #expect(tokens.remove(token.destination) == name)
@@ -85,7 +91,7 @@ import Wire
 
     @Test func schedulerHoldsAnEventUntilItIsDue() {
         let scheduler = SendScheduler(
-            context: context, access: RightsCheck(context: context), admission: AdmissionSettings())
+            context: context, admission: AdmissionSettings())
         var due: [UInt64] = []
         accept(CoreDriver.event("a", notBefore: CoreDriver.start + 500))
         scheduler.requestTurn(name)
@@ -98,15 +104,17 @@ import Wire
 
     @Test func monitorMeasuresTheDelayFromTheFirstUnsentEvent() {
         let monitor = DeliveryMonitor(
-            context: context, shards: shards, keys: keys, tokens: UpdateTokens(context: context, buffer: buffer))
+            context: context, keys: keys, tokens: UpdateTokens(context: context, registry: makeRegistry()))
         monitor.noteUnsent(name, since: 400)
         monitor.noteUnsent(name, since: 900)
         #expect(monitor.ageOfNewestUnsent(now: context.now) == 600)
     }
 
     @Test func deduplicationRecognizesOnlyAKnownID() throws {
+        let registry = makeRegistry()
+        let events = EventLayer(context: context, registry: registry, admission: AdmissionSettings())
         let deduplication = Deduplication(
-            context: context, shards: shards, starts: StartRecords(context: context, shards: shards, buffer: buffer))
+            context: context, cards: CardLayer(context: context, registry: registry, events: events))
         accept(CoreDriver.event("a"))
         #expect(try deduplication.repeated(CoreDriver.event("a"), name)?.get().isRepeated == true)
         #expect(deduplication.repeated(CoreDriver.event("b"), name) == nil)

@@ -2,8 +2,9 @@ import CoreFixtures
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Rows
 
 @Suite struct RecentEventsTests {
     private func filled(_ count: Int) -> RecentEvents {

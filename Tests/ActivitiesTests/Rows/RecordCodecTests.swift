@@ -3,7 +3,10 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Devices
+@testable import Rows
 
 /// The stored form of records: what is written comes back, whatever else is read gives nil.
 @Suite struct RecordCodecTests {
@@ -100,8 +103,8 @@ import Wire
             _ = Coder.decode(noise) { RecentEvents.check(&$0) }
             _ = DeviceRows.decodeTokenKey(noise, apps: ["": 0])
             _ = DeviceRows.decodeToken(key: noise, value: noise, apps: ["": 0])
-            _ = DeviceRows.decodeStart(key: noise, value: noise)
-            _ = DeviceRows.decodeTimes(0, key: noise, value: noise, apps: ["": 0])
+            _ = DeviceStartRows.decodeStart(key: noise, value: noise)
+            _ = DeviceStartRows.decodeTimes(0, key: noise, value: noise, apps: ["": 0])
         }
     }
 }

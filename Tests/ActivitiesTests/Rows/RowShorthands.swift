@@ -1,7 +1,8 @@
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import CoreTypes
+@testable import Rows
 
 /// Encodes and decodes values without their keys.
 extension Record {

@@ -5,7 +5,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// The channel that is created for a topic start.
 @Suite struct ActivityChannelTests {

@@ -2,11 +2,15 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Randomness
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// Starts as desired state: who is started, when, and with which state.
 @Suite struct AudienceTests {
@@ -44,7 +48,7 @@ import Wire
         stadium.wait(100)
         #expect(stadium.inLanes.count == 64)
         for _ in 0..<10 {
-            let waiting = stadium.driver.core.waitingStarts(app: 0, now: stadium.driver.now)
+            let waiting = stadium.driver.core.status.waitingStarts(app: 0, now: stadium.driver.now)
             #expect(waiting == 1_500 - stadium.inLanes.count - stadium.starts.count)
             stadium.respond()
             stadium.wait(100)
@@ -67,7 +71,7 @@ import Wire
             #expect(stadium.send(.publish(event)).acknowledgements.map(\.isRepeated) == [true])
         }
         stadium.wait(3_600_000)
-        #expect(stadium.driver.core.starts.records.plans.all.map(\.value.requests.count) == [1])
+        #expect(stadium.driver.core.cards.records.plans.all.map(\.value.requests.count) == [1])
     }
 
     @Test(arguments: [false, true]) mutating func aLateFollowerGetsTheNewestState(crashes: Bool) {

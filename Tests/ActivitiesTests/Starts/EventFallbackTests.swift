@@ -1,11 +1,12 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// Ordinary notifications for updates and ends.
 @Suite struct EventFallbackTests {

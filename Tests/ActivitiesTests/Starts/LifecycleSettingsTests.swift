@@ -1,11 +1,15 @@
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Events
 import LiveActivity
+import Rows
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
+@testable import Owner
 
 /// Default dates, automatic ends and the expiration of starts.
 @Suite struct LifecycleSettingsTests {
@@ -20,7 +24,7 @@ import Wire
     }
 
     private func hasEnded(_ stadium: Stadium) -> Bool {
-        stadium.driver.core.keys.newestRecord(of: CoreDriver.activity())?.event == .end
+        stadium.driver.core.events.keys.newestRecord(of: CoreDriver.activity())?.event == .end
     }
 
     @Test(arguments: [EventKind.start, .update]) func aRetryAfterACrashIsRepeatedAndKeepsItsDate(kind: EventKind) {
@@ -30,7 +34,7 @@ import Wire
         stadium.wait(20_000)
         stadium.crash()
         #expect(stadium.publish(event).isEmpty)
-        #expect(stadium.driver.core.outbox.counters.repeated == 1)
+        #expect(stadium.driver.core.context.outbox.counters.repeated == 1)
         stadium.add([Stadium.fan("late")])
         stadium.run()
         #expect(stadium.arrived.last?.has(#""stale-date":\#(zero + 60)"#) == true)
@@ -102,7 +106,7 @@ import Wire
         var stadium = make(LifecycleOptions(endAfterIdleSeconds: 600))
         stadium.driver.core.featureLevel = .release02
         stadium.publish(Stadium.event("u"))
-        let record: Record = try #require(stadium.driver.core.keys.newestRecord(of: CoreDriver.activity()))
+        let record: Record = try #require(stadium.driver.core.events.keys.newestRecord(of: CoreDriver.activity()))
         #expect(record.lifecycle == nil)
         var event: PublishInput = Stadium.event("v")
         event.lifecycle.staleAfterSeconds = 5

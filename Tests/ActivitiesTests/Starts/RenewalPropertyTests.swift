@@ -1,10 +1,11 @@
 import CoreFixtures
+import Delivery
 import LiveActivity
 import Primitives
 import Randomness
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// A day of virtual time with crashes, handoffs, lost responses and dismissals at random points.
 @Suite struct RenewalPropertyTests {

@@ -1,10 +1,13 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// Renewal past eight hours, starts that never arrived, and the device's two switches.
 @Suite struct RenewalTests {
@@ -80,7 +83,7 @@ import Wire
         }
         #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == Array(1...7))
         #expect(stadium.starts.count { $0.address == "bob" } == 10)
-        #expect(stadium.driver.core.starts.records.plans.isEmpty)
+        #expect(stadium.driver.core.cards.records.plans.isEmpty)
     }
 
     @Test func eachUserKeepsTheAttributesOfTheirStart() {

@@ -3,7 +3,7 @@ import Delivery
 import LiveActivity
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// A stadium whose app identifies and renews its cards.
 extension Stadium {

@@ -1,9 +1,10 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// An owner with fans, a coordinator that creates channels, and lanes that hold pushes until the test responds.
 struct Stadium {
@@ -100,7 +101,7 @@ struct Stadium {
     }
 
     mutating func handOff() {
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         respond(.superseded)
         crash()
     }

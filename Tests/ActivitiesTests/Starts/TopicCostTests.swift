@@ -1,9 +1,14 @@
 import CoreFixtures
+import Events
 import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Devices
+@testable import Keys
+@testable import Owner
 
 /// The work for devices that follow many running topics, counted in topics looked at.
 @Suite struct TopicCostTests {
@@ -30,7 +35,9 @@ import Wire
         }
         for topic in [topics[0], topics[count - 1]] {
             let core = stadium.driver.core
-            let started = core.keys.names[CoreDriver.activity(topic)].flatMap { core.starts.records[$0]?.ledger.count }
+            let started = core.events.keys.names[CoreDriver.activity(topic)].flatMap {
+                core.cards.records[$0]?.ledger.count
+            }
             #expect(started == devices)
         }
         return ((visited - before) / (devices * count), most)

@@ -1,11 +1,15 @@
 import Codes
 import CoreFixtures
+import Delivery
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
+@testable import Owner
 
 /// Exports one owner and imports the lines into another. Fans have hexadecimal names, which are also their tokens.
 @Suite struct TransferTests {
@@ -143,7 +147,7 @@ import Wire
         target.driver = CoreDriver(settings: OwnerSettings(apps: ["other", "shop"]))
         #expect(try target.restore(lines, isDryRun: true).created == lines.count - 1 && target.driver.disk.isEmpty)
         try target.restore(lines)
-        #expect(target.driver.core.tokenCounts(app: 1).all == 1)
+        #expect(target.driver.core.status.tokenCounts(app: 1).all == 1)
         target.driver = CoreDriver(settings: OwnerSettings(apps: ["other"]))
         #expect(try target.restore(lines).errors.map(\.fault.code) == lines.dropFirst().map { _ in .unknownApp })
     }
@@ -171,7 +175,7 @@ import Wire
         let record = try TransferRecord(try export()[0])
         let input = TransferInput(origin: 1, shard: Shard.registry, .restore([(1, record)], ImportOptions()))
         #expect(target.driver.send(.transfer(input)).replies.isEmpty)
-        target.driver.core.relinquish([Shard.registry])
+        target.driver.core.handoff.relinquish([Shard.registry])
         #expect(target.driver.endTurn().refusals == [Code.shardMoves.slug])
     }
 

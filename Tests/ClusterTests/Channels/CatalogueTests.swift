@@ -5,7 +5,8 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Channels
 @testable import Cluster
 
 /// The catalogue by itself: a coordinator begins with the rows of the one before and ends with nothing.

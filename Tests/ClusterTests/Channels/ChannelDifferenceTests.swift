@@ -3,12 +3,14 @@ import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination
+@testable import Owner
 
 /// Channels that APNs has and no name, and channels of names that APNs has not.
 @Suite struct ChannelDifferenceTests {
@@ -72,11 +74,11 @@ import Wire
         next.makeChannel(key)
         next.adopt([next.shard(key)], epoch: 2)
         #expect(next.wait(milliseconds: 30_000).contains(.channelLost(key)))
-        let late = next.core.lateStates(longerThan: 15_000, now: next.now)
+        let late = next.core.inspector.lateStates(longerThan: 15_000, now: next.now)
         #expect(late.map(\.channels) == [1] && late.first?.reason == "ChannelNotRegistered")
         let again = next.makeChannel(key, id: "CH2") + next.wait(milliseconds: 5_000) + next.commitAll()
         for offer in again.offers { next.report(offer, .accepted) }
-        #expect(next.core.ageOfNewestUnsent(now: next.now) == 0)
+        #expect(next.core.status.ageOfNewestUnsent(now: next.now) == 0)
     }
 
     @Test func anEventThatReachesTheNewChannelHasNotFailedAnyMore() throws {
@@ -129,17 +131,17 @@ import Wire
         for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
         driver.publishDurably(CoreDriver.event("b", CoreDriver.channel()))
         for _ in 0..<20 { _ = work(driver.wait(milliseconds: 1_000), .unavailable(reason: "no way")) }
-        #expect(driver.core.owner.ageOfNewestUnsent(now: driver.now) >= 40_000)
-        let late = driver.core.owner.lateStates(longerThan: 15_000, now: driver.now).first
+        #expect(driver.core.owner.status.ageOfNewestUnsent(now: driver.now) >= 40_000)
+        let late = driver.core.owner.inspector.lateStates(longerThan: 15_000, now: driver.now).first
         #expect(late?.reason == "ChannelNotRegistered" && late?.waiting == 0, "no budget is to blame")
-        let troubles = driver.core.owner.channelTroubles(now: driver.now)
+        let troubles = driver.core.owner.status.channelTroubles(now: driver.now)
         #expect(troubles.first?.missing == 1 && troubles.first?.firstMissing == CoreDriver.channel())
         var offers: [(item: PushItem, destinations: [Destination])] = []
         for _ in 0..<10 { offers += work(driver.wait(milliseconds: 1_000), .created(channelID: [0x43, 0x32])).offers }
         #expect(offers.map(\.item.eventName) == ["b"] && offers.first?.destinations.first?.address == [0x43, 0x32])
         driver.report(offers[0].item, offers[0].destinations[0], .accepted)
-        #expect(driver.core.owner.ageOfNewestUnsent(now: driver.now) == 0)
-        let after = driver.core.owner.channelTroubles(now: driver.now).first
+        #expect(driver.core.owner.status.ageOfNewestUnsent(now: driver.now) == 0)
+        let after = driver.core.owner.status.channelTroubles(now: driver.now).first
         #expect(after?.missing == 0 && after?.replaced == 1 && after?.lastReplaced == CoreDriver.channel())
     }
 
@@ -293,7 +295,7 @@ import Wire
         #expect(Set(offers.flatMap(\.destinations)) == Set(place("CH1") + place("CH2")))
         #expect(offers.allSatisfy { $0.item.eventName == "b" })
         #expect(live(&driver, seconds: 100, ["CH1"]).isEmpty)
-        #expect(driver.core.owner.keys.channels.destinations(of: key, app: 0) == place("CH1"))
+        #expect(driver.core.owner.events.keys.channels.destinations(of: key, app: 0) == place("CH1"))
     }
 
     /// APNs denies every channel for minutes, new ones as well: each one more would be left over there.

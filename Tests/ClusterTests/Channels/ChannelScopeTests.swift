@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 

@@ -5,7 +5,7 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 

@@ -2,8 +2,9 @@ import CoreFixtures
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
+@testable import Owner
 
 /// The cluster has a channel of an app that this node does not know.
 @Suite struct UnknownAppTests {
@@ -12,6 +13,6 @@ import Wire
         driver.makeChannel()
         driver.core.owner.context.appIndex = [:]
         driver.core.run?.channels.showChannel(Array(CoreDriver.channel().nameBytes), now: driver.now)
-        #expect(driver.core.owner.appsWithoutSettings(now: driver.now).map(\.channels) == [1])
+        #expect(driver.core.owner.loader.appsWithoutSettings(now: driver.now).map(\.channels) == [1])
     }
 }

@@ -3,8 +3,9 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
+@testable import Owner
 
 /// Owners ask the coordinator to create and delete channels.
 @Suite struct WantedChannelTests {
@@ -18,7 +19,7 @@ import Wire
             for effect in [wanted, .channelUnwanted(key)] {
                 net.managed = []
                 for _ in 0..<2 {
-                    for _ in 0..<2 { net.nodes[name]!.core.owner.outbox.emit(effect) }
+                    for _ in 0..<2 { net.nodes[name]!.core.owner.context.outbox.emit(effect) }
                     net.advance(300)
                 }
                 #expect(net.managed.count == 1)

@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Cluster
 import Codes
 import Coordination

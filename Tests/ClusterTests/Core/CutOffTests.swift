@@ -1,6 +1,7 @@
 import Codes
 import Coordination
 import CoreTypes
+import Delivery
 import Primitives
 import Testing
 import Wire

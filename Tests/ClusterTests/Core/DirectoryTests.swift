@@ -5,7 +5,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import CoreTypes
 

@@ -2,7 +2,7 @@ import CoreFixtures
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 
 @Suite struct EarlyEventsTests {

@@ -1,8 +1,10 @@
-import Activities
+import ActivityTypes
 import Cluster
 import CoreFixtures
 import Delivery
+import Owner
 import Testing
+import Transfer
 import Wire
 
 /// A batch that the disk has refused is written again, and nothing of it counts until then.
@@ -35,6 +37,6 @@ import Wire
         #expect(driver.send(.stored(batch: batches[1])).isEmpty)
         driver.wait(milliseconds: 1_000)
         driver.restart()
-        #expect(driver.core.owner.keyCount == 2)
+        #expect(driver.core.owner.status.keyCount == 2)
     }
 }

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Keys
 @testable import Replication
 
 /// A node holds these objects once for each name or token. The allocator rounds their sizes up to its size classes, so

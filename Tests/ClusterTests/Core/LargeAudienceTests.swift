@@ -2,11 +2,13 @@ import CoreFixtures
 import Delivery
 import LiveActivity
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import CoreTypes
+@testable import Owner
 
 /// The take-over of a shard whose tokens are too many for one turn.
 @Suite struct LargeAudienceTests {
@@ -26,7 +28,7 @@ import Wire
         var counts: Set<Int> = []
         for _ in 0..<1_000 where net.offers.isEmpty {
             net.advance(10)
-            let count = net.up.reduce(0) { $0 + net.nodes[$1]!.core.owner.tokenCount }
+            let count = net.up.reduce(0) { $0 + net.nodes[$1]!.core.owner.status.tokenCount }
             counts.insert(count)
             if count < 4 * piece { #expect(net.owner(of: key) == nil) }
         }
@@ -37,7 +39,7 @@ import Wire
     @Test func aShardThatIsHalfReadTakesNoEventAndIsNotRenewed() {
         var driver = OwnerDriver()
         let shard = driver.shard(CoreDriver.activity())
-        driver.core.beginAdopting(Adoption(shard: shard, epoch: 1, rows: []), now: driver.now)
+        driver.core.loader.beginAdopting(Adoption(shard: shard, epoch: 1, rows: []), now: driver.now)
         #expect(driver.publish(CoreDriver.event("goal")).writes.isEmpty && !driver.core.releases(shard))
         driver.adopt([shard])
         #expect(!driver.publish(CoreDriver.event("goal")).writes.isEmpty && driver.core.releases(shard))
@@ -52,11 +54,11 @@ import Wire
         driver.adopt([shard])
         driver.send(.channelChanged(key: key, entry))
         let rows = driver.publish(CoreDriver.event("goal", key)).writes.map(\.content).filter(\.hasValue)
-        driver.core.beginAdopting(Adoption(shard: shard, epoch: 2, rows: []), now: driver.now)
+        driver.core.loader.beginAdopting(Adoption(shard: shard, epoch: 2, rows: []), now: driver.now)
         entry.state = .deleting
         driver.send(.channelChanged(key: key, entry))
         driver.send(.channelChanged(key: key, nil))
-        let summary = driver.core.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
-        #expect(summary.records == 1 && driver.core.keyCount == 0)
+        let summary = driver.core.loader.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
+        #expect(summary.records == 1 && driver.core.status.keyCount == 0)
     }
 }

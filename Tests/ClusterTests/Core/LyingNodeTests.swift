@@ -3,12 +3,13 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination
 @testable import CoreTypes
 @testable import Membership
+@testable import Owner
 @testable import Replication
 
 /// An attacker with one node's key can send any message. No message may end a process, or stop the cluster for longer

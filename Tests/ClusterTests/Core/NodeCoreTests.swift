@@ -3,13 +3,15 @@ import Delivery
 import LiveActivity
 import Primitives
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination
 @testable import CoreTypes
+@testable import Owner
 @testable import Replication
 
 @Suite struct NodeCoreTests {
@@ -210,7 +212,7 @@ import Wire
         net.kill(first)
         let isTaken = net.until(30_000) { net in
             let cores = net.up.map { net.nodes[$0]!.core }
-            #expect(cores.allSatisfy { $0.owner.deviceTokenCount == count })
+            #expect(cores.allSatisfy { $0.owner.status.deviceTokenCount == count })
             return keeper(net) != nil
         }
         #expect(isTaken)

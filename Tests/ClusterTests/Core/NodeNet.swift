@@ -4,11 +4,12 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 @testable import CoreTypes
 @testable import Membership
+@testable import Owner
 @testable import Replication
 
 /// A few nodes on an instant, faultless network, in virtual time: for what the parts do together when nothing fails.

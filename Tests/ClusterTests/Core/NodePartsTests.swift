@@ -1,7 +1,8 @@
-import Activities
+import ActivityTypes
 import Codes
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Testing
 import Wire

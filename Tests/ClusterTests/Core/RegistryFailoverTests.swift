@@ -2,12 +2,15 @@ import Coordination
 import CoreFixtures
 import CoreTypes
 import Delivery
+import Primitives
 import Replication
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
+@testable import Devices
+@testable import Owner
 
 /// A change of the registry's owner keeps the table in memory, and corrects what differs from the replica.
 @Suite struct RegistryFailoverTests {

@@ -3,7 +3,7 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 
 /// The node n1 drains while APNs takes seconds to answer for one of its names.

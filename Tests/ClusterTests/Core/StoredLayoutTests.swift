@@ -4,11 +4,14 @@ import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
 @testable import Cluster
 @testable import Consensus
 @testable import CoreTypes
+@testable import Devices
 @testable import Replication
+@testable import Rows
 
 /// Rows that another version of the program has written.
 @Suite struct StoredLayoutTests {
@@ -73,8 +76,8 @@ import Wire
         case .deviceProfile: DeviceProfile.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .signOut, .erasure: SignOut.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .deviceToken: DeviceRows.decodeToken(key: key, value: value, apps: apps) != nil
-        case .start: DeviceRows.decodeStart(key: key, value: value) != nil
-        case .startTimes: DeviceRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil
+        case .start: DeviceStartRows.decodeStart(key: key, value: value) != nil
+        case .startTimes: DeviceStartRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil
         case .activityChannel: ActivityChannelRow(value) != nil
         case .startPlan:
             switch StartRowKey(key)?.part {

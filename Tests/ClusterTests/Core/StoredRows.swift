@@ -3,12 +3,15 @@ import Foundation
 import LiveActivity
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination
 @testable import CoreTypes
+@testable import Devices
 @testable import Replication
+@testable import Rows
 
 /// One row of each kind that a node stores, with a value in every field, and the same rows as earlier layouts had them:
 /// `Golden/rows-N.txt`, a row in a line: name, kind, key and value.
@@ -126,10 +129,10 @@ enum StoredRows {
                         destination: startToken, attributesType: [65], registeredAtMilliseconds: 3,
                         fault: .wrongEnvironment))
             ),
-            ("start", .start, DeviceRows.startKey(name, device), DeviceRows.startValue(start)),
+            ("start", .start, DeviceStartRows.startKey(name, device), DeviceStartRows.startValue(start)),
             (
-                "start-times", .startTimes, DeviceRows.timesKey(device, app: "cricket"),
-                DeviceRows.timesValue([StartTime(shard: 1, milliseconds: 9, producer: 11)])
+                "start-times", .startTimes, DeviceStartRows.timesKey(device, app: "cricket"),
+                DeviceStartRows.timesValue([StartTime(shard: 1, milliseconds: 9, producer: 11)])
             ),
             (
                 "doubt", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [99]), app: "cricket"),

@@ -1,10 +1,11 @@
 import Codes
 import CoreFixtures
 import Delivery
+import Owner
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 
 /// A node that has many rows to read serves the shards that callers ask for first.

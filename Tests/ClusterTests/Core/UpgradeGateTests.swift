@@ -3,7 +3,7 @@ import Delivery
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 

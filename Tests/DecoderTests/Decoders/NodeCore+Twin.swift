@@ -1,13 +1,16 @@
-@_spi(Reflection) import Swift
 import Primitives
+import Rows
+@_spi(Reflection) import Swift
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination
 @testable import CoreTypes
 @testable import Membership
+@testable import Owner
 @testable import Replication
 
 extension NodeCore {
@@ -25,8 +28,8 @@ extension NodeCore {
         copier.copy(run!, to: twin.run!)
         shards!.copy(to: twin.shards!)
         if coordinatesTerm != nil { twin.run!.channels.lead() }
-        precondition(owner.keyCount == 0, "names are references, which the twins would share")
-        copier.copy(owner.shards, to: twin.owner.shards)
+        precondition(owner.status.keyCount == 0, "names are references, which the twins would share")
+        copier.copy(owner.context.shards, to: twin.owner.context.shards)
         twin.owner.raiseBatchNumber(to: owner.batchNumber)
         return twin
     }
@@ -97,7 +100,7 @@ extension NodeTwin {
             let shard = names.first.map { core.owner.shard(of: $0) } ?? 0
             let contents = rows.map { RowContent(kind: $0.kind, key: $0.key, value: $0.value) }
             let adoptions = [shard, Shard.registry].map { Adoption(shard: $0, epoch: 2, rows: contents) }
-            _ = core.owner.adopt(adoptions, now: now)
+            _ = core.owner.loader.adopt(adoptions, now: now)
         }
     }
 

@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Cluster
 import Delivery
 import Gateway

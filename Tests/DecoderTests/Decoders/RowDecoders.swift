@@ -1,7 +1,8 @@
 import Delivery
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Channels
 @testable import Cluster
 @testable import Consensus
 @testable import Coordination

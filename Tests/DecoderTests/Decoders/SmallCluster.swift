@@ -3,10 +3,11 @@ import Primitives
 import Replication
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Cluster
 @testable import Coordination
 @testable import Membership
+@testable import Owner
 
 /// One or three nodes on a faultless network in virtual time, until they serve: what decoded messages meet.
 final class SmallCluster {

@@ -4,7 +4,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 @testable import Gateway
 
 /// What the core answers, in the words of the producer protocol.

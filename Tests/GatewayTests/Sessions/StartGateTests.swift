@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Cluster
 import Gateway
 import Primitives

@@ -1,5 +1,5 @@
 import APNs
-import Activities
+import ActivityTypes
 import Cluster
 import Configuration
 import Consensus

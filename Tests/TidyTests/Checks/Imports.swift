@@ -3,7 +3,8 @@ struct ImportTable: Sendable {
     /// Import nothing but each other.
     static let pureTargets: Set<String> = [
         "Codes", "LiveActivity", "Wire", "API", "Cluster", "Delivery", "Gateway", "SimulatedAPNs", "Overview",
-        "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "Activities",
+        "Pages", "Randomness", "CoreTypes", "Membership", "Consensus", "Replication", "Coordination", "ActivityTypes",
+        "Channels", "Rows", "Devices", "Keys", "Events", "Cards", "Operations", "Transfer", "Owner",
         "Primitives",
     ]
 
@@ -42,7 +43,7 @@ struct ImportTable: Sendable {
         guard parts.count > 2 else { return (nil, []) }
         let rest = text.dropFirst(parts[0].count + parts[1].count + 2)
         let gap = rest.prefix { $0 != "[" }
-        guard !gap.contains("("), gap.count < 40, let end = rest.firstIndex(of: "]") else {
+        guard !gap.contains(")"), gap.count < 40, let end = rest.firstIndex(of: "]") else {
             return (String(parts[1]), [])
         }
         let list = rest[rest.index(rest.startIndex, offsetBy: gap.count)..<end]
@@ -78,8 +79,11 @@ struct ImportTable: Sendable {
             .map { ImportTable(manifest: manifest.text, architecture: $0.text) }
     }
 
-    private func declares(_ target: String, _ module: String) -> Bool {
-        dependencies[target]?.contains(module) == true
+    /// Whether the target depends on the module, directly or through others.
+    func declares(_ target: String, _ module: String) -> Bool {
+        var (seen, open): (Set<String>, [String]) = ([], [target])
+        while let next = open.popLast() { open += dependencies[next, default: []].filter { seen.insert($0).inserted } }
+        return seen.contains(module)
     }
 }
 

@@ -1,3 +1,4 @@
+import ActivityTypes
 import Codes
 import LiveActivity
 import Wire

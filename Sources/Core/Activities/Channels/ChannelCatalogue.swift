@@ -1,3 +1,4 @@
+package import ActivityTypes
 import Codes
 import CoreTypes
 package import LiveActivity

@@ -1,7 +1,9 @@
+package import ActivityTypes
 import Codes
 import CoreTypes
 import Delivery
 import Primitives
+import Rows
 import Wire
 
 /// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.
@@ -15,28 +17,26 @@ final class DeviceEditor {
         var renewsAfterMilliseconds: Int64
     }
 
-    private let context: OwnerContext
-    private let outbox: OwnerOutbox
-    private let access: RightsCheck
-    private let registry: DeviceRegistry
-    /// Stops the starts that are being sent to a token.
-    private let recall: (Destination) -> Void
+    private var lost: [Destination] = []
 
-    init(
-        context: OwnerContext, outbox: OwnerOutbox, access: RightsCheck, registry: DeviceRegistry,
-        recall: @escaping (Destination) -> Void
-    ) {
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+
+    init(context: OwnerContext, registry: DeviceRegistry) {
         self.context = context
-        self.outbox = outbox
-        self.access = access
         self.registry = registry
-        self.recall = recall
     }
 
     /// How many topics a phone may follow while memory is full.
     private static let fewTopics: Int = 32
 
     private var table: DeviceTable { registry.table }
+
+    /// The tokens that their users have lost since the last call.
+    func takeLostTokens() -> [Destination] {
+        defer { lost = [] }
+        return lost
+    }
 
     /// Returns whether the device is new, and whether its tokens have changed.
     func apply(_ update: DeviceUpdate, by caller: Caller) throws(Fault) -> (isNew: Bool, changesTokens: Bool) {
@@ -71,7 +71,7 @@ final class DeviceEditor {
                 remove(holder)
             } else {
                 registry.removeDeviceToken(token)
-                if holder.user != name.user { recall(token) }
+                if holder.user != name.user { lost.append(token) }
             }
         }
         let changesTokens = replace(held, with: wanted, for: update, by: caller)
@@ -110,7 +110,7 @@ final class DeviceEditor {
         let removed = table.tokens(of: name).filter(holds)
         for token in removed {
             registry.removeDeviceToken(token.destination)
-            recall(token.destination)
+            lost.append(token.destination)
         }
         return removed.count
     }
@@ -138,7 +138,7 @@ final class DeviceEditor {
             guard let place, token.fault == nil || !isNamed,
                 missing[place].destination.environment == token.destination.environment
             else {
-                if !isNamed, place == nil { outbox.counters.tokensReplaced += 1 }
+                if !isNamed, place == nil { context.outbox.counters.tokensReplaced += 1 }
                 registry.removeDeviceToken(token.destination)
                 hasRemoved = true
                 continue
@@ -174,7 +174,7 @@ final class DeviceEditor {
     // MARK: Permissions and limits
 
     private func checkMove(from holder: DeviceName, to name: DeviceName, by caller: Caller) throws(Fault) {
-        guard holder.user == name.user || access.mayManage(holder, producer: caller.producer) else {
+        guard holder.user == name.user || context.mayManage(holder, producer: caller.producer) else {
             throw Fault(.notAllowed, "the token belongs to a user of another producer", at: "token")
         }
         if isSwitch(from: holder, to: name) { try checkRoomForSignOut(of: holder) }
@@ -211,5 +211,15 @@ final class DeviceEditor {
 
     private func limitFault(_ things: String) -> Fault {
         .limit(of: "the cluster", "\(context.settings.deviceTokensMax) \(things)", setting: "device_tokens")
+    }
+}
+
+extension OwnerContext {
+    /// Whether the producer may see the device and remove its tokens, and so move them to another user.
+    package func mayManage(_ device: DeviceName, producer: [UInt8]) -> Bool {
+        guard let rights, !producer.isEmpty else { return true }
+        return rights.allowsForwarded(
+            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(device.app)],
+            devicesOf: device.user)
     }
 }

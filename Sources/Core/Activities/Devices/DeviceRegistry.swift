@@ -1,23 +1,25 @@
-import Codes
+package import ActivityTypes
+package import Codes
 import CoreTypes
-import Delivery
+package import Delivery
 import Primitives
-import Wire
+package import Rows
+package import Wire
 
 /// This node's copy of the devices' tokens, profiles and sign-outs, with their rows and what APNs has said of them.
-final class DeviceRegistry {
+package final class DeviceRegistry {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
     private static let freedPerTurn = 2_000
     private static let erasureKeepMilliseconds: Int64 = 86_400_000
 
-    private(set) var table = DeviceTable()
-    private(set) var signOuts: SignOuts = SignOuts()
-    private(set) var erasures: Erasures = Erasures()
+    package private(set) var table = DeviceTable()
+    package private(set) var signOuts: SignOuts = SignOuts()
+    package private(set) var erasures: Erasures = Erasures()
     /// The epoch in which this node last became the registry's owner.
     private(set) var adoptedEpoch: UInt64 = 0
     /// The size of the rows that this turn has written.
-    private(set) var bytesInTurn: Int = 0
+    package private(set) var bytesInTurn: Int = 0
     private lazy var turnEffort: Effort = Effort(in: table)
     private var unconfirmed: UnconfirmedRows = UnconfirmedRows()
     private var isReplaced: Bool = false
@@ -28,44 +30,37 @@ final class DeviceRegistry {
     private var startTrials: [UInt16: StartTrials] = [:]
 
     private var renewals: TokenRenewals = TokenRenewals()
-    private let context: OwnerContext
-    private let outbox: OwnerOutbox
-    private let shards: OwnedShards
-    private let buffer: WriteBuffer
-    private let unread: UnreadRows
 
-    init(context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, unread: UnreadRows) {
+    private let context: OwnerContext
+
+    package init(context: OwnerContext) {
         self.context = context
-        self.outbox = outbox
-        self.shards = shards
-        self.buffer = buffer
-        self.unread = unread
         unusedDeviceTokens = UnusedDeviceTokens(keepMilliseconds: context.settings.deviceTokenKeepMilliseconds)
     }
 
     private var now: Moment { context.now }
 
     /// Push-to-start and ordinary tokens of devices.
-    var deviceTokenCount: Int { table.count }
+    package var deviceTokenCount: Int { table.count }
 
     /// How old a token's stored time of last use may get before it is rewritten, so that most starts cause no write.
     private var useMilliseconds: Int64 { context.settings.deviceTokenKeepMilliseconds / 6 }
 
     /// The work that this turn has put into topics, counted in ordinary devices.
-    var effortInTurn: Int { turnEffort.spent }
+    package var effortInTurn: Int { turnEffort.spent }
 
-    var hasMoreToFree: Bool { !formerRegistries.isEmpty }
+    package var hasMoreToFree: Bool { !formerRegistries.isEmpty }
 
     /// The token that this node would use for a device.
-    func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
+    package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         table.token(of: name, kind, attributesType)?.destination
     }
 
     /// Grows when the table is replaced whole. `takeChangedDevices` lists nothing for that.
-    var generation: Int { table.generation }
+    package var generation: Int { table.generation }
 
     /// The devices that have got a usable start token or a topic, or may need a start again, since the last call.
-    func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
+    package func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
 
     /// Forgets a device's token and its row; nothing when it is not known.
     func removeDeviceToken(_ destination: Destination) {
@@ -77,10 +72,10 @@ final class DeviceRegistry {
 
     /// Writes a row that has changed in memory. On other nodes than the owner, the change stays local.
     private func store(_ row: RowContent) {
-        guard shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
-        unconfirmed.noteWrite(row, batch: buffer.batchNumber)
+        guard context.shards.owns(Shard.registry) else { return unconfirmed.insert(row) }
+        unconfirmed.noteWrite(row, batch: context.buffer.batchNumber)
         bytesInTurn += row.bytes.count + 16
-        buffer.write(Shard.registry, row)
+        context.buffer.write(Shard.registry, row)
     }
 
     private func changeStored(_ destination: Destination, _ body: (inout DeviceToken) -> Void) {
@@ -90,7 +85,7 @@ final class DeviceRegistry {
 
     private func app(of name: DeviceName) -> String { context.settings.apps[Int(name.app)] }
 
-    func setProfile(_ profile: DeviceProfile, of name: DeviceName, producer: [UInt8]) {
+    package func setProfile(_ profile: DeviceProfile, of name: DeviceName, producer: [UInt8]) {
         let row = profile.row(of: name, app: app(of: name))
         table.put(profile: row, profile, app: name.app, producer: producer)
         store(row)
@@ -113,73 +108,81 @@ final class DeviceRegistry {
     }
 
     /// The present time, raised above that of the device's known sign-outs in case another node's clock is ahead.
-    func timeAfterSignOut(of name: DeviceName) -> Int64 {
+    package func timeAfterSignOut(of name: DeviceName) -> Int64 {
         max(now.wallMilliseconds, (signOuts.covering(name)?.stopsUpTo ?? .min) + 1)
     }
 
-    func removeSignOut(of name: DeviceName) {
-        guard shards.owns(Shard.registry) else { return }
+    package func removeSignOut(of name: DeviceName) {
+        guard context.shards.owns(Shard.registry) else { return }
         signOuts.set(nil, of: name)
         store(SignOut().row(of: name, app: app(of: name)).tombstone)
     }
 
     /// Tells every node to remove what it has of the user so far.
     func noteErasure(of name: DeviceName) {
-        let pseudonym = Erasures.pseudonym(of: name.user, app: name.app, seed: shards.shardSeed)
+        let pseudonym = Erasures.pseudonym(of: name.user, app: name.app, seed: context.shards.shardSeed)
         let erasure = SignOut(stopsUpTo: timeAfterSignOut(of: name))
         erasures.set(erasure, of: pseudonym)
         store(erasure.row(of: pseudonym, app: app(of: name), kind: .erasure))
     }
 
     /// When the device's user was erased, in milliseconds since 1970; nil if not recently.
-    func erasureTime(of name: DeviceName) -> Int64? {
-        erasures.time(of: Erasures.pseudonym(of: name.user, app: name.app, seed: shards.shardSeed))
+    package func erasureTime(of name: DeviceName) -> Int64? {
+        erasures.time(of: Erasures.pseudonym(of: name.user, app: name.app, seed: context.shards.shardSeed))
     }
 
-    func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
+    package func hasSignedOut(_ device: DeviceName, since time: Int64) -> Bool {
+        signOuts.covering(device)?.stopsUpTo ?? .min >= time || wasErased(device, since: time)
+    }
+
+    package func wasErased(_ device: DeviceName, since time: Int64) -> Bool {
+        erasures.count > 0 && erasureTime(of: device) ?? .min >= time
+    }
+
+    package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
 
     /// Quarantines a device token, or removes it if `fault` is nil. If another node owns the registry it is notified,
     /// and the local copy changes at once to avoid useless sends.
     private func mark(_ destination: Destination, _ fault: TokenFault?) {
         guard table.token(destination) != nil else { return }
-        if !shards.owns(Shard.registry) { outbox.emit(.deviceTokenRefused(destination, fault)) }
+        if !context.shards.owns(Shard.registry) { context.outbox.emit(.deviceTokenRefused(destination, fault)) }
         guard let fault else { return removeDeviceToken(destination) }
         changeStored(destination) { $0.fault = fault }
     }
 
     /// Follows another node's verdict on a token. A removal comes a minute after its fault was reported, so a token
     /// without a fault has been registered or served since, and stays.
-    func hearRefusal(of destination: Destination, _ fault: TokenFault?) {
+    package func hearRefusal(of destination: Destination, _ fault: TokenFault?) {
         guard fault != nil || table.token(destination)?.fault != nil else { return }
         mark(destination, fault)
     }
 
     /// Records that APNs accepted a push for a device token. This renews the token like a registration and clears any
     /// fault.
-    func noteUse(of destination: Destination, mayWait: Bool = true) {
+    package func noteUse(of destination: Destination, mayWait: Bool = true) {
         guard let token = table.token(destination), needsRenewal(token) else { return }
         if mayWait, token.fault == nil { return renewals.add(destination) }
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: true, now: now.bootMilliseconds) }
         startTrials[destination.app]?.trust(destination)
         table.change(destination) { ($0.fault, $0.refusal) = (nil, nil) }
-        guard !shards.owns(Shard.registry) else { return renew(destination) }
+        guard !context.shards.owns(Shard.registry) else { return renew(destination) }
         if token.fault != nil, let row = table.row(of: destination) { unconfirmed.insert(row) }
-        outbox.emit(.deviceTokenUsed(destination))
+        context.outbox.emit(.deviceTokenUsed(destination))
     }
 
-    func needsRenewal(_ token: DeviceToken) -> Bool {
+    package func needsRenewal(_ token: DeviceToken) -> Bool {
         token.fault != nil || now.age(ofStored: token.registeredAtMilliseconds) >= useMilliseconds
     }
 
-    func renewUsedTokens() {
+    package func renewUsedTokens() {
         while let token = renewals.takeDue(now: now.bootMilliseconds) {
             if table.token(token)?.fault == nil { noteUse(of: token, mayWait: false) }
         }
     }
 
     /// Forgets tokens and profiles of devices that are long gone, and sign-outs that have outlived their activities.
-    func forgetUnusedDeviceTokens(atMost count: Int) {
-        guard shards.owns(Shard.registry) else { return }
+    package func forgetUnusedDeviceTokens(atMost count: Int) {
+        guard context.shards.owns(Shard.registry) else { return }
         for name in signOuts.findExpired(after: context.settings.activityKeepMilliseconds, atMost: count, now: now) {
             removeSignOut(of: name)
         }
@@ -198,7 +201,7 @@ final class DeviceRegistry {
     /// Whether to try a refused device token with the next real push, if `StartTrials` allows. It is tried once after
     /// its row was loaded, since settings may have changed; at once if most other tokens were refused too; and
     /// otherwise after growing pauses.
-    private func isWorthATrial(_ token: DeviceToken) -> Bool {
+    package func isWorthATrial(_ token: DeviceToken) -> Bool {
         guard let refusal = token.refusal, !refusal.isDoubted else { return true }
         // A trial that got no answer has not confirmed that the token is dead.
         guard token.fault != .dead || refusal.count == 0 else { return false }
@@ -207,35 +210,17 @@ final class DeviceRegistry {
     }
 
     /// Whether refused tokens of an app may be tried with one more start.
-    func mayTryDevices(_ app: UInt16) -> Bool {
+    package func mayTryDevices(_ app: UInt16) -> Bool {
         startTrials[app]?.isOpen(now: now.bootMilliseconds) ?? true
     }
 
     /// Whether scouts (trial sends to refused tokens) are in flight, whose answers decide if more may be tried.
-    func awaitsScouts(_ app: UInt16) -> Bool {
+    package func awaitsScouts(_ app: UInt16) -> Bool {
         !startTrials.isEmpty && startTrials[app]?.isUndecided(now: now.bootMilliseconds) == true
     }
 
-    /// Whether a start is for a device whose token APNs has refused and that is to be tried.
-    func hasRefusedDevice(_ record: Record, _ app: UInt16) -> Bool {
-        guard let audience = StartAudience(packed: record.audience) else { return false }
-        return table.devices(of: audience, app: app).contains { name in
-            guard let token = table.startToken(of: name, for: audience.attributesType) else { return false }
-            return token.fault != nil && isWorthATrial(token)
-        }
-    }
-
-    /// Whether none of the devices that a start is for has a token that is in use or worth a trial.
-    func findsNoToken(_ record: Record, _ app: UInt16) -> Bool {
-        guard let audience = StartAudience(packed: record.audience) else { return false }
-        return !table.devices(of: audience, app: app).contains { name in
-            guard let token = table.startToken(of: name, for: audience.attributesType) else { return false }
-            return token.fault == nil || isWorthATrial(token)
-        }
-    }
-
     /// Whether a token may be sent to. For a refused token this records a trial, so the caller must then send.
-    func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
+    package func mayUse(_ token: DeviceToken, ifRefused mayTry: Bool) -> Bool {
         guard token.fault != nil else { return true }
         guard mayTry, isWorthATrial(token) else { return false }
         startTrials[token.destination.app, default: StartTrials()].leave(now: now.bootMilliseconds)
@@ -245,7 +230,7 @@ final class DeviceRegistry {
 
     /// Keeps a device token from a mass refusal for the next start, unless it has been refused for so long that APNs
     /// must be right.
-    func doubt(ofDevice destination: Destination) {
+    package func doubt(ofDevice destination: Destination) {
         guard let token = table.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
         }
@@ -259,7 +244,7 @@ final class DeviceRegistry {
 
     /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt. A token whose row
     /// was loaded again meanwhile stays, because the doubt is not stored.
-    func removeIfStillDead(deviceToken destination: Destination) {
+    package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
             !refusal.isDoubted, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
         else { return }
@@ -274,7 +259,7 @@ final class DeviceRegistry {
         add(token, to: name, producer: producer)
     }
 
-    func add(_ token: DeviceToken, to name: DeviceName, producer: [UInt8]) {
+    package func add(_ token: DeviceToken, to name: DeviceName, producer: [UInt8]) {
         let row = DeviceRows.tokenRow(token, of: name, app: app(of: name))
         table.add(token: row, app: name.app, producer: producer)
         store(row)
@@ -289,7 +274,7 @@ final class DeviceRegistry {
     }
 
     /// Records that APNs rejected a push from this node, and quarantines the token.
-    func noteRefusal(of token: DeviceToken, _ fault: TokenFault) {
+    package func noteRefusal(of token: DeviceToken, _ fault: TokenFault) {
         let destination = token.destination
         let boot = now.bootMilliseconds
         if token.fault != nil { startTrials[destination.app]?.answered(isTaken: false, now: boot) }
@@ -303,31 +288,31 @@ final class DeviceRegistry {
         table = DeviceTable(generation: generation + 1)
         (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
         erasures.removeAll()
-        unread.dropDevices()
+        context.unread.dropDevices()
     }
 
-    func dispute(_ destination: Destination) { table.change(destination) { $0.isDisputed = true } }
+    package func dispute(_ destination: Destination) { table.change(destination) { $0.isDisputed = true } }
 
-    func beginSearchForUnused() { unusedDeviceTokens.beginSearch(of: table, now: now) }
+    package func beginSearchForUnused() { unusedDeviceTokens.beginSearch(of: table, now: now) }
 
-    func noteServed(app: UInt16) { startTrials[app]?.noteServed(now: now.bootMilliseconds) }
+    package func noteServed(app: UInt16) { startTrials[app]?.noteServed(now: now.bootMilliseconds) }
 
-    func forgetDoubts(app: UInt16) { startTrials[app]?.forgetDoubts() }
+    package func forgetDoubts(app: UInt16) { startTrials[app]?.forgetDoubts() }
 
-    func doubtedCount(app: UInt16) -> Int { startTrials[app]?.doubted.count ?? 0 }
+    package func doubtedCount(app: UInt16) -> Int { startTrials[app]?.doubted.count ?? 0 }
 
     // MARK: Loading and following the registry
 
     /// A device's token, and what it starts.
-    typealias Registration = (device: DeviceName, type: [UInt8], token: Destination)
+    private typealias Registration = (device: DeviceName, type: [UInt8], token: Destination)
 
-    func registration(ofRow key: [UInt8]) -> Registration? {
+    private func registration(ofRow key: [UInt8]) -> Registration? {
         guard let (name, kind, type) = DeviceRows.decodeTokenKey(key, apps: context.appIndex) else { return nil }
         return table.token(of: name, kind, type).map { (name, type, $0.destination) }
     }
 
     /// Whether a token is no longer its user's. One that was only replaced by the device's next one keeps its starts.
-    func hasLost(_ former: Registration, written keys: some Sequence<[UInt8]>) -> Bool {
+    private func hasLost(_ former: Registration, written keys: some Sequence<[UInt8]>) -> Bool {
         if let owner = table.owner(of: former.token) { return owner.user != former.device.user }
         guard table.token(of: former.device, former.token.kind, former.type) == nil else { return false }
         guard former.token.kind == .startToken,
@@ -338,14 +323,29 @@ final class DeviceRegistry {
         return !keys.contains(DeviceRows.tokenKey(former.device, app: app, .startToken, DeviceToken.anyType))
     }
 
+    /// Applies changes on a node that does not own the registry. With `isWhole` the rows replace the whole table.
+    /// Unusable rows are reported as notices. With `findsLost` it returns the tokens that their users have lost.
+    package func observe(_ rows: [RowContent], isWhole: Bool, findsLost: Bool) -> [Destination] {
+        guard !context.shards.owns(Shard.registry), context.mutant != .registryNotHeard else { return [] }
+        if isWhole { removeAll() }
+        let deleted: [Registration] =
+            findsLost ? rows.filter { !$0.hasValue }.compactMap { registration(ofRow: $0.key) } : []
+        let written: [RowContent] = deleted.isEmpty ? [] : rows.filter(\.hasValue)
+        for row in rows {
+            if let fault = observe(row) { context.outbox.emit(.notice(.rowLeftOut(shard: Shard.registry, fault))) }
+        }
+        finishLoading()
+        return deleted.filter { hasLost($0, written: written.lazy.map(\.key)) }.map(\.token)
+    }
+
     /// Applies one row or tombstone of the registry. Returns a fault if it is unusable.
-    func observe(_ row: RowContent) -> Fault? {
+    package func observe(_ row: RowContent) -> Fault? {
         unconfirmed.confirm(row)
         guard let kind = StoredKind(rawValue: row.kind), kind.isOfRegistry else {
             return Fault(.rowUnknown, "kind \(row.kind)")
         }
         guard RegistryKey.isValid(row), let app = context.appIndex[RegistryKey(row.bytes).appName] else {
-            unread.keepDevice(row)
+            context.unread.keepDevice(row, tokenApp: DeviceRows.app(tokenKey: row.key))
             return Fault.unreadable(kind, row.value ?? [])
         }
         guard !apply(row, kind, app: app) else { return nil }
@@ -392,22 +392,24 @@ final class DeviceRegistry {
     }
 
     /// The tombstones of the rows that have to be observed again for the table to equal this node's replica.
-    func listUnconfirmedRows() -> [RowContent] { unconfirmed.list() }
+    package func listUnconfirmedRows() -> [RowContent] { unconfirmed.list() }
 
-    func prepare(for adoption: Adoption) {
+    package func prepare(for adoption: Adoption) {
         adoptedEpoch = adoption.epoch
         if !adoption.isIncremental || context.mutant == .registryForgotten { removeAll() }
     }
 
     /// Call it after loading rows.
-    func finishLoading() {
+    package func finishLoading() {
         if isReplaced { _ = table.takeChanged() }
         isReplaced = false
     }
 
-    func endTurn() {
+    package func endTurn() {
         (bytesInTurn, turnEffort) = (0, Effort(in: table))
-        if shards.owns(Shard.registry) { unconfirmed.noteCommit(upTo: shards[Shard.registry].committed) }
+        if context.shards.owns(Shard.registry) {
+            unconfirmed.noteCommit(upTo: context.shards[Shard.registry].committed)
+        }
         if formerRegistries.last?.dismantle(Self.freedPerTurn) == false { formerRegistries.removeLast() }
     }
 }

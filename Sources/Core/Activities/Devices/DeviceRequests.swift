@@ -1,13 +1,15 @@
+package import ActivityTypes
 import Codes
 import CoreTypes
-import Delivery
+package import Delivery
 import Primitives
+package import Rows
 import Wire
 
 /// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas
 /// in one message, so their size is bounded too.
-final class DeviceRequests {
-    enum Request {
+package final class DeviceRequests {
+    package enum Request {
         case register(DeviceTokenInput)
         case unregister(DeviceTokenInput)
         case devices(DeviceInput)
@@ -40,58 +42,54 @@ final class DeviceRequests {
     private var servedInTurn: Int = 0
 
     private let context: OwnerContext
-    private let outbox: OwnerOutbox
-    private let shards: OwnedShards
-    private let buffer: WriteBuffer
-    private let access: RightsCheck
     private let registry: DeviceRegistry
     private let editor: DeviceEditor
 
-    init(
-        context: OwnerContext, outbox: OwnerOutbox, shards: OwnedShards, buffer: WriteBuffer, access: RightsCheck,
-        registry: DeviceRegistry, recall: @escaping (Destination) -> Void
-    ) {
+    package init(context: OwnerContext, registry: DeviceRegistry) {
         self.context = context
-        self.outbox = outbox
-        self.shards = shards
-        self.buffer = buffer
-        self.access = access
         self.registry = registry
-        editor = DeviceEditor(context: context, outbox: outbox, access: access, registry: registry, recall: recall)
+        editor = DeviceEditor(context: context, registry: registry)
     }
 
-    var hasWork: Bool { !waiting.isEmpty }
+    package var hasWork: Bool { !waiting.isEmpty }
     private var hasRoomInTurn: Bool {
         servedInTurn + registry.effortInTurn < Self.devicesPerTurn && registry.bytesInTurn < Self.bytesPerTurn
     }
 
-    func submit(_ request: Request) {
+    /// Returns the tokens that their users have lost, to which nothing more may be sent.
+    package func submit(_ request: Request) -> [Destination] {
         guard waitingDevices < Self.waitingDevicesMax else {
             let detail = "\(waitingDevices) device updates are waiting; send fewer batches at a time"
-            return outbox.refuse(request.origin, .overloaded, detail)
+            context.outbox.refuse(request.origin, .overloaded, detail)
+            return []
         }
         waiting.append(request)
         waitingDevices += request.size
         serveWaiting()
+        return editor.takeLostTokens()
     }
 
-    func endTurn() {
+    /// Returns the same as `submit`.
+    package func endTurn() -> [Destination] {
         serveWaiting()
         servedInTurn = 0
+        return editor.takeLostTokens()
     }
 
     private func serveWaiting() {
         while hasRoomInTurn, let request = waiting.first {
-            if buffer.storeIsFailing {
-                outbox.refuseNotStored(request.origin)
-            } else if !shards.owns(Shard.registry) || progress.next > 0 && progressEpoch != registry.adoptedEpoch {
-                outbox.refuseMoved(request.origin)
+            if context.buffer.storeIsFailing {
+                context.outbox.refuseNotStored(request.origin)
+            } else if !context.shards.owns(Shard.registry)
+                || progress.next > 0 && progressEpoch != registry.adoptedEpoch
+            {
+                context.outbox.refuseMoved(request.origin)
             } else {
                 do throws(Fault) {
                     guard let reply = try serve(request) else { return }
-                    buffer.answerAfterWrites(Shard.registry, request.origin, reply)
+                    context.buffer.answerAfterWrites(Shard.registry, request.origin, reply)
                 } catch {
-                    outbox.refuseWithoutRetry(request.origin, error)
+                    context.outbox.refuseWithoutRetry(request.origin, error)
                 }
             }
             waiting.removeFirst()
@@ -121,7 +119,7 @@ final class DeviceRequests {
         case .list(let query):
             let page = try registry.table.page(query, epoch: registry.adoptedEpoch) { name in
                 servedInTurn += 1
-                return access.mayManage(name, producer: input.producer)
+                return context.mayManage(name, producer: input.producer)
             }
             return .page(page)
         }

@@ -1,5 +1,7 @@
-import Codes
+import ActivityTypes
+package import Codes
 import Delivery
+import Rows
 import Wire
 
 /// The rules of an update that need no other device.
@@ -9,7 +11,7 @@ extension DeviceUpdate {
         (topics?.count ?? 0) + addedTopics.count + removedTopics.count + (topicPrefixes?.count ?? 0)
     }
 
-    func validate(appCount: Int) throws(Fault) {
+    package func validate(appCount: Int) throws(Fault) {
         guard Int(name.app) < appCount else { throw Fault(.badField, "the app is not configured", at: "app") }
         try Self.check(name.user, 0...DeviceName.bytesMax, "user")
         try Self.check(name.device, 1...DeviceName.bytesMax, "device")

@@ -1,15 +1,17 @@
+package import ActivityTypes
 import CoreTypes
-import Primitives
+package import Primitives
+import Rows
 import Wire
 
 /// Records that a device, or all devices of a user, signed out. Times are in milliseconds since 1970.
-struct SignOut: Hashable, Sendable {
-    static let layoutVersion: UInt8 = 1
+package struct SignOut: Hashable, Sendable {
+    static let layoutVersion: UInt8 = StoredKind.signOut.newestLayout
 
     /// Update tokens that were registered up to this time get no more updates.
-    var stopsUpTo: Int64 = 0
+    package var stopsUpTo: Int64 = 0
     /// Those registered up to this time get an end first.
-    var endsUpTo: Int64 = 0
+    package var endsUpTo: Int64 = 0
 
     func row(of name: DeviceName, app: String, kind: StoredKind = .signOut) -> RowContent {
         var copy = self
@@ -29,17 +31,17 @@ struct SignOut: Hashable, Sendable {
 }
 
 /// The recent sign-outs of the cluster. A name with an empty device stands for all devices of its user.
-struct SignOuts {
-    private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
+package struct SignOuts {
+    package private(set) var all: LargeMap<DeviceName, SignOut> = LargeMap()
     private var news: FIFO<DeviceName> = FIFO()
     /// How many entries the search for expired ones has left to check, and when the next begins, since boot.
     private var unchecked: Int = 0
     private var searchAt: Int64 = 0
 
-    var hasNews: Bool { !news.isEmpty }
+    package var hasNews: Bool { !news.isEmpty }
 
     /// The combined sign-outs of a device and of its user.
-    func covering(_ name: DeviceName) -> SignOut? {
+    package func covering(_ name: DeviceName) -> SignOut? {
         guard !all.isEmpty else { return nil }
         let (own, user) = (all[name], all[DeviceName(app: name.app, user: name.user, device: [])])
         guard let own, let user else { return own ?? user }

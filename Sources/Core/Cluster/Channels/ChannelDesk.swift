@@ -1,4 +1,5 @@
-import Activities
+import ActivityTypes
+import Channels
 import Codes
 import Primitives
 import Wire

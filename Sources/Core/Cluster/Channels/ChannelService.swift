@@ -1,7 +1,9 @@
-import Activities
+import ActivityTypes
+import Channels
 import Codes
 import Consensus
 import Coordination
+import Owner
 import Primitives
 import Wire
 
@@ -137,7 +139,7 @@ final class ChannelService {
         let name = FormerChannels.name(besideKey: row) ?? row
         guard let key = Key(nameBytes: name) else { return }
         guard let app = owner.appIndex[key.app] else {
-            return owner.noteUnconfiguredChannel(key, exists: log.state.channels[name] != nil)
+            return owner.loader.noteUnconfiguredChannel(key, exists: log.state.channels[name] != nil)
         }
         var entry = log.state.channels[name].flatMap { ChannelEntry(row: $0, app: app) }
         let former = log.state.channels[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }

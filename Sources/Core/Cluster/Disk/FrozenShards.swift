@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Coordination
 import CoreTypes
 import Membership

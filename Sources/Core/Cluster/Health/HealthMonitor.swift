@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Consensus
 import CoreTypes
 import Delivery

@@ -1,8 +1,8 @@
-import Activities
 import Consensus
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Wire
 
@@ -126,7 +126,7 @@ final class Drain {
         let kept = self.kept ?? (owner.shardsWithStarts, now.bootMilliseconds + settings.drainMilliseconds)
         if self.kept == nil {
             self.kept = kept
-            for shard in kept.shards { owner.pause(shard) }
+            for shard in kept.shards { owner.handoff.pause(shard) }
             bridge.translateOwner(now: now)
         }
         return kept.shards.allSatisfy { handoff.hasWaited(for: $0, until: kept.until, now: now) || handoff.isQuiet($0) }

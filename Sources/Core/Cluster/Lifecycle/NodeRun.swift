@@ -1,5 +1,5 @@
-import Activities
 import Membership
+import Owner
 import Primitives
 import Randomness
 import Replication

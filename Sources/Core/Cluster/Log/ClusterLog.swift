@@ -2,6 +2,7 @@ import Consensus
 import Coordination
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// This node's replica of the consensus log, and the cluster state built from it. It is empty until the node joins.

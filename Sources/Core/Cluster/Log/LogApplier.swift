@@ -1,8 +1,8 @@
-import Activities
 import Consensus
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Replication
 import Wire

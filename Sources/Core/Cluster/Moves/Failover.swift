@@ -1,7 +1,8 @@
-import Activities
+import ActivityTypes
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Replication
 import Wire
@@ -98,7 +99,7 @@ final class Failover {
         if !adoptions.isEmpty {
             outbox.counters.takeOvers += UInt64(adoptions.count)
             takingOver.shards += adoptions.count
-            let summary = owner.adopt(adoptions, now: now)
+            let summary = owner.loader.adopt(adoptions, now: now)
             adopted.add(summary)
             outbox.counters.alertsCutShort += UInt64(summary.quieted)
             bridge.translateOwner(now: now)

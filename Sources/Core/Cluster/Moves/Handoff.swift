@@ -1,7 +1,7 @@
-import Activities
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Replication
 import Wire
@@ -98,13 +98,13 @@ final class Handoff {
     }
 
     /// Whether the shard can be let go without losing anything. The writes of a renewal are not in its table yet.
-    func isQuiet(_ shard: UInt16) -> Bool { owner.isQuiet(shard) && !shards.isRenewing(shard) }
+    func isQuiet(_ shard: UInt16) -> Bool { owner.handoff.isQuiet(shard) && !shards.isRenewing(shard) }
 
     /// Whether a paused shard's time is up. A node that cannot serve grants no more time for recalled records.
     func hasWaited(for shard: UInt16, until: Int64, now: Moment) -> Bool {
         let overdue = now.bootMilliseconds - until
         return overdue >= 0
-            && (overdue >= settings.recallMilliseconds || health.isHindered || !owner.awaitsRecalled(in: shard))
+            && (overdue >= settings.recallMilliseconds || health.isHindered || !owner.handoff.awaitsRecalled(in: shard))
     }
 
     /// Whether a live replica that is not draining can take the shard. Without this check, nodes that all drain at once
@@ -126,7 +126,7 @@ final class Handoff {
         let isQuiet = isQuiet(shard)
         guard isQuiet || now.bootMilliseconds >= item.until else { return false }
         if item.passesOnUntil == nil {
-            let passesOn = !health.isHindered && owner.passOnAlerts(of: shard)
+            let passesOn = !health.isHindered && owner.handoff.passOnAlerts(of: shard)
             handing.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
             if passesOn {
                 bridge.translateOwner(now: now)
@@ -159,7 +159,7 @@ final class Handoff {
     /// Whether a shard waits for a better moment. Unlike a wait after its pause, this keeps no name from being served.
     private func lingers(_ shard: UInt16, since: Int64, now: Moment) -> Bool {
         now.bootMilliseconds - since < settings.lingerMilliseconds && !health.isHindered && lease.maySend(now: now)
-            && owner.isSendingFragile(in: shard)
+            && owner.handoff.isSendingFragile(in: shard)
     }
 
     /// The limits do not apply to a hindered node, whose shards are not being served anyway, nor to the last seconds of
@@ -172,7 +172,7 @@ final class Handoff {
     /// Pauses a shard for its hand-over. A node that is cut off from APNs has no answers to wait for, only the
     /// records that its lanes give back.
     private func begin(_ shard: UInt16, now: Moment) {
-        let awaitsRecalled = owner.pause(shard)
+        let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)
         let patience = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
         handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)

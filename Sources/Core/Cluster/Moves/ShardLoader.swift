@@ -1,6 +1,7 @@
-import Activities
+import ActivityTypes
 import Coordination
 import CoreTypes
+import Owner
 import Primitives
 import Replication
 import Wire
@@ -69,7 +70,8 @@ final class ShardLoader {
         audienceRows[shard] = AudienceRows(
             unread: rows.filter { $0.kind == token }, rest: rows.filter { $0.kind != token })
         let entry = log.state.placement[shard]
-        owner.beginAdopting(Adoption(shard: shard, epoch: entry.epoch, copies: entry.copiesNeeded, rows: []), now: now)
+        owner.loader.beginAdopting(
+            Adoption(shard: shard, epoch: entry.epoch, copies: entry.copiesNeeded, rows: []), now: now)
         return nil
     }
 
@@ -81,7 +83,7 @@ final class ShardLoader {
     func readAudience() {
         guard let shard = nextAudience, var rows = audienceRows.removeValue(forKey: shard) else { return }
         let piece = min(settings.adoptedTokensPerTurn, rows.unread.count)
-        rows.rest += owner.readAhead(tokens: rows.unread.suffix(piece), of: shard)
+        rows.rest += owner.loader.readAhead(tokens: rows.unread.suffix(piece), of: shard)
         rows.unread.removeLast(piece)
         audienceRows[shard] = rows
         if rows.unread.isEmpty { activated.add(shard) }

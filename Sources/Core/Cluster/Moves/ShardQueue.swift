@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Primitives
 
 /// Shards whose take-over is done and whose rows the owner has yet to read, with the requests that wait for them.

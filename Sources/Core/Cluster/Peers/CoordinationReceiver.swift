@@ -1,9 +1,10 @@
-import Activities
+import ActivityTypes
 import Consensus
 import Coordination
 import Delivery
 import LiveActivity
 import Membership
+import Owner
 import Primitives
 import Replication
 import Wire

@@ -1,4 +1,5 @@
-import Activities
+import ActivityTypes
+import Owner
 import Primitives
 
 /// Passes requests to `OwnerCore`, unless they must wait for their shard to load or their channel to exist.

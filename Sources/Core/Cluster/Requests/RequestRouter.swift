@@ -1,9 +1,9 @@
-import Activities
 import Codes
 import Consensus
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Replication
 import Wire

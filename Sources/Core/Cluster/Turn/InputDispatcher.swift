@@ -1,4 +1,5 @@
-import Activities
+import ActivityTypes
+import Owner
 import Primitives
 
 /// Gives each input to the part that handles it, and carries out the effects.
@@ -60,11 +61,11 @@ final class InputDispatcher {
     func useApps(of new: OwnerSettings, now: Moment) {
         let now = lease.look(at: now)
         let known = owner.settings.apps.count
-        owner.useApps(of: new, now: now)
+        owner.loader.useApps(of: new, now: now)
         channels.use(owner.settings)
         guard new.apps.count > known else { return }
         channels.showChannels(of: Set(new.apps.dropFirst(known)), now: now)
-        owner.adoptUnread(firstApp: known, now: now)
+        owner.loader.adoptUnread(firstApp: known, now: now)
         bridge.translateOwner(now: now)
         loop.settle(now: now)
     }

@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import CoreTypes
 
 /// Collects the node's output in order: effects, the rows of the open batch, and effects that wait for those rows.

@@ -1,8 +1,9 @@
-import Activities
+import ActivityTypes
 import Coordination
 import CoreTypes
 import Delivery
 import LiveActivity
+import Owner
 import Primitives
 import Replication
 import Wire

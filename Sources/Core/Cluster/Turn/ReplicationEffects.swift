@@ -1,6 +1,7 @@
-import Activities
+import ActivityTypes
 import Coordination
 import CoreTypes
+import Owner
 import Primitives
 import Replication
 import Wire
@@ -68,7 +69,7 @@ final class ReplicationEffects {
     private func letGo(_ gone: [UInt16], now: Moment) {
         outbox.counters.letGo += UInt64(gone.count)
         outbox.emit(.clusterNotice(.letGo(shards: gone.count)))
-        owner.relinquish(gone)
+        owner.handoff.relinquish(gone)
         if gone.contains(Shard.registry) { loader.revertRegistry() }
         bridge.translateOwner(now: now)
     }

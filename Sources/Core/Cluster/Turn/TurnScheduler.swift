@@ -1,4 +1,4 @@
-import Activities
+import Owner
 import Primitives
 import Replication
 import Wire

@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Delivery
 import LiveActivity
 import Wire

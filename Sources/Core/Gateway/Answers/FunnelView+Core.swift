@@ -1,4 +1,4 @@
-package import Activities
+package import ActivityTypes
 package import Wire
 
 extension FunnelView {

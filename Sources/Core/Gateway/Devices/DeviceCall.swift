@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 import Codes
 import Delivery
 import LiveActivity

@@ -1,8 +1,8 @@
-import Activities
 import Cluster
 import Codes
 import CoreTypes
 import Delivery
+import Primitives
 import Wire
 
 /// Routes requests about devices, topics and batches of update tokens. A batch is forwarded as one request.

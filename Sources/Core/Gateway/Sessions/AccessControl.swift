@@ -1,4 +1,4 @@
-import Activities
+import ActivityTypes
 package import Wire
 
 extension Role {

@@ -1,12 +1,14 @@
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Codes
 internal import Configuration
 import Delivery
 internal import Gateway
 internal import LiveActivity
+import Owner
 import Primitives
 internal import Telemetry
+internal import Transfer
 internal import Wire
 
 /// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.
@@ -33,13 +35,13 @@ struct ActivityDocuments {
     /// The names whose devices have lacked their newest state for longest.
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
-            json.array("names", core.owner.worstNames(atMost: 20, now: now)) { write($0, &$1) }
-            let missed = core.owner.recentMisses(atMost: 8, now: now)
+            json.array("names", core.owner.inspector.worstNames(atMost: 20, now: now)) { write($0, &$1) }
+            let missed = core.owner.inspector.recentMisses(atMost: 8, now: now)
             json.count("missed_count", missed.count)
-            json.count("missed_earlier_count", core.owner.missedCount - missed.count)
+            json.count("missed_earlier_count", core.owner.status.missedCount - missed.count)
             json.array("missed", missed.rows) { write($0, &$1) }
-            json.count("tokenless_count", core.owner.tokenlessCount)
-            json.array("tokenless", core.owner.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
+            json.count("tokenless_count", core.owner.status.tokenlessCount)
+            json.array("tokenless", core.owner.inspector.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
             writeBusiest(&json, now: now)
             history.traffic.write(&json)
             json.object("stages") { json in
@@ -54,7 +56,9 @@ struct ActivityDocuments {
         let busiest = history.eventLog.busiest(now: now.wallMilliseconds)
         var rows: [(view: NameView, events: Int)] = []
         for (ticket, events) in busiest.counts where rows.count < 8 {
-            guard let key = core.owner.key(ofTicket: ticket), let view = core.owner.view(of: key, now: now) else {
+            guard let key = core.owner.inspector.key(ofTicket: ticket),
+                let view = core.owner.inspector.view(of: key, now: now)
+            else {
                 continue
             }
             rows.append((view, events))
@@ -69,12 +73,12 @@ struct ActivityDocuments {
 
     /// One page of the names that contain `text`; the member `next` is the cursor for the following page.
     func namesDocument(holding text: String, after: Int64, now: Moment) -> [UInt8] {
-        let found = core.owner.names(
+        let found = core.owner.inspector.names(
             holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.namesShown, now: now)
         return document { json in
             json.array("names", found.rows) { write($0, &$1) }
             if let next = found.next { json.count("next", next) }
-            json.count("known", core.owner.keyCount)
+            json.count("known", core.owner.status.keyCount)
         }
     }
 
@@ -83,8 +87,8 @@ struct ActivityDocuments {
         of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
         document { json in
-            guard let view = core.owner.view(of: name, now: now) else { return }
-            let starts = core.owner.startCounts(of: name)
+            guard let view = core.owner.inspector.view(of: name, now: now) else { return }
+            let starts = core.owner.inspector.startCounts(of: name)
             json.object("name") { json in writeJudged(view.row, starts: starts, &json) }
             writeMembers(of: name, &json)
             write(startCounts: starts, &json)
@@ -98,7 +102,7 @@ struct ActivityDocuments {
             write(states: view, at: time, showsPayloads: showsPayloads, &json)
             write(events: view, showsPayloads: showsPayloads, &json)
             write(view.activity, &json)
-            let page = core.owner.followerPage(
+            let page = core.owner.inspector.followerPage(
                 of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.followersShown)
             json.array("followers", page.rows) { write($0, &$1) }
             if let next = page.next { json.count("next", next) }
@@ -114,11 +118,11 @@ struct ActivityDocuments {
 
     /// What is known here of a token, a user, a device or a name.
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
-        let found = core.owner.phones(text, now: now)
+        let found = core.owner.lookup.phones(text, now: now)
         // Counting scans a key's starts, and many rows may have the same key.
         var startCounts: [Key: [String: Int]] = [:]
         func writeName(_ row: NameRow, _ json: inout JSONWriter) {
-            let starts = startCounts[row.key] ?? core.owner.startCounts(of: row.key)
+            let starts = startCounts[row.key] ?? core.owner.inspector.startCounts(of: row.key)
             startCounts[row.key] = starts
             writeJudged(row, starts: starts, &json)
         }
@@ -127,7 +131,7 @@ struct ActivityDocuments {
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
-            json.array("names", core.owner.names(called: text, now: now)) { writeName($0, &$1) }
+            json.array("names", core.owner.inspector.names(called: text, now: now)) { writeName($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
                 if let name = row.name { json.object("name") { json in writeName(name, &json) } }
@@ -171,13 +175,13 @@ struct ActivityDocuments {
     /// A name, and whether the app's type decodes its newest state.
     private func writeJudged(_ row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
         writeFields(of: row, &json)
-        if let record = core.owner.newestRecord(of: row.key) {
+        if let record = core.owner.inspector.newestRecord(of: row.key) {
             json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
             json.count("priority", record.priority)
         }
         writeAudience(of: row, starts: starts, &json)
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
-            let record = core.owner.newestRecord(of: row.key)
+            let record = core.owner.inspector.newestRecord(of: row.key)
         else { return }
         json.member("type", schema.name)
         let kind: RequestKind = row.key.kind == .channel ? .broadcast : record.event == .start ? .start : .device
@@ -199,14 +203,15 @@ struct ActivityDocuments {
     /// The reasons why an activity's devices can lack a state although no event has failed.
     private func writeAudience(of row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
         write(startCounts: starts, &json)
-        if let fault = core.owner.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
-        if core.owner.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
+        if let fault = core.owner.inspector.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
+        if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
         if starts["channel", default: 0] > 0,
-            core.owner.view(of: row.key, now: Moment.now())?.activity.funnel?.channelID != nil
+            core.owner.inspector.view(of: row.key, now: Moment.now())?.activity.funnel?.channelID != nil
         {
             json.member("has_automatic_channel", true)
         }
-        guard row.isTokenless, starts.isEmpty, let view = core.owner.view(of: row.key, now: Moment.now()) else {
+        guard row.isTokenless, starts.isEmpty, let view = core.owner.inspector.view(of: row.key, now: Moment.now())
+        else {
             return
         }
         let superseded = view.events.filter { $0.outcome == .superseded && $0.instance == row.key.instance }.map(\.mark)

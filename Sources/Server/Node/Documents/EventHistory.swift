@@ -1,11 +1,13 @@
 internal import APNs
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Delivery
 internal import Gateway
 internal import Loops
+import Owner
 import Primitives
 internal import Telemetry
+import Transfer
 internal import Wire
 
 /// Feeds the in-memory histories behind traces, timelines and charts.
@@ -48,7 +50,8 @@ final class EventHistory {
 
     func noteOffer(_ item: PushItem, now: Moment) {
         if !item.isRecall { sentStates.offered(item, atMilliseconds: now.wallMilliseconds) }
-        guard item.traceMark != 0, let id = core.owner.traceID(eventMark: item.traceMark, ticket: item.ticket) else {
+        guard item.traceMark != 0, let id = core.owner.inspector.traceID(eventMark: item.traceMark, ticket: item.ticket)
+        else {
             return
         }
         trace.note(id, .dispatch, at: now.wallMilliseconds, .dispatched(ticket: item.ticket, sequence: item.sequence))
@@ -71,7 +74,7 @@ final class EventHistory {
     func traceDocument(of id: EventID, nodeName: String) -> [UInt8] {
         TraceDocument(
             trace.notesByKey(of: id.bytes), responses: { apns.responses(tickets: $0) },
-            key: { core.owner.key(ofTicket: $0) }
+            key: { core.owner.inspector.key(ofTicket: $0) }
         ).bytes(node: nodeName)
     }
 }

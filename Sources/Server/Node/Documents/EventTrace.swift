@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import Delivery
 internal import Gateway
 internal import Telemetry

@@ -1,13 +1,15 @@
 internal import APNs
-internal import Activities
+import ActivityTypes
 internal import Cluster
 internal import Configuration
 internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
+import Owner
 import Primitives
 internal import Telemetry
+import Transfer
 internal import Wire
 
 /// What `carillon status` shows: one JSON object, `format` 1. Members are only ever added.
@@ -113,7 +115,7 @@ struct StatusDocument {
     }
 
     private func writeApps(_ readings: Readings, _ json: inout JSONWriter) {
-        let channels = core.owner.channelCounts
+        let channels = core.owner.status.channelCounts
         let apps = zip(settings.apps, readings.apns.apps).map { app, apns in
             (name: app.name, environment: app.environment.rawValue, channels: channels[app.name] ?? 0, apns: apns)
         }
@@ -129,9 +131,9 @@ struct StatusDocument {
             BudgetReading(
                 app: app.0.name, perSecond: settings.budgets.app.perSecond,
                 clusterPerSecond: settings.clusterPerSecond(of: app.0), usage: app.1.budget,
-                waitingKeys: core.owner.keysWaitingForBudget(app: UInt16(index)),
-                waitingStarts: core.owner.waitingStarts(app: UInt16(index), now: now),
-                priority: core.owner.priorityUse(app: UInt16(index), now: now))
+                waitingKeys: core.owner.status.keysWaitingForBudget(app: UInt16(index)),
+                waitingStarts: core.owner.status.waitingStarts(app: UInt16(index), now: now),
+                priority: core.owner.status.priorityUse(app: UInt16(index), now: now))
         }
         Figures.budgets.write(each: budgets, &json) { budget, json in
             json.member("app", budget.app)
@@ -171,7 +173,7 @@ struct StatusDocument {
             ageOfNewestUnsent: age, gateway: gateway.counters, sessions: gateway.sessionCount, credit: gateway.credit,
             requests: gateway.requestCount, forwards: gateway.forwardCount, port: producers.statistics,
             owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
-            admission: core.owner.admissionCounters, node: core.counters, membership: core.membershipCounters,
+            admission: core.owner.status.admissionCounters, node: core.counters, membership: core.membershipCounters,
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
             ackNanoseconds: history.answerNanoseconds, apns: dispatcher.statistics(), store: store.statistics(),
             lostLogLines: log.droppedLines)

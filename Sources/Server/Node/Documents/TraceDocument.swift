@@ -1,5 +1,5 @@
 internal import APNs
-internal import Activities
+import ActivityTypes
 internal import Delivery
 internal import LiveActivity
 internal import Telemetry

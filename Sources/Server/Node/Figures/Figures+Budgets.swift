@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import Delivery
 
 /// One app's budget on this node.

@@ -1,5 +1,5 @@
 internal import APNs
-internal import Activities
+internal import ActivityTypes
 internal import Delivery
 internal import Gateway
 internal import Messaging

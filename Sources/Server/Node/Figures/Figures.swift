@@ -1,4 +1,4 @@
-internal import Activities
+import ActivityTypes
 internal import Storage
 internal import Telemetry
 

@@ -1,14 +1,16 @@
 internal import APNs
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Consensus
 internal import Delivery
 internal import Gateway
 internal import Membership
 internal import Messaging
+internal import Owner
 internal import Replication
 internal import Storage
 internal import Telemetry
+import Transfer
 
 /// What the parts of a node have counted at one moment. The rows of `Figures` read from this copy, because the core
 /// may be touched only on its thread and each of the other parts would take a lock for every figure.
@@ -18,13 +20,13 @@ struct Readings {
         let keys, tokens, deviceTokens, quarantined, deadKept, startsPending, waiting: Int
 
         init(_ owner: borrowing OwnerCore) {
-            keys = owner.keyCount
-            tokens = owner.tokenCount
-            deviceTokens = owner.deviceTokenCount
-            quarantined = owner.quarantinedCount
-            deadKept = owner.deadKeptCount
-            startsPending = owner.startsPendingCount
-            waiting = owner.waitingCount
+            keys = owner.status.keyCount
+            tokens = owner.status.tokenCount
+            deviceTokens = owner.status.deviceTokenCount
+            quarantined = owner.status.quarantinedCount
+            deadKept = owner.status.deadKeptCount
+            startsPending = owner.status.startsPendingCount
+            waiting = owner.status.waitingCount
         }
     }
 

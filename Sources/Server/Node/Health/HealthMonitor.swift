@@ -1,6 +1,6 @@
 internal import API
 internal import APNs
-internal import Activities
+import ActivityTypes
 internal import CLinux
 internal import Cluster
 internal import Codes
@@ -10,9 +10,11 @@ internal import Gateway
 internal import Loops
 internal import Membership
 internal import Messaging
+import Owner
 import Primitives
 internal import Storage
 internal import Telemetry
+import Transfer
 internal import Wire
 
 /// Finds and logs the troubles that this node can see.
@@ -58,8 +60,8 @@ final class HealthMonitor {
         let descriptors = DescriptorUsage.current()
         facts.descriptors = (descriptors.limit, DescriptorLimit.needed(settings))
         facts.openDescriptors = descriptors.open
-        facts.unknownApps = core.owner.appsWithoutSettings(now: now)
-        facts.withheld = core.owner.withheldEvents(longerThan: NodeHealth.lateMilliseconds, now: now)
+        facts.unknownApps = core.owner.loader.appsWithoutSettings(now: now)
+        facts.withheld = core.owner.status.withheldEvents(longerThan: NodeHealth.lateMilliseconds, now: now)
         if let trouble = store.statistics().housekeepingTrouble {
             let time = now.bootMilliseconds - trouble.since
             facts.housekeeping = (trouble.chore, trouble.fault.code, time, store.statistics().logBytes)
@@ -68,17 +70,17 @@ final class HealthMonitor {
         facts.directoryIsGone = !store.statistics().isInPlace
         facts.room = (store.statistics().freeBytes, store.statistics().volumeBytes)
         facts.tokens = core.owner.settings.apps.enumerated().compactMap { index, app in
-            let (all, refused) = core.owner.tokenCounts(app: UInt16(index))
+            let (all, refused) = core.owner.status.tokenCounts(app: UInt16(index))
             return all > 0 ? (app, refused, all) : nil
         }
-        let missed = core.owner.recentMisses(atMost: 3, now: now)
+        let missed = core.owner.inspector.recentMisses(atMost: 3, now: now)
         facts.missed = (missed.count, missed.rows.map { $0.key.name })
         facts.isLeftBehind = core.isLeftBehind
         facts.shardsTooNew = core.shardsTooNew
-        facts.rowsTooNew = core.owner.rowsTooNew
-        (facts.fillings, facts.memory) = (core.owner.fillings, core.memory.own)
+        facts.rowsTooNew = core.owner.loader.rowsTooNew
+        (facts.fillings, facts.memory) = (core.owner.status.fillings, core.memory.own)
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
-        facts.stampsAhead = core.owner.stampsAhead(now: now)
+        facts.stampsAhead = core.owner.status.stampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
         facts.keysFaults = allowLists.compactMap { $0.unreadable?.description }
         facts.mistakes = reloader.configuration.refusal?.faults.count ?? 0
@@ -169,7 +171,7 @@ final class HealthMonitor {
     private func appFacts(now: Moment) -> [NodeFacts.AppFact] {
         let late = core.lateStates(longerThan: NodeHealth.lateMilliseconds, now: now)
         let channels = core.channelTroubles(now: now)
-        let keys = core.owner.keyCount
+        let keys = core.owner.status.keyCount
         let silent = core.owner.counters.startsByType.silent(now: now)
         let sending = apns.statistics().apps
         let exhausted = sending.indices.filter { sending[$0].budget.waiting > 0 }
@@ -193,15 +195,15 @@ final class HealthMonitor {
                 fact.missing = (found.missing, found.firstMissing?.name ?? "", found.milliseconds)
                 fact.renewed = (found.replaced, found.lastReplaced?.name ?? "")
             }
-            fact.doubted = core.owner.tokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
+            fact.doubted = core.owner.status.tokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             fact.silentStarts = silent.filter { Int($0.kind.app) == index }.map { kind, counts in
                 (String(decoding: kind.attributesType, as: UTF8.self), counts.overdue, counts.sent)
             }
-            fact.startsDoubted = core.owner.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
+            fact.startsDoubted = core.owner.status.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
             if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.names }
-            (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.tokenCount)
+            (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.status.tokenCount)
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)
             return fact

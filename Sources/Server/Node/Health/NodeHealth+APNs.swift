@@ -1,4 +1,4 @@
-internal import Activities
+import ActivityTypes
 internal import Codes
 internal import Delivery
 

@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import Telemetry
 
 /// A summary of what a node found on its disk, for the log.

@@ -1,14 +1,12 @@
 internal import APNs
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Codes
 internal import Configuration
 internal import Consensus
-import Coordination
 internal import Coordination
 internal import Delivery
 internal import Gateway
-import Membership
 internal import Membership
 internal import Messaging
 internal import Replication

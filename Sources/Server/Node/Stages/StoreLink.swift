@@ -1,4 +1,3 @@
-internal import Activities
 internal import Cluster
 internal import Codes
 internal import Configuration
@@ -7,6 +6,7 @@ internal import Loops
 import Primitives
 internal import Storage
 internal import Telemetry
+internal import Transfer
 internal import Wire
 
 /// Replicate: passes the core's rows to the store and reports back when they are durable. Each turn is one batch, and

@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Coordination
 internal import CoreTypes

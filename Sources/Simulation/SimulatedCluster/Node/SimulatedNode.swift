@@ -1,8 +1,9 @@
-internal import Activities
 internal import Cluster
 internal import Delivery
 internal import Gateway
+import Owner
 import Primitives
+import Transfer
 internal import Wire
 
 /// A message in the mailbox of a simulated node's core thread.
@@ -179,8 +180,8 @@ final class SimulatedNode {
     /// Counts a turn that has ended with the next one already due. Any other turn resets the count, and so does
     /// one that has read more tokens: a large audience takes many turns.
     func countTurn(isNextDue: Bool) {
-        restlessTurns = isNextDue && core.owner.tokenCount <= tokenCount ? restlessTurns + 1 : 0
-        tokenCount = core.owner.tokenCount
+        restlessTurns = isNextDue && core.owner.status.tokenCount <= tokenCount ? restlessTurns + 1 : 0
+        tokenCount = core.owner.status.tokenCount
     }
 
     func announce(_ lease: SendingLease, at time: Int64) {

@@ -1,17 +1,19 @@
-internal import Activities
+internal import ActivityTypes
 internal import Cluster
 internal import Codes
 internal import Gateway
+import Owner
 import Primitives
+import Transfer
 
 /// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
 /// because acknowledged data must not be lost, which I14 and I17 check.
 extension World {
     /// I22: passes a request to a core, and checks that no table grows beyond its limit by it.
     mutating func applyWithinLimits(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        let before = node.core.owner.fillings
+        let before = node.core.owner.status.fillings
         applyWithinMemory(input, node, now)
-        for (old, new) in zip(before, node.core.owner.fillings) where new.count > max(old.count, new.most) {
+        for (old, new) in zip(before, node.core.owner.status.fillings) where new.count > max(old.count, new.most) {
             fail(.queuesAreBounded, node, "has \(new.count) \(new.setting), and may have \(new.most)")
         }
     }
@@ -27,7 +29,7 @@ extension World {
         else { return }
         report.limitsMet += 1
         let owner = node.core.owner
-        let hasRoom = fault.detail.contains("limits.keys") && owner.keyCount < owner.settings.keysMax
+        let hasRoom = fault.detail.contains("limits.keys") && owner.status.keyCount < owner.settings.keysMax
         if retry != nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
     }
 

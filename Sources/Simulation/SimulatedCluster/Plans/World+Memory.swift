@@ -1,6 +1,8 @@
-internal import Activities
+import ActivityTypes
 internal import Cluster
+import Owner
 import Primitives
+import Transfer
 internal import Wire
 
 /// The plan `memory`: activities are kept for seconds instead of hours. Some are never ended, and producers pause for
@@ -28,7 +30,7 @@ extension World {
         let owner = node.core.owner
         guard scheme.plan == .memory, owner.counters.forgotten != node.forgotten else { return }
         node.forgotten = owner.counters.forgotten
-        for producer in names where owner.view(of: producer.key, now: now) == nil {
+        for producer in names where owner.inspector.view(of: producer.key, now: now) == nil {
             // A node that let the shard go in the same turn has none of its names, so only their age tells.
             if owner.owns(shardNumber(ofProducer: producer.index)) || mayBeForgotten(producer) {
                 forgotten(producer, by: node)
@@ -77,7 +79,8 @@ extension World {
         for producer in producers where producer.key.kind == .activity {
             guard time > max(producer.askedAt, options.chaosMilliseconds) + Self.keepMilliseconds + 10_000,
                 let home = nodes.first(where: { $0.core.owner.owns(shardNumber(ofProducer: producer.index)) }),
-                home.core.owner.view(of: producer.key, now: home.now(time)) != nil || home.disk.newest(producer) != nil
+                home.core.owner.inspector.view(of: producer.key, now: home.now(time)) != nil
+                    || home.disk.newest(producer) != nil
             else { continue }
             return fail(.namesAreKept, home, "keeps name \(producer.index), unused since \(producer.askedAt) ms")
         }

@@ -1,7 +1,9 @@
-internal import Activities
+import ActivityTypes
 internal import Cluster
 internal import LiveActivity
+import Owner
 import Primitives
+import Transfer
 internal import Wire
 
 /// The node whose memory is full in the plan `limits`.
@@ -35,18 +37,18 @@ extension World {
     /// I22 and I26: no activity is created while a node is known to be full, and memory is no reason to refuse an
     /// update or end, or anything at other times.
     mutating func applyWithinMemory(_ input: NodeInput, _ node: SimulatedNode, _ now: Moment) {
-        let (isFull, keys) = (node.core.memory.room.bytes == 0, node.core.owner.keyCount)
+        let (isFull, keys) = (node.core.memory.room.bytes == 0, node.core.owner.status.keyCount)
         let refusals: Int = scheme.shortage.refusals
         var (isForActivity, mustGoOn) = (false, !isFull)
         switch input {
         case .request(.publish(let event)):
             isForActivity = event.key.kind == .activity
-            if event.event != .start, node.core.owner.view(of: event.key, now: now) != nil { mustGoOn = true }
+            if event.event != .start, node.core.owner.inspector.view(of: event.key, now: now) != nil { mustGoOn = true }
         case .request(.register): isForActivity = true
         default: break
         }
         apply(input, node, now)
-        if isFull, isForActivity, node.core.owner.keyCount > keys {
+        if isFull, isForActivity, node.core.owner.status.keyCount > keys {
             fail(.queuesAreBounded, node, "creates an activity although a node's memory is full")
         }
         if mustGoOn, scheme.shortage.refusals > refusals { fail(.answersAreTrue, node, "refuses wrongly for memory") }

@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import Delivery
 
 /// A device with a push-to-start token, whose activities are all started by push.

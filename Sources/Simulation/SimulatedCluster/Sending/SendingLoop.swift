@@ -1,4 +1,4 @@
-internal import Activities
+internal import ActivityTypes
 internal import CoreTypes
 internal import Delivery
 import Primitives

@@ -1,9 +1,10 @@
-internal import Activities
+import ActivityTypes
 internal import Cluster
 internal import Coordination
 internal import CoreTypes
 import Delivery
 internal import Gateway
+import Owner
 import Primitives
 internal import Wire
 

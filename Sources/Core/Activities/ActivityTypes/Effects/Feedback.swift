@@ -1,0 +1,31 @@
+package import Delivery
+package import Wire
+
+/// What a backend learns by webhook. It may hold a token and a user ID, so it is never logged.
+package enum Feedback: Hashable, Sendable {
+    /// A token that APNs refused for the first time since it last accepted it.
+    package struct RefusedToken: Hashable, Sendable {
+        package let token: Destination
+        package let device: DeviceName?
+        /// The activity of an update token.
+        package let activity: Key?
+        package let reason: String
+        /// When APNs says that the token became invalid, in milliseconds since 1970.
+        package let sinceMilliseconds: Int64?
+
+        package init(token: Destination, device: DeviceName?, activity: Key?, reason: String, sinceMilliseconds: Int64?)
+        {
+            self.token = token
+            self.device = device
+            self.activity = activity
+            self.reason = reason
+            self.sinceMilliseconds = sinceMilliseconds
+        }
+    }
+
+    /// An event failed or expired.
+    case eventFailed(Receipt)
+    case tokenDead(RefusedToken)
+    case tokenQuarantined(RefusedToken)
+    case dismissed(Key, DeviceName)
+}

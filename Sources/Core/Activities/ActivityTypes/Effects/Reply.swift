@@ -1,0 +1,115 @@
+package import Codes
+package import CoreTypes
+package import Wire
+
+/// The answer to one request. The large and rare ones are indirect, because thousands of answers wait for the disk at
+/// a time.
+package enum Reply: Hashable, Sendable {
+    /// The event is stored, or was before.
+    case acknowledged(Acknowledgement)
+    /// The event is stored for a channel and for an activity.
+    indirect case acknowledgedBoth(channel: Acknowledgement, activity: Acknowledgement)
+    /// The request is refused; the retry time in milliseconds says when the same may succeed.
+    indirect case refused(Fault, retryMilliseconds: Int64?)
+    /// The most recent message of a name.
+    indirect case state(StateAnswer)
+    /// What became of an event.
+    indirect case status(StatusAnswer)
+    /// The token is registered; `isNew` is false when it was before.
+    case registered(isNew: Bool, instance: UInt32, tokens: Int)
+    /// The token is not registered any more; `wasKnown` is false when it was not before.
+    case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
+    /// The result of a request about devices.
+    indirect case devices(DeviceAnswer)
+    /// A page of an export, or the result of a batch of an import.
+    indirect case transfer(TransferAnswer)
+    /// An activity's tokens and starts.
+    indirect case activity(ActivityAnswer)
+    /// The channel exists; `isNew` is false when it did before.
+    indirect case channel(ChannelSummary, isNew: Bool)
+    /// The channel exists no more; `wasKnown` is false when it did not before.
+    case channelDeleted(wasKnown: Bool)
+    /// The channels of an app, sorted by name.
+    case channels([ChannelSummary])
+    /// Where APNs and the catalogue differ.
+    indirect case compared(ChannelComparison)
+    /// The progress of rebalancing.
+    indirect case placement(PlacementReport)
+    /// The operator's acceptance of data loss applies to these shards. Any others in the request are not stuck.
+    case lossAccepted([StuckShard])
+    /// The member is about to be removed.
+    case memberRemoved(name: String)
+}
+
+/// The answer to an accepted event.
+package struct Acknowledgement: Hashable, Sendable {
+    /// The caller's event ID.
+    package var eventID: [UInt8]
+    /// The version that the event has now.
+    package var version: Version
+    /// `TraceID.key` of a new event; 0 if it is not traced.
+    package var keyHash: UInt64 = 0
+    /// The instance it belongs to.
+    package var instance: UInt32
+    /// How many copies are durable.
+    package var copies: Int
+    /// Whether the event ID was seen before, so that nothing was done.
+    package var isRepeated: Bool
+    /// What has become of it so far: `accepted` unless repeated.
+    package var outcome: EventOutcome
+
+    /// Makes an acknowledgement.
+    package init(
+        eventID: [UInt8], version: Version, instance: UInt32, copies: Int, isRepeated: Bool, outcome: EventOutcome
+    ) {
+        self.eventID = eventID
+        self.version = version
+        self.instance = instance
+        self.copies = copies
+        self.isRepeated = isRepeated
+        self.outcome = outcome
+    }
+}
+
+/// The most recent message of a name.
+package struct StateAnswer: Hashable, Sendable {
+    /// App, kind, name and instance.
+    package var key: Key
+    /// The current record.
+    package var record: Record
+    /// What has become of its event so far.
+    package var outcome: EventOutcome
+
+    package init(key: Key, record: Record, outcome: EventOutcome) {
+        self.key = key
+        self.record = record
+        self.outcome = outcome
+    }
+}
+
+/// What became of an event.
+package struct StatusAnswer: Hashable, Sendable {
+    /// The caller's event ID.
+    package var eventID: [UInt8]
+    /// The name it was published for, with its instance.
+    package var key: Key
+    /// The sequence of its newest version.
+    package var sequence: UInt64
+    /// What has become of it so far.
+    package var outcome: EventOutcome
+    /// Destinations so far; all zero once the event is settled.
+    package var tally: Tally
+    /// Whether its priority was lowered from 10 to 5. Known until the event is settled and replaced.
+    package var isDemoted: Bool = false
+
+    package init(
+        eventID: [UInt8], key: Key, sequence: UInt64, outcome: EventOutcome, tally: Tally, isDemoted: Bool = false
+    ) {
+        self.eventID = eventID
+        self.key = key
+        self.sequence = sequence
+        self.outcome = outcome
+        self.tally = tally
+        self.isDemoted = isDemoted
+    }
+}

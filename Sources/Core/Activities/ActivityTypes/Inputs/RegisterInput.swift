@@ -1,0 +1,49 @@
+package import Delivery
+package import Wire
+
+/// A request to register or unregister an activity's update token.
+package struct RegisterInput: Hashable, Sendable {
+    /// The caller's connection and request.
+    package var origin: UInt64
+    /// The activity.
+    package var key: Key
+    /// The instance the token belongs to; nil means the newest. One above an ended newest instance is allowed, so
+    /// that tokens can be there before the first event.
+    package var instance: UInt32?
+    /// The generation of the card; nil if the app did not report it.
+    package var generation: UInt16?
+    /// The update token.
+    package var destination: Destination
+    /// The caller's name for the user, at most 128 bytes; empty when not told.
+    package var user: [UInt8]
+    /// The caller's name for the device, at most 128 bytes; empty when not told. A new token of the same user and
+    /// device replaces the old one.
+    package var device: [UInt8]
+    /// Name of the producer that registers the token. A registration may create the activity's name.
+    package var producer: [UInt8] = []
+    /// Most names that the producer may have begun here.
+    package var namesMax = Int.max
+    /// Most update tokens that the producer may have registered here.
+    package var tokensMax = Int.max
+
+    /// Makes a registration.
+    package init(
+        origin: UInt64, key: Key, instance: UInt32? = nil, destination: Destination, user: [UInt8] = [],
+        device: [UInt8] = []
+    ) {
+        self.origin = origin
+        self.key = key
+        self.instance = instance
+        self.destination = destination
+        self.user = user
+        self.device = device
+    }
+
+    /// The device that the token is on.
+    package var deviceName: DeviceName { DeviceName(app: destination.app, user: user, device: device) }
+}
+
+extension [UInt8] {
+    /// Whether this is the producer name under which the phone listener makes its requests.
+    package var isOfPhones: Bool { elementsEqual(ProducerProtocol.phoneCaller.utf8) }
+}

@@ -1,0 +1,44 @@
+package import LiveActivity
+
+/// The topics, users and devices that one start names, and the options that only such a start has.
+package struct StartTargets: Hashable, Sendable {
+    /// One device, or all devices of a user if `device` is empty.
+    package struct Recipient: Hashable, Sendable {
+        package var user: [UInt8]
+        package var device: [UInt8]
+
+        package init(user: [UInt8], device: [UInt8] = []) { (self.user, self.device) = (user, device) }
+    }
+
+    /// The value of `aps.alert`, as JSON, for devices with this language.
+    package struct Alert: Hashable, Sendable {
+        package var language: [UInt8]
+        package var json: [UInt8]
+
+        package init(language: [UInt8], json: [UInt8]) { (self.language, self.json) = (language, json) }
+    }
+
+    package var topics: [[UInt8]]
+    package var recipients: [Recipient]
+    package var alerts: [Alert] = []
+    /// The storage policy of the channel that Carillon creates for a topic start.
+    package var channelStorage: StoragePolicy = .mostRecent
+
+    package init(topics: [[UInt8]] = [], recipients: [Recipient] = []) {
+        (self.topics, self.recipients) = (topics, recipients)
+    }
+
+    package init(_ single: StartAudience) {
+        self.init(recipients: [Recipient(user: single.user, device: single.device)])
+    }
+
+    /// The recipients as device names, in which an empty device stands for all devices of the user.
+    package func names(app: UInt16) -> [DeviceName] {
+        recipients.map { DeviceName(app: app, user: $0.user, device: $0.device) }
+    }
+
+    /// Compares without regard to order.
+    package func isSame(as other: StartTargets) -> Bool {
+        Set(topics) == Set(other.topics) && Set(recipients) == Set(other.recipients) && Set(alerts) == Set(other.alerts)
+    }
+}

@@ -1,0 +1,221 @@
+package import LiveActivity
+import Wire
+
+/// The last 16 events of a name with their versions and outcomes.
+///
+/// Only a 64-bit hash of each event ID is kept: the list is replicated with every record, and sixteen full IDs would be
+/// half of a record's size. Two of 16 IDs collide about once in 10^17 events; the later event would then be treated as
+/// a repeat of the earlier one.
+///
+/// The list is kept in its stored form, within its record's row until it changes.
+package struct RecentEvents: Equatable, Sendable {
+    /// How many events are remembered for each name.
+    package static let countMax = 16
+    /// Longest reason kept, in bytes.
+    package static let reasonBytesMax = 64
+
+    /// An event in numbers alone.
+    package struct Item {
+        package var mark: UInt64
+        package var sequence: UInt64
+        package var instance: UInt32
+        package var code: UInt8
+        /// The payload's hash from `content(of:_:)`.
+        package var content: UInt16
+        /// Where the reason of a failed event lies in the stored list.
+        var reason = 0..<0
+
+        package init(
+            mark: UInt64, sequence: UInt64, instance: UInt32, code: UInt8, content: UInt16, reason: Range<Int> = 0..<0
+        ) {
+            self.mark = mark
+            self.sequence = sequence
+            self.instance = instance
+            self.code = code
+            self.content = content
+            self.reason = reason
+        }
+
+        var isFinal: Bool { code != EventOutcome.accepted.code }
+        var isFailure: Bool { code == EventOutcome.failed(reason: "").code }
+    }
+
+    /// One remembered event.
+    package struct Entry: Hashable {
+        /// Sequence of its newest version.
+        package var sequence: UInt64
+        package var instance: UInt32
+        package var outcome: EventOutcome
+        /// The payload's hash from `content(of:_:)`.
+        package var content: UInt16
+
+        package init(sequence: UInt64, instance: UInt32, outcome: EventOutcome, content: UInt16) {
+            self.sequence = sequence
+            self.instance = instance
+            self.outcome = outcome
+            self.content = content
+        }
+    }
+
+    /// The list is a part of these bytes. Its place is counted from their end, which is near whatever the row's size.
+    private var bytes: [UInt8] = [0]
+    private var fromEnd: UInt16 = 1
+    private var length: UInt16 = 1
+
+    package init() {}
+
+    /// Takes a part of a row that `check` has accepted or `stored` has given.
+    package init(checked part: Range<Int>, of row: [UInt8]) {
+        (bytes, fromEnd, length) = (row, UInt16(row.count - part.lowerBound), UInt16(part.count))
+    }
+
+    private init(_ list: [UInt8]) { self.init(checked: list.indices, of: list) }
+
+    private var part: Range<Int> { bytes.count - Int(fromEnd)..<bytes.count - Int(fromEnd - length) }
+    var stored: ArraySlice<UInt8> { bytes[part] }
+    var count: Int { Int(bytes[part.lowerBound]) }
+
+    package static func == (left: Self, right: Self) -> Bool { left.stored == right.stored }
+
+    /// Oldest first.
+    package var items: [Item] {
+        var items: [Item] = []
+        guard count > 0 else { return items }
+        items.reserveCapacity(Self.countMax)
+        withStored { bytes in
+            var coder = Coder(reading: bytes)
+            Self.read(&coder) { items.append($0) }
+        }
+        return items
+    }
+
+    @inline(__always) func withStored<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[part])) }
+    }
+
+    @inline(__always) private func last(where holds: (Item) -> Bool) -> Item? {
+        withEven { .some($0.last(where: holds)) } ?? items.last(where: holds)
+    }
+
+    /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
+    /// payload in 32,768 is taken for another one.
+    package static func content(of payload: [UInt8], _ layout: PayloadLayout) -> UInt16 {
+        let stamp = min(Int(layout.stampOffset), payload.count)
+        let rest = min(stamp + Int(layout.stampLength), payload.count)
+        let hash = payload.withUnsafeBytes { mix(mix(0x9E37_79B9_7F4A_7C15, $0[..<stamp]), $0[rest...]) }
+        return UInt16(truncatingIfNeeded: hash >> 48)
+    }
+
+    /// Hashes eight bytes at a time, because this runs for every event.
+    static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
+        var hash = seed ^ UInt64(bytes.count)
+        let (start, whole) = (bytes.startIndex, bytes.count & ~7)
+        func add(_ word: UInt64) {
+            hash = (hash ^ word) &* 0xD6E8_FEB8_6659_FD93
+            hash ^= hash >> 32
+        }
+        for offset in stride(from: 0, to: whole, by: 8) {
+            add(bytes.base.loadUnaligned(fromByteOffset: start + offset, as: UInt64.self).littleEndian)
+        }
+        add(bytes[(start + whole)...].reduce(0) { $0 << 8 | UInt64($1) })
+        return hash
+    }
+
+    /// Finds the latest event with the caller's ID; of one instance, if that is named.
+    package func find(id: [UInt8], instance: UInt32? = nil) -> Entry? {
+        let mark = EventID.mark(of: id)
+        return last { $0.mark == mark && (instance == nil || $0.instance == instance) }.map(entry)
+    }
+
+    /// Why an event has failed; nil if it has not, or no reason was given.
+    @inline(__always) package func reason(of item: Item) -> [UInt8]? {
+        item.reason.isEmpty ? nil : Array(stored.dropFirst(item.reason.lowerBound).prefix(item.reason.count))
+    }
+
+    private func entry(_ item: Item) -> Entry {
+        Entry(
+            sequence: item.sequence, instance: item.instance,
+            outcome: EventOutcome(code: item.code, reason: reason(of: item) ?? []) ?? .unknown, content: item.content)
+    }
+
+    /// Every entry, oldest first.
+    package var entries: [Entry] { items.map(entry) }
+
+    /// What became of the event whose newest version is `sequence`; nil when it is no longer remembered.
+    package func outcome(ofSequence sequence: UInt64) -> EventOutcome? {
+        last { $0.sequence == sequence }.map { entry($0).outcome }
+    }
+
+    /// Whether the event of this version is known and not settled.
+    package func isPending(_ sequence: UInt64) -> Bool { outcome(ofSequence: sequence)?.isFinal == false }
+
+    /// The settled events that an earlier state of the list does not show alike, or whose sequence is above `sequence`.
+    /// Reasons are not compared, so a failed event counts as missing.
+    package func outcomes(missingFrom earlier: Self, orAbove sequence: UInt64) -> [Item] {
+        func missing(_ items: some Sequence<Item>, _ known: some Sequence<Item>) -> [Item] {
+            var known = known.makeIterator()
+            return items.filter { item in
+                let isAlike = known.next().map { $0.sequence == item.sequence && $0.code == item.code } ?? false
+                return item.isFinal && (!isAlike || item.isFailure || item.sequence > sequence)
+            }
+        }
+        return withEven { own in earlier.withEven { missing(own, $0) } } ?? missing(items, earlier.items)
+    }
+
+    /// The latest event.
+    package var last: Entry? { last { _ in true }.map(entry) }
+
+    /// Whether APNs has accepted an event whose sequence satisfies `isIncluded`.
+    package func hasAccepted(where isIncluded: (UInt64) -> Bool) -> Bool {
+        last { isIncluded($0.sequence) && $0.code == EventOutcome.apnsAccepted.code } != nil
+    }
+
+    /// The reason for the latest failure; empty if APNs has accepted an event since.
+    package var lastFailure: String {
+        for event in entries.reversed() {
+            if case .failed(let reason) = event.outcome { return reason }
+            if event.outcome == .apnsAccepted { break }
+        }
+        return ""
+    }
+
+    /// Remembers a new event and forgets the oldest above 16.
+    package mutating func append(id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32) {
+        let item = Item(
+            mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
+            content: content)
+        if let list = withEven({ $0.appending(item) }) { return self = Self(list) }
+        store(items.suffix(Self.countMax - 1) + [item], reasons: stored)
+    }
+
+    /// Records the outcome of the event whose newest version is `sequence`; false when it is no longer remembered.
+    @discardableResult package mutating func settle(_ sequence: UInt64, _ outcome: EventOutcome) -> Bool {
+        let patched: Self? = withEven { list in
+            guard !outcome.isFailure, let place = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
+            // An outcome that a restart loads may be in the record's row already, which the list then goes on sharing.
+            return list[place].code == outcome.code ? self : Self(list.setting(code: outcome.code, at: place))
+        }
+        if let patched {
+            self = patched
+            return true
+        }
+        var (items, reasons) = (items, stored)
+        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return false }
+        if case .failed(let reason) = outcome { reasons += reason.utf8.prefix(Self.reasonBytesMax) }
+        (items[place].code, items[place].reason) = (outcome.code, Int(length)..<reasons.count)
+        store(items, reasons: reasons)
+        return true
+    }
+
+    /// Gives the event of `sequence` a new version.
+    package mutating func renumber(_ sequence: UInt64, to newSequence: UInt64) {
+        var items = items
+        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return }
+        items[place].sequence = newSequence
+        store(items, reasons: stored)
+    }
+
+    private mutating func store(_ items: [Item], reasons: ArraySlice<UInt8>) {
+        self = Self(reasons.withUnsafeBytes { Self.encode(items, reasons: $0) })
+    }
+}

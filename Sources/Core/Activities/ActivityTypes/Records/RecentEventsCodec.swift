@@ -1,0 +1,136 @@
+import Wire
+
+/// The stored form of a name's recent events, a part of its record's row.
+///
+/// The number of events (1 byte); if there are any, their highest sequence (8) and highest instance (4); then for each
+/// event the hashes of its ID (8) and payload (2), flags and outcome (1), its distance from the highest sequence (7
+/// bits a byte, the lowest first), and, if flagged, its instance (4) and a reason (length 1, text). An event usually
+/// takes twelve bytes.
+extension RecentEvents {
+    private static let hasReason: UInt8 = 0x80
+    private static let hasInstance: UInt8 = 0x40
+
+    private struct Head {
+        var count = 0
+        var sequence: UInt64 = 0
+        var instance: UInt32 = 0
+
+        @inline(__always) mutating func code(_ coder: inout Coder) {
+            count = coder.coded(count: count, limit: countMax, smallest: 12, prefix: .oneByte)
+            guard count > 0 else { return }
+            coder.field(&sequence)
+            coder.field(&instance)
+        }
+    }
+
+    /// Steps over the list in a row, and refuses one that is malformed or inconsistent.
+    static func check(_ coder: inout Coder) {
+        var isConsistent = true
+        read(&coder) { item in
+            let isKnown = EventOutcome(code: item.code, reason: []) != nil
+            if !isKnown || !item.reason.isEmpty && !item.isFailure { isConsistent = false }
+        }
+        coder.require(isConsistent)
+    }
+
+    @inline(__always) static func read(_ coder: inout Coder, _ body: (Item) -> Void) {
+        var head = Head()
+        head.code(&coder)
+        for _ in 0..<head.count {
+            var item = Item(mark: 0, sequence: head.sequence, instance: head.instance, code: 0, content: 0)
+            code(&item, head, reasons: UnsafeRawBufferPointer(start: nil, count: 0), &coder)
+            body(item)
+        }
+    }
+
+    /// `reasons` holds the bytes that the items' reasons point to.
+    package static func encode(_ items: [Item], reasons: UnsafeRawBufferPointer) -> [UInt8] {
+        var head = Head(
+            count: items.count, sequence: items.reduce(0) { max($0, $1.sequence) },
+            instance: items.reduce(0) { max($0, $1.instance) })
+        return Coder.encode { coder in
+            head.code(&coder)
+            for var item in items { code(&item, head, reasons: reasons, &coder) }
+        }
+    }
+
+    @inline(__always) private static func code(
+        _ item: inout Item, _ head: Head, reasons: UnsafeRawBufferPointer, _ coder: inout Coder
+    ) {
+        coder.field(&item.mark)
+        coder.field(&item.content)
+        var flags =
+            item.code | (item.reason.isEmpty ? 0 : hasReason) | (item.instance == head.instance ? 0 : hasInstance)
+        coder.field(&flags)
+        item.code = flags & ~(hasReason | hasInstance)
+        var distance = head.sequence - item.sequence
+        coder.scaled(&distance)
+        coder.require(distance <= head.sequence)
+        item.sequence = head.sequence &- distance
+        if flags & hasInstance != 0 { coder.field(&item.instance) }
+        guard flags & hasReason != 0 else { return }
+        let reason = UnsafeRawBufferPointer(rebasing: reasons[item.reason])
+        item.reason = coder.place(of: reason, limit: reasonBytesMax, prefix: .oneByte)
+        coder.require(!item.reason.isEmpty)
+    }
+}
+
+/// The usual list has no reasons, one instance and short distances, so all its events have the same size. Every event
+/// reads and changes its name's list several times, and with such a list that needs no decoding and encoding.
+extension RecentEvents {
+    private static var headBytes: Int { 13 }
+    private static var evenItemBytes: Int { 12 }
+    private static var flagsOffset: Int { 10 }
+    private static var distanceOffset: Int { 11 }
+
+    /// Lends the list if it is even and not empty; otherwise returns nil. No event of a well-formed list is shorter
+    /// than an even one, so the length tells.
+    @inline(__always) func withEven<Result>(_ body: (Even) -> Result?) -> Result? {
+        withStored { $0.count == Self.headBytes + Int($0[0]) * Self.evenItemBytes ? body(Even(bytes: $0)) : nil }
+    }
+
+    struct Even: RandomAccessCollection {
+        fileprivate let bytes: UnsafeRawBufferPointer
+
+        var startIndex: Int { 0 }
+        var endIndex: Int { Int(bytes[0]) }
+        private var highest: UInt64 { bytes.loadUnaligned(fromByteOffset: 1, as: UInt64.self).bigEndian }
+        private var instance: UInt32 { bytes.loadUnaligned(fromByteOffset: 9, as: UInt32.self).bigEndian }
+        private func offset(_ index: Int) -> Int { headBytes + index * evenItemBytes }
+
+        subscript(index: Int) -> Item {
+            @inline(__always) get {
+                let start = offset(index)
+                return Item(
+                    mark: bytes.loadUnaligned(fromByteOffset: start, as: UInt64.self).bigEndian,
+                    sequence: highest &- UInt64(bytes[start + distanceOffset]), instance: instance,
+                    code: bytes[start + flagsOffset],
+                    content: bytes.loadUnaligned(fromByteOffset: start + 8, as: UInt16.self).bigEndian)
+            }
+        }
+
+        /// A copy in which one event has another outcome.
+        func setting(code: UInt8, at index: Int) -> [UInt8] {
+            var list = [UInt8](bytes)
+            list[offset(index) + flagsOffset] = code
+            return list
+        }
+
+        /// A copy with one more event, less the oldest if the list is full; nil if that would not be even.
+        func appending(_ item: Item) -> [UInt8]? {
+            let kept = indices.suffix(countMax - 1)
+            guard item.instance == instance, item.sequence > highest,
+                kept.allSatisfy({ item.sequence - self[$0].sequence < 0x80 })
+            else { return nil }
+            var (head, item) = (Head(count: kept.count + 1, sequence: item.sequence, instance: instance), item)
+            var list = Coder.encode { coder in
+                head.code(&coder)
+                coder.write(UnsafeRawBufferPointer(rebasing: bytes[offset(kept.lowerBound)...]))
+                code(&item, head, reasons: bytes, &coder)
+            }
+            let step = UInt8(item.sequence - highest)
+            list.withUnsafeMutableBytes { for index in 0..<kept.count { $0[offset(index) + distanceOffset] += step } }
+            return list
+        }
+    }
+}

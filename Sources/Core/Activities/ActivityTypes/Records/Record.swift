@@ -1,0 +1,161 @@
+package import CoreTypes
+package import LiveActivity
+import Primitives
+package import Wire
+
+/// Whether an instance still takes events.
+package enum InstanceState: UInt8, Sendable, CaseIterable {
+    /// The instance takes events.
+    case live = 1
+    /// The instance's `end` was accepted; this state is final.
+    case ended = 2
+
+    /// The state's name in the protocol and on the command line.
+    package var name: String { self == .live ? "live" : "ended" }
+}
+
+/// The most recent message of a name: what is stored, copied and brought to the devices.
+///
+/// A record keeps only its stored form (`RecordFields`) and reads its fields from that. Once it is written, those bytes
+/// are its row in the shard's table, and so lie in memory once. Times are clamped when read, because producers
+/// may send any number, and disks and replicas hold what they sent.
+package struct Record: Hashable, Sendable {
+    /// The stored form begins at `start`, behind the row's key, and is known to be well-formed.
+    private var bytes: [UInt8]
+    private var start: UInt16
+    /// How many bytes follow the recent events: none, or the audience behind its count and perhaps the lifecycle.
+    private let tailCount: UInt16
+
+    /// The record's version. A fresh stamp makes a new version of the same event.
+    package var version: Version { Version(epoch: number(at: place(.epoch)), sequence: number(at: place(.sequence))) }
+    /// Sequence of the first version of this event: stays when a fresh stamp is given, so that an alert's intent is
+    /// found again.
+    package var born: UInt64 { number(at: place(.born)) }
+    /// Which instance of the name it belongs to, from 1.
+    package var instance: UInt32 { number(at: place(.instance)) }
+    /// `aps.timestamp` in seconds since 1970.
+    package var stampSeconds: Int64 { Moment.bounded(seconds: number(at: place(.stamp))) }
+    /// start, update or end.
+    package var event: EventKind { EventKind(rawValue: bytes[place(.event)]) ?? .update }
+    /// Keeps a waiting place of its own until sent or expired.
+    package var important: Bool { bytes[place(.important)] == 1 }
+    package var flags: RecordFields.Flags { RecordFields.Flags(rawValue: bytes[place(.flags)]) }
+    /// `apns-priority`: 5 or 10.
+    package var priority: UInt8 { bytes[place(.priority)] }
+    /// Highest revision that a producer gave for this instance; nil when none did.
+    package var revision: Int64? { optional(at: place(.revision)) }
+    /// Not to be sent earlier, in milliseconds since 1970.
+    package var notBeforeMilliseconds: Int64? { optional(at: notBeforePlace).map(Moment.bounded(milliseconds:)) }
+    /// When the event expires, in milliseconds since 1970.
+    package var expiresAtMilliseconds: Int64? { optional(at: expiryPlace).map(Moment.bounded(milliseconds:)) }
+    /// When the event was accepted, in milliseconds since 1970.
+    package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPlace)) }
+    /// A copy of the caller's event ID, 1…64 bytes.
+    package var eventID: [UInt8] { Array(bytes[eventIDPlace]) }
+    /// `EventID.mark` of the event's ID.
+    package var eventMark: UInt64 { EventID.mark(ofPart: bytes[eventIDPlace]) }
+    /// A copy of the producer's name, for its receipts.
+    package var producer: [UInt8] { Array(bytes[producerPlace]) }
+    /// The payload as the producer wrote it.
+    package var payload: ArraySlice<UInt8> { bytes[payloadPlace] }
+    /// The packed `StartAudience` of an activity's start; empty for other events.
+    package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailPlace.lowerBound)]) }
+
+    package var hasAudience: Bool { tailCount > 0 && !counted(at: tailPlace.lowerBound).isEmpty }
+    /// Nil if no lifecycle setting applied when the event was accepted.
+    package var lifecycle: StoredLifecycle? {
+        guard bytes[Int(start)] == RecordFields.lifecycleLayoutVersion else { return nil }
+        var lifecycle = StoredLifecycle()
+        _ = Coder.decode(part: bytes[counted(at: tailPlace.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
+        return lifecycle
+    }
+    /// The positions of the stamp and the alert in the payload.
+    package var layout: PayloadLayout {
+        var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
+        bytes.withUnsafeBytes { bytes in
+            var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[producerPlace.upperBound...]))
+            layout.code(&coder)
+        }
+        return layout
+    }
+
+    /// Ended by its `end`, else live.
+    package var state: InstanceState { event == .end ? .ended : .live }
+
+    /// Copies of all fields. Setting them encodes the record again.
+    package var fields: RecordFields {
+        get {
+            RecordFields(
+                version: version, born: born, instance: instance, stampSeconds: stampSeconds, event: event,
+                important: important, flags: flags, priority: priority, revision: revision,
+                notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
+                acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,
+                audience: audience, layout: layout, payload: Array(payload), lifecycle: lifecycle)
+        }
+        set { self = Record(newValue) }
+    }
+
+    /// Records compare by their fields, whatever row they lie in.
+    package static func == (left: Self, right: Self) -> Bool { left.fields == right.fields }
+    /// Hashes the version alone.
+    package func hash(into hasher: inout Hasher) { hasher.combine(version) }
+
+    // MARK: Where the fields lie
+
+    private func place(_ offset: RecordFields.Offset) -> Int { Int(start) + offset.rawValue }
+    private var notBeforePlace: Int { end(ofOptional: place(.revision)) }
+    private var expiryPlace: Int { end(ofOptional: notBeforePlace) }
+    private var acceptedPlace: Int { end(ofOptional: expiryPlace) }
+    private var eventIDPlace: Range<Int> { counted(at: acceptedPlace + 8) }
+    private var producerPlace: Range<Int> { counted(at: eventIDPlace.upperBound) }
+    private var payloadPlace: Range<Int> { counted(at: producerPlace.upperBound + RecordFields.layoutBytes) }
+    private var tailPlace: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
+
+    private func optional(at place: Int) -> Int64? { bytes[place] == 0 ? nil : number(at: place + 1) as Int64 }
+    private func end(ofOptional place: Int) -> Int { place + (bytes[place] == 0 ? 1 : 9) }
+    private func counted(at place: Int) -> Range<Int> { place + 2..<place + 2 + Int(number(at: place) as UInt16) }
+
+    @inline(__always) private func number<Number: FixedWidthInteger & BitwiseCopyable>(at place: Int) -> Number {
+        Number(bigEndian: bytes.span.bytes.unsafeLoadUnaligned(fromByteOffset: place, as: Number.self))
+    }
+}
+
+/// How a record comes from its fields or its row, and goes into a row.
+extension Record {
+    package init(_ fields: consuming RecordFields) {
+        var recent = 0..<0
+        // A guess that is too small only costs a second pass.
+        let bytes = Coder.encode(capacity: fields.payload.count + 256) { recent = fields.code(&$0) }
+        self.init(bytes: bytes, start: 0, tailCount: UInt16(bytes.count - recent.upperBound))
+    }
+
+    /// Reads a row without copying it. Any bytes give a record or nil.
+    package static func decode(_ row: RowContent) -> (record: Record, recent: RecentEvents)? {
+        var (fields, place) = (RecordFields(), 0..<0)
+        guard Coder.decode(part: row.bytes[row.keyCount...], { place = fields.code(&$0) }) else { return nil }
+        let tailCount = UInt16(row.bytes.count - row.keyCount - place.upperBound)
+        let record = Record(bytes: row.bytes, start: UInt16(row.keyCount), tailCount: tailCount)
+        return (record, record.recent)
+    }
+
+    /// Makes the record's row. From then on the record and the recent events lie in it.
+    package mutating func moveIntoRow(_ kind: StoredKind, key: ArraySlice<UInt8>, recent: inout RecentEvents)
+        -> RowContent
+    {
+        let head = Int(start)..<payloadPlace.upperBound
+        var row: [UInt8] = []
+        row.reserveCapacity(key.count + head.count + recent.stored.count + tailPlace.count)
+        row += key
+        row += bytes[head]
+        row += recent.stored
+        if tailCount > 0 { row += bytes[tailPlace] }
+        (bytes, start) = (row, UInt16(key.count))
+        recent = self.recent
+        return RowContent(kind: kind.rawValue, bytes: row, keyCount: key.count)
+    }
+
+    /// The recent events as the record's row has them; none while it has no row.
+    package var recent: RecentEvents {
+        RecentEvents(checked: payloadPlace.upperBound..<tailPlace.lowerBound, of: bytes)
+    }
+}

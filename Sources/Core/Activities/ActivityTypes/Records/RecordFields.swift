@@ -1,0 +1,132 @@
+import Delivery
+package import LiveActivity
+package import Wire
+
+/// The fields of a `Record` one by one, and their stored form. `Record` says what each means.
+///
+/// Byte 0 is the layout's version; a reader refuses versions it does not know. All integers are big-endian.
+package struct RecordFields: Hashable {
+    /// Version of the layout.
+    static let layoutVersion: UInt8 = 5
+    /// The same with the audience of a start at the end.
+    static let startLayoutVersion: UInt8 = 6
+    /// The same with a `StoredLifecycle` behind the audience, which may then be empty. 0.2 cannot read it.
+    package static let lifecycleLayoutVersion: UInt8 = 7
+    /// Longest payload that is read back, in bytes.
+    package static let payloadBytesMax = 32_768
+    /// Longest event ID and producer name that are read back, in bytes.
+    package static let nameBytesMax = 255
+
+    /// Options that older releases ignore.
+    package struct Flags: OptionSet, Hashable {
+        package var rawValue: UInt8
+
+        package init(rawValue: UInt8) {
+            self.rawValue = rawValue
+        }
+
+        /// An update whose alert a plain update must not conflate away. Bit 0 is not used, because 0.1 stored it.
+        package static let keepsAlert: Flags = Flags(rawValue: 2)
+        /// Sent with `apns-expiration: 0`.
+        package static let unstored: Flags = Flags(rawValue: 4)
+        /// An update or end whose alert also goes to the devices without a card.
+        package static let fallback: Flags = Flags(rawValue: 8)
+    }
+
+    package var version = Version(epoch: 0, sequence: 0)
+    package var born: UInt64 = 0
+    package var instance: UInt32 = 0
+    package var stampSeconds: Int64 = 0
+    package var event = EventKind.update
+    var important = false
+    package var flags: Flags = []
+    package var priority: UInt8 = 0
+    var revision: Int64?
+    var notBeforeMilliseconds: Int64?
+    package var expiresAtMilliseconds: Int64?
+    package var acceptedAtMilliseconds: Int64 = 0
+    package var eventID: [UInt8] = []
+    var producer: [UInt8] = []
+    package var audience: [UInt8] = []
+    package var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
+    package var payload: [UInt8] = []
+    package var lifecycle: StoredLifecycle?
+
+    package init(
+        version: Version = Version(epoch: 0, sequence: 0), born: UInt64 = 0, instance: UInt32 = 0,
+        stampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],
+        priority: UInt8 = 0, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
+        expiresAtMilliseconds: Int64? = nil, acceptedAtMilliseconds: Int64 = 0, eventID: [UInt8] = [],
+        producer: [UInt8] = [], audience: [UInt8] = [],
+        layout: PayloadLayout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace),
+        payload: [UInt8] = [], lifecycle: StoredLifecycle? = nil
+    ) {
+        self.version = version
+        self.born = born
+        self.instance = instance
+        self.stampSeconds = stampSeconds
+        self.event = event
+        self.important = important
+        self.flags = flags
+        self.priority = priority
+        self.revision = revision
+        self.notBeforeMilliseconds = notBeforeMilliseconds
+        self.expiresAtMilliseconds = expiresAtMilliseconds
+        self.acceptedAtMilliseconds = acceptedAtMilliseconds
+        self.eventID = eventID
+        self.producer = producer
+        self.audience = audience
+        self.layout = layout
+        self.payload = payload
+        self.lifecycle = lifecycle
+    }
+
+    /// Writes the fields without recent events, or checks a row's value. A reader copies no bytes but the audience's.
+    /// Returns where the recent events lie.
+    mutating func code(_ coder: inout Coder) -> Range<Int> {
+        var form = audience.isEmpty ? Self.layoutVersion : Self.startLayoutVersion
+        if lifecycle != nil { form = Self.lifecycleLayoutVersion }
+        coder.field(&form)
+        coder.require(form >= Self.layoutVersion && form <= Self.lifecycleLayoutVersion)
+        coder.field(&version.epoch)
+        coder.field(&version.sequence)
+        coder.field(&born)
+        coder.require(born <= version.sequence && version.sequence <= Version.sequenceMax)
+        coder.field(&instance)
+        coder.require(instance > 0)
+        coder.field(&stampSeconds)
+        coder.choice(&event)
+        coder.field(&important)
+        // A later release may put flags here that this one can do without.
+        coder.field(&flags.rawValue)
+        coder.field(&priority)
+        coder.optional(&revision)
+        coder.optional(&notBeforeMilliseconds)
+        coder.optional(&expiresAtMilliseconds)
+        coder.field(&acceptedAtMilliseconds)
+        _ = eventID.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
+        _ = producer.withUnsafeBytes { coder.place(of: $0, limit: Self.nameBytesMax) }
+        layout.code(&coder)
+        let place = payload.withUnsafeBytes { coder.place(of: $0, limit: Self.payloadBytesMax) }
+        coder.require(layout.fits(payloadBytes: place.count))
+        if coder.isReading { RecentEvents.check(&coder) } else { coder.write(0 as UInt8) }
+        let recent = place.upperBound..<coder.offset
+        guard form != Self.layoutVersion else { return recent }
+        coder.bytes(&audience, limit: StartAudience.bytesMax)
+        if form == Self.lifecycleLayoutVersion {
+            lifecycle = lifecycle ?? StoredLifecycle()
+            lifecycle?.code(row: &coder)
+        }
+        coder.require(lifecycle != nil && audience.isEmpty || StartAudience(packed: audience) != nil)
+        return recent
+    }
+
+    /// Where `code` puts the fields that come before the first one of a varying length.
+    enum Offset: Int {
+        case epoch = 1, sequence = 9, born = 17, instance = 25, stamp = 29, event = 37, important = 38, flags = 39
+        case priority = 40, revision = 41
+    }
+
+    /// The bytes that `code` writes for the `PayloadLayout`.
+    static let layoutBytes = 9
+}

@@ -1,0 +1,50 @@
+package import Codes
+package import Delivery
+package import Wire
+
+/// Which of an app's tokens go to a second APNs host.
+package struct AppEnvironments: Hashable, Sendable {
+    /// The environment that the app is not configured for; nil if one endpoint, such as the simulator, serves both.
+    private let other: Destination.Environment?
+
+    package init(other: Destination.Environment? = nil) { self.other = other }
+
+    func isOther(_ environment: Destination.Environment?) -> Bool { environment != nil && environment == other }
+
+    /// Why a device cannot subscribe to the app's channels; nil if it can.
+    package func channelRefusal(for environment: TokenEnvironment?) -> Fault? {
+        guard let environment, isOther(Destination.Environment(environment)) else { return nil }
+        let detail: String = "The app has no channels in \(environment.rawValue); use a push token on this device"
+        return Fault(.channelOtherEnvironment, detail, at: "environment")
+    }
+
+    /// Nodes of 0.2 cannot read a token's environment. Until all are upgraded, the app's own is left out, and the other
+    /// one is refused with this fault.
+    package func upgradeRefusal(for environment: Destination.Environment?) -> Fault? {
+        guard isOther(environment) else { return nil }
+        let detail: String = "Tokens of the app's other environment need every node to be upgraded"
+        return Fault(.upgradeIncomplete, detail, at: "environment")
+    }
+}
+
+extension OwnerSettings {
+    package func environments(ofApp app: UInt16) -> AppEnvironments { appEnvironments[app] ?? AppEnvironments() }
+
+    package func isInOtherEnvironment(_ token: Destination) -> Bool {
+        token.environment != nil && environments(ofApp: token.app).isOther(token.environment)
+    }
+}
+
+extension Destination.Environment {
+    package init?(_ environment: TokenEnvironment?) {
+        guard let environment else { return nil }
+        self = environment == .sandbox ? .sandbox : .production
+    }
+}
+
+extension TokenEnvironment {
+    package init?(_ environment: Destination.Environment?) {
+        guard let environment else { return nil }
+        self = environment == .sandbox ? .sandbox : .production
+    }
+}

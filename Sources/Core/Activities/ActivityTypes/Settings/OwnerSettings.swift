@@ -1,0 +1,108 @@
+package import CoreTypes
+package import Wire
+
+/// The fixed settings of a node's core. Each limit says what happens when it is reached.
+package struct OwnerSettings: Hashable, Sendable {
+    /// Names of the apps; the position is the app's index everywhere else.
+    package var apps: [String]
+    /// Most channel and activity names; a new one beyond is refused as overloaded.
+    package var keysMax = 1_000_000
+    /// Most tokens of one activity; one more is refused as overloaded.
+    package var tokensPerActivityMax = 10_000
+    /// Most tokens of a shard whose alerts a hand-over passes on. Each costs a recall and a row, all in a few turns.
+    package var passedOnTokensMax = 4_096
+    /// Most update tokens of the node; one more is refused as overloaded.
+    package var tokensMax = 1_000_000
+    /// Most push-to-start and ordinary tokens, which every node knows; one more is refused as overloaded.
+    package var deviceTokensMax = 1_000_000
+    /// Most starts of a device within an hour; a further one is not sent. Apple names no number: this one is ours.
+    package var startsPerDeviceHourMax = 10
+    /// How long after a start the app may take to register the update token before it is reported, in milliseconds.
+    package var startTokenWaitMilliseconds: Int64 = 15 * 60_000
+    /// How long a start waits for a device that has no usable push-to-start token, in milliseconds.
+    package var lateStartMilliseconds: Int64 = 15 * 60_000
+    /// The apps whose cards are identified, and perhaps renewed.
+    package var cardPolicies: [UInt16: CardPolicy] = [:]
+    /// Most start records of topic audiences on this node; a further topic start is refused.
+    package var topicStartsMax: Int = 20_000_000
+    /// Most starts remembered for one activity; a further device is not started, and a further dismissal not noted.
+    package var startsPerActivityMax = 2_000_000
+    /// Most starts remembered for one producer's names when a start is released whose own limit a take-over has lost.
+    package var startsPerProducerMax = 2_000_000
+    /// Most dismissals recorded on one producer's names for devices with neither a token nor a start; further ones are
+    /// dropped.
+    package var unknownDeviceDismissalsMax = 1_000
+    /// Most answers waiting for the disk; further events are refused as overloaded.
+    package var pendingRepliesMax = 65_536
+    /// Most waiting answers of one shard, so that a shard without quorum leaves room for the others.
+    package var pendingRepliesPerShardMax = 8_192
+    /// Most effects of stuck shards that the node's limits leave out. Further ones count, so that memory stays bounded.
+    package var stuckEffectsMax = 262_144
+    /// Most releases waiting for the disk; further ones wait in Admit.
+    package var pendingOffersMax = 65_536
+    /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
+    /// next turn, which follows at once.
+    package var releasesPerTurn = 1_000
+    /// Most receipts in one turn for the unsettled events of shards that leave; the others are lost.
+    package var lastReceiptsPerTurn = 4_096
+    /// Most channels of one app: 100 below what APNs allows, so that an operator can still act.
+    package var channelsPerAppMax = 9_900
+    /// Most channels of one app that are being made or deleted at a time.
+    package var channelsUnderWayMax = 8
+    /// Apps whose channels at APNs all belong to this cluster. When the answer to a create is lost, an unassigned
+    /// channel is adopted instead of creating another. For other apps the cluster uses only channels that it created.
+    package var exclusiveApps: Set<UInt16> = []
+    /// Most callers waiting for one channel operation; further ones are refused as overloaded.
+    package var channelWaitersMax = 64
+    /// How long an activity is kept after its last event or registration, in milliseconds: the 8 h that a phone shows
+    /// one, and its 4 h on the lock screen. A channel is kept until it is deleted.
+    package var activityKeepMilliseconds: Int64 = 12 * 3_600_000
+    /// How long a push-to-start or ordinary token is kept that was neither registered again nor taken by APNs, in
+    /// milliseconds.
+    package var deviceTokenKeepMilliseconds: Int64 = 180 * 24 * 3_600_000
+    /// How long after its `end` a channel is deleted, in milliseconds, by app. An app without an entry keeps its
+    /// channels.
+    package var endedChannelMilliseconds: [UInt16: Int64] = [:]
+    /// The lifecycle settings of the apps that have any.
+    package var lifecycles: [UInt16: LifecycleOptions] = [:]
+    /// How long APNs may store a message that has no `expires_at`, in seconds; 8 h is its own limit for channels.
+    package var storedSeconds: Int64 = 8 * 3600
+    /// How long outcomes may wait for other rows to be written with, in milliseconds.
+    package var settlementMilliseconds: Int64 = 20
+    /// Pause before a failed batch is written again, in milliseconds.
+    package var storeRetryMilliseconds: Int64 = 1_000
+    /// The retry time told to a caller whose key's shard is on its way to another node, in milliseconds.
+    package var moveRetryMilliseconds: Int64 = 200
+    /// The retry time told to a caller who found a queue full, in milliseconds.
+    package var overloadRetryMilliseconds: Int64 = 1_000
+    /// Shortest and longest pause before an unavailable channel operation is tried again, in milliseconds.
+    package var channelRetryMilliseconds: ClosedRange<Int64> = 1_000...60_000
+    /// At a take-over, records sent within this many milliseconds are sent again.
+    package var reassertMilliseconds: Int64 = 60_000
+    /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
+    /// refused under other settings are tried again.
+    package var appChecksums: [UInt16: UInt32] = [:]
+    /// The apps that can send to a second APNs environment.
+    package var appEnvironments: [UInt16: AppEnvironments] = [:]
+    /// Where each app's channel IDs are valid.
+    package var channelScopes: [UInt16: ChannelScope] = [:]
+    /// Whether `stage` effects are wanted.
+    package var traces = false
+    /// Whether `feedback` notices are wanted.
+    package var emitsFeedback: Bool = false
+    /// A fault that the simulation has switched on; nil everywhere else.
+    package var mutant: Mutant?
+
+    /// Makes settings with the defaults above.
+    package init(apps: [String]) { self.apps = apps }
+
+    /// A checksum of settings, which almost certainly changes when one of them does.
+    package static func appChecksum(_ settings: [String]) -> UInt32 {
+        Checksum.crc32c(Array(settings.joined(separator: "\n").utf8))
+    }
+
+    /// The apps whose tokens and channels APNs may judge differently under `new`.
+    package func appsWithOtherChecksum(in new: OwnerSettings) -> Set<UInt16> {
+        Set(appChecksums.keys.filter { appChecksums[$0] != new.appChecksums[$0] })
+    }
+}

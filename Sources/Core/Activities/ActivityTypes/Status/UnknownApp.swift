@@ -1,0 +1,16 @@
+/// What a node keeps of an app that its configuration lacks. None of it is served.
+package struct UnknownApp: Hashable, Sendable {
+    /// The app's name.
+    package var name: String
+    /// Names with an event, in the shards that the node owns.
+    package var names = 0
+    /// Update tokens in those shards, and the device tokens of the whole cluster.
+    package var tokens = 0
+    /// Channels of the whole cluster.
+    package var channels = 0
+    /// Names whose newest event has no outcome, has not expired, and became due within the last hour.
+    package var unsent = 0
+
+    /// Makes the figures of an app of which nothing is kept.
+    package init(name: String) { self.name = name }
+}

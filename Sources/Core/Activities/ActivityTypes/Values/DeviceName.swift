@@ -1,0 +1,38 @@
+/// A device as the caller names it. Push-to-start and ordinary tokens belong to a device, and an activity is started
+/// once per device.
+package struct DeviceName: Hashable, Sendable {
+    /// Longest name of a user or a device in bytes.
+    package static let bytesMax = 128
+
+    /// Index of the app.
+    package var app: UInt16
+    /// The caller's name for the user; empty when not told.
+    package var user: [UInt8]
+    /// The caller's name for the device.
+    package var device: [UInt8]
+
+    /// Makes a name.
+    package init(app: UInt16, user: [UInt8], device: [UInt8]) {
+        self.app = app
+        self.user = user
+        self.device = device
+    }
+
+    package func hash(into hasher: inout Hasher) { Self.hash(app, user[...], device[...], into: &hasher) }
+
+    /// Hashes runs of bytes, where an array would hash each byte on its own.
+    package static func hash(
+        _ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>, into hasher: inout Hasher
+    ) {
+        hasher.combine(user.count << 32 | device.count << 16 | Int(app))
+        user.withUnsafeBytes { hasher.combine(bytes: $0) }
+        device.withUnsafeBytes { hasher.combine(bytes: $0) }
+    }
+
+    /// A device without a name cannot be told from others.
+    package var isNamed: Bool { !device.isEmpty }
+    package var isShort: Bool { user.count <= Self.bytesMax && device.count <= Self.bytesMax }
+
+    /// Whether this name, as it came with an update token, fits a device. An app may leave out the user there.
+    package func mayMean(_ other: DeviceName) -> Bool { device == other.device && (user.isEmpty || user == other.user) }
+}

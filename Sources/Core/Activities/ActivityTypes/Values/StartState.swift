@@ -1,0 +1,58 @@
+/// The state of an activity's start on one device. Raw values are on disk: never renumber.
+package enum StartState: UInt8, Hashable, Sendable {
+    /// The intent to send is stored, and the start is on its way to APNs.
+    case sending = 1
+    /// APNs accepted the start; the app has not yet registered the activity's update token.
+    case pending = 2
+    /// The answer was lost or the node was restarted meanwhile: it may have started. Not sent again.
+    case unknown = 3
+    /// The update token has come.
+    case joined = 4
+    /// APNs took it, and the activity follows a channel.
+    case channel = 5
+    /// APNs refused it, or it expired; the reason says why.
+    case refused = 6
+    /// The device had as many starts as it may have in an hour.
+    case limited = 7
+    /// No push-to-start token of the device for this attributes type.
+    case tokenless = 8
+    /// The user took the activity off the screen.
+    case dismissed = 9
+    /// The activity ended on the device.
+    case ended = 10
+    /// No update token came in time.
+    case overdue = 11
+    /// A lane gave the start back unsent, and it will be offered again. Stored only in pages.
+    case wanted = 12
+    /// A sign-out has ended the activity on the device. It is started again if the user returns.
+    case signedOut = 13
+
+    /// The state's name in the protocol and on the command line.
+    package var name: String {
+        switch self {
+        case .sending: "sending"
+        case .pending: "pending"
+        case .unknown: "unknown"
+        case .joined: "joined"
+        case .channel: "channel"
+        case .refused: "refused"
+        case .limited: "limited"
+        case .tokenless: "no-start-token"
+        case .dismissed: "dismissed"
+        case .ended: "ended"
+        case .overdue: "overdue"
+        case .wanted: "wanted"
+        case .signedOut: "signed-out"
+        }
+    }
+
+    /// Whether the app's update token is still awaited.
+    package var awaitsToken: Bool { self == .pending || self == .unknown }
+    /// Whether the start certainly created no activity on the device.
+    package var hasFailed: Bool { self == .refused || self == .limited || self == .tokenless }
+
+    package var mayBeStarted: Bool { self == .wanted || self == .signedOut || hasFailed }
+
+    /// The reason in the record of a device that has Live Activities turned off.
+    package static let activitiesOff: String = "activities-off"
+}

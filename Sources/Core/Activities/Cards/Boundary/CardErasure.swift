@@ -1,0 +1,104 @@
+import ActivityTypes
+import Devices
+package import Keys
+import Primitives
+import Rows
+
+/// Finds and removes erased users in the tables of cards, an entry at a time.
+package final class CardErasure {
+    /// A table that names users.
+    package struct Table {
+        fileprivate let kind: Kind
+    }
+
+    package enum Finding {
+        /// Further tables to scan, the last one first.
+        case tables([Table])
+        /// An entry of an erased user. The caller runs `removal`, or forgets the whole activity.
+        case erased(in: Name, removal: () -> Void)
+    }
+
+    fileprivate enum Kind {
+        case plans, startTimes
+        case requests(StartPlan)
+        case ledger(StartPlan)
+    }
+
+    private let registry: DeviceRegistry
+    private let writer: KeyWriter
+    private let records: StartRecords
+    private let limits: StartLimits
+    private let reconciler: StartReconciler
+
+    init(
+        registry: DeviceRegistry, writer: KeyWriter, records: StartRecords, limits: StartLimits,
+        reconciler: StartReconciler
+    ) {
+        self.registry = registry
+        self.writer = writer
+        self.records = records
+        self.limits = limits
+        self.reconciler = reconciler
+    }
+
+    /// The table that leads to those of each activity.
+    package var activities: Table { Table(kind: .plans) }
+    package var startTimes: Table { Table(kind: .startTimes) }
+
+    package func count(of table: Table) -> Int {
+        switch table.kind {
+        case .plans: records.plans.count
+        case .requests(let plan): plan.requests.count
+        case .ledger(let plan): plan.ledger.count
+        case .startTimes: limits.history.times.count
+        }
+    }
+
+    /// Checks one entry. What belongs to no activity is removed at once, from the shards that `mayChange`.
+    package func visit(_ table: Table, at position: Int, mayChange: (UInt16) -> Bool) -> Finding? {
+        switch table.kind {
+        case .plans:
+            let plan: StartPlan = records.plans.entry(at: position).value
+            return .tables([Table(kind: .ledger(plan)), Table(kind: .requests(plan))])
+        case .requests(let plan):
+            let request: StartRequest = plan.requests.entry(at: position).value
+            let kept: [StartTargets.Recipient] = request.targets.recipients.filter { !covers($0, of: request) }
+            guard kept.count < request.targets.recipients.count else { return nil }
+            return .erased(in: plan.name) { self.narrow(request, to: kept) }
+        case .ledger(let plan):
+            guard covers(plan.ledger[position]) else { return nil }
+            return .erased(in: plan.name) { self.records.erase(at: position, in: plan) }
+        case .startTimes:
+            let device: DeviceName = limits.history.times.entry(at: position).key
+            guard let time = registry.erasureTime(of: device) else { return nil }
+            limits.erase(device) { $0.milliseconds <= time && mayChange($0.shard) }
+            return nil
+        }
+    }
+
+    /// Whether the activity's starts involve nobody but erased users.
+    package func coversAllStarts(of name: Name) -> Bool {
+        guard let plan = records[name] else { return true }
+        return plan.requests.all.allSatisfy { _, request in
+            !request.hasTopics && request.targets.recipients.allSatisfy { covers($0, of: request) }
+        } && plan.ledger.allSatisfy { !$0.name.isNamed || covers($0) }
+    }
+
+    private func covers(_ recipient: StartTargets.Recipient, of request: StartRequest) -> Bool {
+        let user = DeviceName(app: request.plan.ledger.app, user: recipient.user, device: [])
+        return registry.wasErased(user, since: request.sending.record.acceptedAtMilliseconds)
+    }
+
+    /// A record's time also advances by itself, so a later one is kept only if the device has registered again.
+    private func covers(_ start: DeviceStart) -> Bool {
+        guard let time = registry.erasureTime(of: start.name) else { return false }
+        return start.sinceMilliseconds <= time || registry.table.slot(of: start.name) == nil
+    }
+
+    /// Takes the other recipients out of a request and all rows that hold it.
+    private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
+        reconciler.narrow(request, to: recipients) { records.store(request) }
+        if request.name.newest === request.sending { writer.touchRecord(request.name) }
+        if request.name.beside === request.sending { writer.writeBeside(request.name) }
+    }
+}

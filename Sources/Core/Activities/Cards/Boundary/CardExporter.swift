@@ -1,0 +1,66 @@
+import ActivityTypes
+package import Keys
+import Primitives
+package import Rows
+package import Wire
+
+/// Turns cards into export records.
+package final class CardExporter {
+    private let records: StartRecords
+    private let channels: ActivityChannels
+
+    init(records: StartRecords, channels: ActivityChannels) {
+        self.records = records
+        self.channels = channels
+    }
+
+    /// The automatic channels of all shards, in no order.
+    package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
+
+    /// The audiences and start records of an instance.
+    package func sections(of name: Name, instance: UInt32, firstID: UInt64) -> [ExportSection] {
+        guard let plan = records[name], plan.instance == instance else { return [] }
+        let key: Key = name.key
+        return [
+            ExportSection(id: firstID, count: 1) { _ in plan.anchor.map { TransferRecord($0) } },
+            ExportSection(id: firstID + 1, count: plan.requests.count) { index in
+                let request: StartRequest = plan.requests.entry(at: index).value
+                return request === plan.anchor ? nil : TransferRecord(request)
+            },
+            ExportSection(id: firstID + 2, count: plan.ledger.count, isReadBackward: false) {
+                TransferRecord(startAt: $0, in: plan, of: key)
+            },
+        ]
+    }
+}
+
+extension TransferRecord {
+    fileprivate init(_ request: StartRequest) {
+        var record = TransferRecord.Audience()
+        (record.key, record.event) = (request.name.key, Event(request.sending.record, request.outcome))
+        (record.topics, record.channelStorage) = (request.targets.topics, request.targets.channelStorage)
+        record.recipients = request.targets.recipients.map { recipient in
+            var entry = Recipient()
+            (entry.user, entry.device) = (recipient.user, recipient.device)
+            return entry
+        }
+        record.alerts = request.targets.alerts.map { alert in
+            var entry = Alert()
+            (entry.language, entry.json) = (alert.language, alert.json)
+            return entry
+        }
+        self = .audience(record)
+    }
+
+    fileprivate init?(startAt place: Int, in plan: StartPlan, of key: Key) {
+        let ledger: StartLedger = plan.ledger
+        let (device, status) = (ledger.device(at: place), ledger.status(at: place))
+        guard device.isNamed else { return nil }
+        var record = Start()
+        (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
+        (record.state, record.reason) = (status.state.name, status.reason)
+        (record.since, record.marks) = (status.since, status.marks.rawValue)
+        record.card = ledger.card(at: place)?.exported(from: plan)
+        self = .start(record)
+    }
+}

@@ -1,0 +1,136 @@
+package import ActivityTypes
+package import Codes
+import CoreTypes
+import Devices
+import Events
+package import Keys
+import Primitives
+import Rows
+import Wire
+
+/// What publishing and releasing an event ask of cards, and tell them.
+extension CardLayer {
+    /// Most open requests of one activity. A failover loads them in one turn.
+    private static let requestsMax: Int = 200_000
+
+    // MARK: Checks
+
+    /// The refusal of a start at a limit; nil below the limits.
+    package func limitFault(for event: PublishInput, _ name: Name?) -> Fault? {
+        if limits.hasReached(event.startsMax, producer: event.producer, name) {
+            let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
+            return Fault(.producerLimit, detail, at: "update_tokens")
+        }
+        if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
+        if let fault = context.memoryRoom.refusal(ofStartFor: followerCount(of: event)) { return fault }
+        guard let targets = event.targets else { return nil }
+        guard context.featureLevel.supports(.audiences) else {
+            return Fault(.upgradeIncomplete, "audiences need all nodes to be upgraded")
+        }
+        let most = context.settings.topicStartsMax
+        guard !targets.topics.isEmpty, records.topicCount >= most else { return nil }
+        return Fault(
+            .producerLimit, "this node has reached its limit of \(most) topic starts; raise limits.topic_starts")
+    }
+
+    /// How many records a topic start may add. For a large one, those that earlier starts have yet to add count too.
+    private func followerCount(of event: PublishInput) -> Int {
+        let table: DeviceTable = registry.table
+        let own: Int = (event.targets?.topics ?? []).reduce(0) { $0 + table.slots(following: $1, app: event.app).count }
+        return own < 1_000 ? own : own + index.waitingCount(app: event.app, in: table, now: context.now)
+    }
+
+    /// The refusal of a start for a running activity; nil if it adds to the audience.
+    package func refusal(toAdd event: PublishInput, to name: Name) -> Fault? {
+        let running = Fault(.superseded, "the activity is already running; send an update, or end it first")
+        guard let audience = event.audience else { return running }
+        let (targets, plan) = (event.targets ?? StartTargets(audience), records[name])
+        if context.featureLevel.supports(.audiences),
+            selector.addsAnybody(targets, attributesType: audience.attributesType, to: name)
+        {
+            guard let plan,
+                plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
+            else { return nil }
+            return Fault(.producerLimit, "the activity has too many starts for single users; start it by topic")
+        }
+        guard let ledger = plan?.ledger else { return running }
+        let devices = targets.recipients.flatMap { registry.table.devices(of: $0, app: event.app) }
+        if devices.compactMap(ledger.place).contains(where: { ledger.status(at: $0).state == .dismissed }) {
+            return Fault(.dismissed)
+        }
+        guard context.featureLevel.supports(.audiences) else { return running }
+        return Fault(.superseded, "the activity is already running, and this start adds nobody to its audience")
+    }
+
+    /// The start of the running instance that has the event's ID.
+    package func earlierStart(withIDOf event: PublishInput, _ name: Name) -> (
+        entry: RecentEvents.Entry, targets: StartTargets
+    )? {
+        guard let plan = records[name], event.instance ?? name.instance == name.instance,
+            !name.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
+            let start = plan.requests[EventID.mark(of: event.eventID)]
+        else { return nil }
+        let record: Record = start.sending.record
+        let entry: RecentEvents.Entry = RecentEvents.Entry(
+            sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
+            content: record.lifecycle?.payloadHash ?? RecentEvents.content(of: Array(record.payload), record.layout))
+        return (entry, start.targets)
+    }
+
+    /// Whether the event is a start that adds to the running instance although its end is scheduled.
+    package func joinsInstance(_ event: PublishInput, _ name: Name) -> Bool {
+        event.audience != nil && records[name]?.isJoined(by: event, now: context.now) == true
+    }
+
+    /// Whether phones would miss the end or its notification if the next instance began now.
+    package func isStillEnding(_ name: Name) -> Bool {
+        records[name].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
+    }
+
+    package func hasScheduledStart(_ name: Name) -> Bool {
+        records[name]?.anchor?.sending.isDue(now: context.now) == false
+    }
+
+    // MARK: Changes
+
+    /// Adds an accepted start to the plan of its instance.
+    package func add(_ sending: Sending, _ event: PublishInput, to name: Name) {
+        guard let options = event.audience else { return }
+        let plan = records.plan(of: name)
+        let request = StartRequest(sending, options: options, targets: event.targets, in: plan)
+        request.channelsMax = event.channelsMax
+        if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
+        plan.anchor = plan.anchor ?? request
+        records.store(request)
+        reconciler.open(request)
+    }
+
+    /// Keeps a start durable whose only row is the newest record, which is about to be replaced. That happens only
+    /// during and right after an upgrade from 0.2.
+    package func preserveStart(of name: Name) {
+        guard let start = records[name]?.anchor, start.storage == .newestRecord else { return }
+        guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
+        guard !start.outcome.isFinal, start.sending.isDue(now: context.now), name.beside == nil else { return }
+        context.buffer.write(name.shard, name.moveIntoBesideRow(start.sending))
+        start.storage = .besideRecord
+    }
+
+    /// The newest record is an end, which was just accepted or has become due.
+    package func noteEnd(of name: Name) {
+        guard let plan = records[name] else { return }
+        channels.noteEnd(of: name)
+        if plan.hasEnded(now: context.now) { reconciler.close(plan) }
+    }
+
+    /// Records the producer that created the name, unless one is recorded already.
+    package func noteCreator(_ name: Name, _ producer: [UInt8]) {
+        guard name.creator.isEmpty, !producer.isEmpty else { return }
+        let plan = records[name]
+        if let plan { records.count(plan, -1) }
+        _ = events.keys.setCreator(producer, of: name)
+        if let plan { records.count(plan, 1) }
+    }
+
+    /// Sends the alert of an event that was just released to the devices without a card.
+    package func beginFallbacks(of event: Sending, _ name: Name) { eventFallbacks.begin(event, of: name) }
+}

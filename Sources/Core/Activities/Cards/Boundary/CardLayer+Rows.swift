@@ -1,0 +1,131 @@
+package import ActivityTypes
+import CoreTypes
+import Events
+package import Keys
+import Primitives
+import Rows
+
+/// How cards are loaded, handed off and deleted with their keys.
+extension CardLayer {
+    // MARK: Loading
+
+    /// Returns the rows that a former owner had not finished deleting.
+    package func load(_ rows: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
+        let orphans: [CardRemains] = loader.load(rows, &summary)
+        for row in rows.startTimes { limits.load(row.times, of: row.name) }
+        for (shard, key, row) in rows.channels { channels.load(row, of: key, in: shard) }
+        return orphans
+    }
+
+    /// Call it before the key's events are resumed. With `isPartial`, rows may have been lost.
+    package func resume(_ name: Name, isPartial: Bool) {
+        guard name.newest != nil else { return }
+        loader.loadFromRecords(of: name)
+        if let plan = records[name] { loader.retire(plan, before: isPartial ? .max : context.retiresBefore) }
+    }
+
+    // MARK: Handoff
+
+    /// Recalls the starts of a paused shard. Returns whether any is yet to come back.
+    package func pause(_ shard: UInt16) -> Bool {
+        records.flushSoon()
+        sender.recall(in: shard)
+        return isStarting(in: shard)
+    }
+
+    package func isStarting(in shard: UInt16) -> Bool { sender.isSending(in: shard) }
+
+    /// Whether the shard has no start or fallback alert in a lane, and no unwritten record.
+    package func isQuiet(_ shard: UInt16) -> Bool {
+        !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard) && !records.hasUnwritten(in: shard)
+    }
+
+    /// The name's events without an outcome, including the starts that were added to it.
+    package func unsettledEvents(of name: Name) -> [Sending] {
+        let added = records[name]?.requests.all.map(\.value.sending) ?? []
+        return name.unsettled + added.filter { start in !start.isSettled && !name.unsettled.contains { $0 === start } }
+    }
+
+    /// Drops what is in memory of a name that is forgotten or has moved.
+    package func unload(_ name: Name) {
+        if let plan = records[name] { remove(plan) }
+        sender.abandon(name)
+    }
+
+    /// Call it after unloading the keys of these shards.
+    package func unload(shards moved: Set<UInt16>) {
+        for shard in moved.sorted() { limits.unload(shard) }
+        dropWithdrawn()
+        channels.unloadMoved()
+    }
+
+    /// Forgets the notifications of keys that are no longer served, once they are withdrawn from the lanes.
+    package func dropWithdrawn() { fallbacks.dropUnserved() }
+
+    // MARK: Deletion
+
+    /// Whether a card of the activity is still to be renewed.
+    package func isRenewing(_ name: Name) -> Bool { renewer.isRenewing(name) }
+
+    /// Fallback alerts are not kept by key, and may outlast the starts of their instance.
+    package func mayHaveOffers(of name: Name) -> Bool {
+        !fallbacks.inFlight.isEmpty && (records[name] != nil || name.instance > 1) || sender.isSending(for: name)
+    }
+
+    /// Drops the cards and channels of a key. The caller must `delete` or `abandon` the rows that are returned.
+    package func forget(_ name: Name) -> CardRemains? {
+        let rest: CardRemains? = records[name].map(delete)
+        channels.forget(name)
+        unload(name)
+        return rest
+    }
+
+    /// The same for the cards of an earlier instance.
+    package func forget(_ name: Name, before instance: UInt32) -> CardRemains? {
+        guard let plan = records[name], plan.instance != instance else { return nil }
+        reconciler.close(plan)
+        return delete(plan)
+    }
+
+    package func delete(_ rest: inout CardRemains, atMost left: inout Int) {
+        let plan: StartPlan? = events.keys.name(stored: rest.rowKey, in: rest.shard).flatMap { records[$0] }
+        while left > 0, let key = rest.startRows.popLast() {
+            left -= 1
+            context.buffer.write(rest.shard, .startPlan, key.bytes, nil)
+        }
+        while left > 0, let start = rest.starts.popLast() {
+            left -= 1
+            records.countUndeleted(-1, of: rest.creator)
+            // The key has begun again, and the row is that of its new start.
+            if let plan, let place = plan.ledger.place(of: start.name), place < plan.pages.firstPlace { continue }
+            context.buffer.write(rest.shard, .start, DeviceStartRows.startKey(rest.rowKey, start.name), nil)
+        }
+    }
+
+    /// Leaves the rows to the shard's next owner.
+    package func abandon(_ rest: CardRemains) { records.countUndeleted(-rest.starts.count, of: rest.creator) }
+
+    private func delete(_ plan: StartPlan) -> CardRemains {
+        var rest: CardRemains = CardRemains(
+            rowKey: plan.name.rowKey, shard: plan.name.shard, creator: plan.name.creator)
+        if let anchor = plan.anchor, anchor.storage == .ownRow {
+            context.buffer.write(plan.name, .startPlan, StartRowKey(anchor).bytes, nil)
+        }
+        rest.starts = Array(plan.ledger.prefix(plan.pages.firstPlace))
+        rest.startRows = plan.requests.all.map(\.value).filter { $0 !== plan.anchor }.map(StartRowKey.init)
+        for page in plan.pages.all {
+            rest.startRows += [StartRowKey(plan, .names, page.number), StartRowKey(plan, .states, page.number)]
+        }
+        remove(plan)
+        records.countUndeleted(rest.starts.count, of: rest.creator)
+        return rest
+    }
+
+    private func remove(_ plan: StartPlan) {
+        for (_, request) in plan.requests.all {
+            reconciler.stop(request, as: .superseded)
+            renewer.unwatch(request)
+        }
+        records.remove(plan)
+    }
+}

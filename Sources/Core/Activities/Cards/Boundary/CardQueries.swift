@@ -1,0 +1,77 @@
+package import ActivityTypes
+import Delivery
+import Devices
+package import Events
+package import Keys
+package import Primitives
+
+/// What higher layers may read of cards.
+package final class CardQueries {
+    private let registry: DeviceRegistry
+    private let records: StartRecords
+    private let index: AudienceIndex
+    private let conditions: StartConditions
+    private let sender: StartSender
+
+    init(
+        registry: DeviceRegistry, records: StartRecords, index: AudienceIndex, conditions: StartConditions,
+        sender: StartSender
+    ) {
+        self.registry = registry
+        self.records = records
+        self.index = index
+        self.conditions = conditions
+        self.sender = sender
+    }
+
+    /// How many starts await their update token.
+    package var pendingCount: Int { records.awaitedCount }
+
+    /// The shards that have starts in the lanes.
+    package var busyShards: [UInt16] { sender.shards }
+
+    /// The starts that are withheld for lack of rights.
+    package var holds: [KeyHolds.Hold] { Array(conditions.withheldStarts.values) }
+
+    /// How many followers wait for the app's topic starts, apart from those in the lanes.
+    package func waitingCount(app: UInt16, now: Moment) -> Int {
+        index.waitingCount(app: app, in: registry.table, now: now)
+    }
+
+    package func starts(of name: Name) -> StartList {
+        StartList(records[name]?.ledger ?? StartLedger(app: name.account.app, instance: name.instance))
+    }
+
+    /// Up to `count` of the activities that have starts.
+    package func activities(atMost count: Int) -> [Name] { records.plans.last(count).map(\.key) }
+
+    /// Whether a start was published for the newest instance.
+    package func wasStarted(_ name: Name) -> Bool { records[name]?.anchor != nil }
+
+    /// The started device that a registration means, which may leave out the user.
+    package func startedDevice(meantBy device: DeviceName, in name: Name) -> DeviceName? {
+        records[name].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
+    }
+
+    /// The instances whose start is scheduled or queued, and so has no record of the device yet.
+    package func instances(awaitedBy device: DeviceName) -> [(name: Name, instance: UInt32)] {
+        index.plans(awaitedBy: device, in: registry.table).map { ($0.name, $0.instance) }
+    }
+
+    package func funnel(of name: Name) -> StartFunnel? { records[name]?.funnel }
+
+    /// Nil if no start has this event ID.
+    package func status(of eventID: [UInt8], instance: UInt32?, in name: Name) -> StatusAnswer? {
+        records[name]?.status(of: eventID, instance: instance)
+    }
+
+    /// What the newest event waits for, if it is a start that waits.
+    package func delay(of name: Name) -> Delay? {
+        guard let start = records[name]?.anchor, start.sending === name.newest else { return nil }
+        switch start.wait {
+        case .timer(let delay): return delay
+        case .budget: return .budget(.app)
+        case .idle, .turn: return nil
+        }
+    }
+}

@@ -1,0 +1,44 @@
+import ActivityTypes
+package import CoreTypes
+import Rows
+import Wire
+
+/// The rows of cards, which can be applied only after all records are loaded, each with the shard it came from.
+package struct StagedCards {
+    private(set) var starts: [(shard: UInt16, activity: [UInt8], start: DeviceStart)] = []
+    private(set) var startTimes: [(name: DeviceName, times: [StartTime])] = []
+    private(set) var startPlans: [(shard: UInt16, key: StartRowKey, value: [UInt8])] = []
+    private(set) var channels: [(shard: UInt16, key: Key, row: ActivityChannelRow)] = []
+
+    package init() {}
+
+    /// Adds a row that belongs to push-to-start. Returns false if it is unusable.
+    package mutating func addStartRow(
+        _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8], in shard: UInt16, apps: [String: UInt16]
+    ) -> Bool {
+        if kind == .start, let row = DeviceStartRows.decodeStart(key: key, value: value) {
+            starts.append((shard, row.activity, row.start))
+        } else if kind == .startTimes, let row = DeviceStartRows.decodeTimes(shard, key: key, value: value, apps: apps)
+        {
+            startTimes.append(row)
+        } else if kind == .startPlan, let key = StartRowKey(key) {
+            startPlans.append((shard, key, value))
+        } else if kind == .activityChannel, let key = Key(nameBytes: key), apps[key.app] != nil,
+            let row = ActivityChannelRow(value)
+        {
+            channels.append((shard, key, row))
+        } else {
+            return false
+        }
+        return true
+    }
+
+    /// The activity of a row that `addStartRow` takes without looking at its app; nil for other rows.
+    package static func activity(of kind: StoredKind, _ key: [UInt8], _ value: [UInt8]) -> [UInt8]? {
+        switch kind {
+        case .start: DeviceStartRows.decodeStart(key: key, value: value)?.activity
+        case .startPlan: StartRowKey(key)?.activity
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package import ActivityTypes
+
+/// A read-only view of an instance's starts, oldest first. Do not keep it: the next change would copy all of them.
+package struct StartList: RandomAccessCollection {
+    private let ledger: StartLedger
+
+    init(_ ledger: StartLedger) { self.ledger = ledger }
+
+    package var instance: UInt32 { ledger.instance }
+    package var startIndex: Int { 0 }
+    package var endIndex: Int { ledger.count }
+
+    package subscript(place: Int) -> ActivityStart {
+        let status: StartLedger.Status = ledger.status(at: place)
+        return ActivityStart(
+            name: ledger.device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
+            reason: status.reason)
+    }
+
+    package func start(on device: DeviceName) -> ActivityStart? { ledger.place(of: device).map { self[$0] } }
+}

@@ -1,0 +1,187 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Events
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.
+///
+/// A pass goes once through the instance's start records. It begins only if the event has no intent yet, and sends only
+/// after the intent is committed, so no later owner repeats it.
+final class EventFallbacks {
+    private final class Pass {
+        let event: FallbackEvent
+        let plan: StartPlan
+        let payload: FallbackPayload
+        /// The records that are still to be checked.
+        var places: Range<Int>
+        lazy var topics: Set<[UInt8]> = Set(plan.requests.all.flatMap(\.value.targets.topics))
+
+        init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload) {
+            self.event = event
+            self.plan = plan
+            self.payload = payload
+            places = plan.ledger.indices
+        }
+    }
+
+    private static let recordsPerStep: Int = 1_024
+    private static let recordsPerTurn: Int = 4_096
+    /// What a step costs apart from its records, counted in records.
+    private static let stepCost: Int = 8
+    /// A pass pauses while the lanes have this many of its notifications.
+    private static let windowMax: Int = 4_096
+    private static let pauseMilliseconds: Int64 = 20
+
+    /// By the boot clock.
+    private var waiting: TimeLine<Pass> = TimeLine()
+    /// The records that wait for the app's budget, by ticket.
+    private var chunks: [UInt64: (pass: Pass, places: [Int])] = [:]
+    private var passCounts: [Name: Int] = [:]
+    private var serial: UInt64 = 0
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let records: StartRecords
+    private let sender: FallbackSender
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords,
+        sender: FallbackSender
+    ) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.records = records
+        self.sender = sender
+    }
+
+    private var now: Moment { context.now }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { waiting.first.map { max($0.milliseconds, now.bootMilliseconds + 1) } ?? .max }
+
+    /// Whether notifications would be lost if the next instance replaced the plan now.
+    func needs(_ plan: StartPlan) -> Bool {
+        guard passCounts[plan.name] == nil else { return true }
+        guard let end = plan.name.newest, end.record.flags.contains(.fallback) else { return false }
+        return !end.isReleased && end.isDue(now: now) && plan.ledger.totals.contains(where: \.status.state.hasFailed)
+    }
+
+    /// Begins the pass of an event that has just been released for the first time.
+    func begin(_ sending: Sending, of name: Name) {
+        guard let plan = records[name], plan.instance == sending.record.instance, !plan.ledger.isEmpty,
+            let payload = FallbackPayload(start: Array(sending.record.payload))
+        else { return }
+        if !name.hasIntent(for: sending) {
+            events.writer.writeIntent(for: sending, of: name)
+            name.queueOffer(after: context.buffer.batchNumber)
+        }
+        let pass = Pass(FallbackEvent(sending, of: name), plan, payload)
+        // The pass counts as a notification until it is over, so that the event is not settled before.
+        pass.event.open()
+        passCounts[name, default: 0] += 1
+        resume(pass)
+    }
+
+    func takeTurns() {
+        var left: Int = Self.recordsPerTurn
+        while left > 0, let pass = waiting.takeDue(now.bootMilliseconds) { left -= Self.stepCost + step(pass) }
+    }
+
+    /// Sends the chunk that the budget has released, if the ticket is that of a chunk.
+    func release(_ ticket: UInt64) {
+        guard let (pass, places) = chunks.removeValue(forKey: ticket) else { return }
+        defer { resume(pass) }
+        guard isWanted(pass) else { return }
+        let storedSeconds: Int64 = context.settings.storedSeconds
+        var item = PushItem(
+            pass.event.sending, of: pass.event.name, payload: pass.payload.bytes, layout: pass.payload.layout,
+            stamp: now.wallSeconds, storedSeconds: storedSeconds)
+        // In a lane, an end would replace the notification before it.
+        (item.event, item.important, item.isBulk) = (.update, true, pass.plan.ledger.count > Self.recordsPerStep)
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wallMilliseconds + storedSeconds * 1000
+        var groups: LargeMap<UInt32, [Destination]> = LargeMap()
+        let mayTry: Bool = registry.mayTryDevices(pass.plan.ledger.app)
+        for token in places.compactMap({ ordinaryToken(ifCardlessAt: $0, pass) }) {
+            guard registry.mayUse(token, ifRefused: mayTry) else { continue }
+            groups.change(token.registrant, from: []) { $0.append(token.destination) }
+        }
+        for (registrant, destinations) in groups.all {
+            item.registrant = registrant
+            sender.offer(item, to: destinations, for: pass.event)
+        }
+    }
+
+    /// Returns how many records it has checked.
+    private func step(_ pass: Pass) -> Int {
+        let name: Name = pass.event.name
+        guard isWanted(pass), !pass.places.isEmpty else {
+            passCounts[name] = passCounts[name].flatMap { $0 > 1 ? $0 - 1 : nil }
+            sender.close(pass.event, as: nil)
+            return 0
+        }
+        guard context.knowsDevices, pass.event.openCount < Self.windowMax else {
+            resume(pass, after: Self.pauseMilliseconds)
+            return 0
+        }
+        let checked: Range<Int> = pass.places.prefix(Self.recordsPerStep)
+        pass.places = pass.places.dropFirst(checked.count)
+        let found: [Int] = checked.filter { ordinaryToken(ifCardlessAt: $0, pass) != nil }
+        guard !found.isEmpty else {
+            resume(pass)
+            return checked.count
+        }
+        serial += 1
+        let ticket: UInt64 = ChunkKind.fallbacks.ticket(serial: serial)
+        chunks[ticket] = (pass, found)
+        events.scheduler.request(ticket: ticket, for: name, cost: found.count, isUrgent: false)
+        return checked.count
+    }
+
+    private func resume(_ pass: Pass, after milliseconds: Int64 = 0) {
+        waiting.append(TimeLine.Entry(name: pass, milliseconds: now.bootMilliseconds + milliseconds))
+    }
+
+    private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.sending.isExpired(now: now) }
+
+    /// Returns nil unless the device is still in the audience and is known to have no card.
+    private func ordinaryToken(ifCardlessAt place: Int, _ pass: Pass) -> DeviceToken? {
+        let status: StartLedger.Status = pass.plan.ledger.status(at: place)
+        let wasStarted: Bool = status.state == .joined || status.state == .ended
+        guard wasStarted || status.state.hasFailed && status.state != .limited else { return nil }
+        let device: DeviceName = pass.plan.ledger.device(at: place)
+        guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
+        let profile: DeviceProfile? = registry.table.profileWithoutTopics(of: device)
+        // The app may have started the activity itself. Turning Live Activities off removes every card.
+        let hadCard: Bool = wasStarted || hasReportedCard(device, profile, in: pass.plan)
+        guard !hadCard || profile?.traits.activitiesEnabled == false,
+            !status.marks.contains(.ofTopic) || follows(device, pass.topics)
+        else { return nil }
+        return token
+    }
+
+    /// Goes through the shorter of the two lists of topics.
+    private func follows(_ device: DeviceName, _ topics: Set<[UInt8]>) -> Bool {
+        guard registry.table.topicCount(of: device) < topics.count else {
+            return registry.table.follows(device, anyOf: topics)
+        }
+        return registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
+    }
+
+    private func hasReportedCard(_ device: DeviceName, _ profile: DeviceProfile?, in plan: StartPlan) -> Bool {
+        for card in profile?.cards ?? [] where card.activity[...] == plan.name.stem.ownNameBytes {
+            // A card that the app started itself, perhaps on a channel, does not know its instance.
+            if card.generation == 0 || card.instance == plan.instance { return true }
+        }
+        return [device.user, []].contains { user in
+            let owner = TokenOwner(name: plan.name, instance: plan.instance, user: user, device: device.device)
+            return events.tokens.active[owner] != nil
+        }
+    }
+}

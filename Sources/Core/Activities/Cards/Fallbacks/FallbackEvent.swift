@@ -1,0 +1,34 @@
+import Delivery
+import Keys
+
+/// Counts an event's fallback notifications toward its outcome, which waits for them.
+///
+/// For an update or end they are destinations like any other. The outcome of a start says whether a card was started,
+/// so there they count only in `Tally.fallbacks`.
+final class FallbackEvent {
+    let name: Name
+    let sending: Sending
+    /// Set for a start.
+    let request: StartRequest?
+    /// How many notifications have no result yet.
+    private(set) var openCount: Int = 0
+
+    init(_ sending: Sending, of name: Name, request: StartRequest? = nil) {
+        (self.name, self.sending, self.request) = (name, sending, request)
+    }
+
+    func open() {
+        openCount += 1
+        sending.enterLanes(1)
+        if request == nil { sending.addDestinations(1) }
+    }
+
+    /// Counts a notification's result; nil takes the notification out of the counts.
+    func close(as outcome: LaneReport.Outcome?) {
+        openCount -= 1
+        sending.leaveLane()
+        if outcome == .accepted { sending.countFallback() }
+        guard request == nil else { return }
+        if let outcome { sending.count(outcome) } else { sending.removeDestination() }
+    }
+}

@@ -1,0 +1,128 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Events
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+
+/// Sends a start's alert as an ordinary notification to devices that cannot be started, once for each instance.
+/// It also sends the notifications that `EventFallbacks` chooses, and counts the results of both.
+final class FallbackSender {
+    private(set) var inFlight: Fallbacks = Fallbacks()
+    /// The devices whose alert leaves at the end of this turn, grouped by request.
+    private var due: [(event: FallbackEvent, devices: [(StartCandidate, DeviceToken)])] = []
+    /// The events whose last notification got its result in this turn.
+    private var finished: [FallbackEvent] = []
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let records: StartRecords
+    private let settler: Settler
+
+    init(context: OwnerContext, registry: DeviceRegistry, records: StartRecords, settler: Settler) {
+        self.context = context
+        self.registry = registry
+        self.records = records
+        self.settler = settler
+    }
+
+    /// Queues the alert for a device's record, if the request asks for that. Returns whether it did.
+    @discardableResult func add(_ place: Int, of request: StartRequest) -> Bool {
+        guard request.options.fallback, request.sending.record.layout.hasAlert, request.closure == nil else {
+            return false
+        }
+        let device = request.plan.ledger.device(at: place)
+        var status = request.plan.ledger.status(at: place)
+        guard !status.marks.contains(.hadFallback), let token = registry.table.token(of: device, .ordinaryToken, []),
+            let candidate = registry.table.candidate(device, attributesType: request.options.attributesType),
+            registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
+        else { return false }
+        status.marks.insert(.hadFallback)
+        records.set(status, at: place, in: request.plan)
+        if due.last?.event.request !== request {
+            let event = FallbackEvent(request.sending, of: request.name, request: request)
+            // This holds the start's outcome back until `sendQueued` has counted the alerts.
+            event.open()
+            due.append((event, []))
+        }
+        due[due.count - 1].devices.append((candidate, token))
+        return true
+    }
+
+    /// Offers the queued alerts once their records are committed, so that a restart does not repeat them.
+    func sendQueued() {
+        guard !due.isEmpty else { return }
+        for (event, devices) in due {
+            defer { close(event, as: nil) }
+            guard let request = event.request, request.plan.isCurrent else { continue }
+            records.flush(request.plan)
+            let composer = StartComposer(
+                request, update: nil, storedSeconds: context.settings.storedSeconds, now: context.now)
+            var groups: LargeMap<StartComposer.Variant, [Destination]> = LargeMap()
+            for (device, token) in devices where registry.table.owner(of: token.destination) != nil {
+                groups.change(composer.variant(for: device, token: token), from: []) { $0.append(token.destination) }
+            }
+            for (variant, tokens) in groups.all {
+                guard var item = composer.fallback(variant) else { continue }
+                item.isBulk = request.hasTopics
+                offer(item, to: tokens, for: event)
+            }
+        }
+        due = []
+    }
+
+    /// Offers a notification once everything that its shard has written so far is committed.
+    func offer(_ item: PushItem, to tokens: [Destination], for event: FallbackEvent) {
+        var item: PushItem = item
+        item.offer.event = event.sending.born
+        for token in tokens {
+            inFlight.add(item, token, event)
+            event.open()
+        }
+        context.outbox.counters.fallbacks += UInt64(tokens.count)
+        event.name.queueOffer(after: context.buffer.batchNumber)
+        context.buffer.afterWrites(event.name.shard, .offer(item, tokens))
+    }
+
+    func close(_ event: FallbackEvent, as outcome: LaneReport.Outcome?) {
+        event.close(as: outcome)
+        if event.openCount == 0 { finished.append(event) }
+    }
+
+    /// Lets the events settle that waited for their notifications.
+    func reviewFinished(_ reviewStart: (StartRequest) -> Void) {
+        while let event = finished.popLast() {
+            guard event.name.isUsed else { continue }
+            if let request = event.request {
+                reviewStart(request)
+            } else {
+                settler.noteFallbacksDone(of: event.sending, event.name)
+            }
+        }
+    }
+
+    /// Offers alerts again that their lanes had no room for.
+    func retry() {
+        for fallback in inFlight.takeDue(now: context.now.bootMilliseconds) {
+            context.buffer.afterWrites(fallback.name.shard, .offer(fallback.item, [fallback.destination]))
+        }
+    }
+
+    func recall(from token: Destination) {
+        for fallback in inFlight.remove(token) {
+            close(fallback.event, as: .unknown)
+            context.buffer.afterWrites(
+                fallback.name.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
+        }
+    }
+
+    func settle(_ report: LaneReport) {
+        guard let event = inFlight.settle(report) else { return }
+        guard case .deferred(let reason) = report.outcome else { return close(event, as: report.outcome) }
+        if !event.sending.isSettled { settler.noteDeferred(event.sending, reason, event.name) }
+    }
+
+    func dropUnserved() { inFlight.dropUnserved() }
+}

@@ -1,0 +1,67 @@
+import Delivery
+import Keys
+
+/// Fallback alerts in flight to ordinary tokens. A lane sends each at most once. If the lane had no room, the alert was
+/// not sent and is offered again.
+struct Fallbacks {
+    struct Fallback {
+        var event: FallbackEvent
+        var destination: Destination
+        var item: PushItem
+
+        var name: Name { event.name }
+
+        fileprivate func isMeant(by report: LaneReport) -> Bool {
+            item.ticket == report.ticket && item.offer == report.offer
+        }
+    }
+
+    /// The pause before alerts that found no room are offered again, in milliseconds.
+    private static let pauseMilliseconds: Int64 = 1_000
+
+    /// A lane holds two alerts, so a token has few for each ticket.
+    private var byToken: [Destination: [Fallback]] = [:]
+    private var waiting: [LaneReport] = []
+    private var dueAt = Int64.min
+
+    var isEmpty: Bool { byToken.isEmpty }
+
+    mutating func add(_ item: PushItem, _ token: Destination, _ event: FallbackEvent) {
+        byToken[token, default: []].append(Fallback(event: event, destination: token, item: item))
+    }
+
+    /// Returns the event of the report's alert; nil if the alert is unknown or is to be offered again.
+    mutating func settle(_ report: LaneReport) -> FallbackEvent? {
+        guard var alerts = byToken[report.destination], let index = alerts.firstIndex(where: { $0.isMeant(by: report) })
+        else { return nil }
+        if report.outcome == .overloaded, !report.mayHaveArrived {
+            waiting.append(report)
+            return nil
+        }
+        let event: FallbackEvent = alerts.remove(at: index).event
+        if report.isFinal { byToken[report.destination] = alerts.isEmpty ? nil : alerts }
+        return event
+    }
+
+    /// Whether an alert of the shard is in a lane, or waits for room there.
+    func hasAny(of shard: UInt16) -> Bool { byToken.values.contains { $0.contains { $0.name.shard == shard } } }
+
+    /// What is to be offered again now.
+    mutating func takeDue(now: Int64) -> [Fallback] {
+        guard !waiting.isEmpty, now >= dueAt else { return [] }
+        dueAt = now + Self.pauseMilliseconds
+        defer { waiting = [] }
+        return waiting.compactMap { report in byToken[report.destination]?.first { $0.isMeant(by: report) } }
+    }
+
+    /// Drops and returns the alerts for a token.
+    mutating func remove(_ token: Destination) -> [Fallback] { byToken.removeValue(forKey: token) ?? [] }
+
+    /// Drops the alerts of names that this node no longer serves.
+    mutating func dropUnserved() {
+        byToken = byToken.compactMapValues { alerts in
+            let kept = alerts.filter(\.name.isUsed)
+            return kept.isEmpty ? nil : kept
+        }
+    }
+}

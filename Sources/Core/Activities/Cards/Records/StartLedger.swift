@@ -1,0 +1,168 @@
+import ActivityTypes
+import Primitives
+import Wire
+
+/// The start records of one activity instance: one for each device, in the order in which they were added.
+///
+/// An instance may have millions, so a record is 24 bytes and its device's name. Records keep their places: an
+/// erased one only loses its name.
+struct StartLedger: RandomAccessCollection {
+    /// What has happened to a start, whatever its state is now. Raw values are on disk.
+    struct Marks: OptionSet, Hashable {
+        var rawValue: UInt8
+
+        static let sent: Marks = Marks(rawValue: 1)
+        static let accepted: Marks = Marks(rawValue: 2)
+        static let tokenReported: Marks = Marks(rawValue: 4)
+        static let onChannel: Marks = Marks(rawValue: 8)
+        static let hadFallback: Marks = Marks(rawValue: 16)
+        /// The record was added by a topic start.
+        static let ofTopic: Marks = Marks(rawValue: 32)
+    }
+
+    struct Status: Hashable {
+        var state: StartState
+        var marks: Marks = []
+        var reason: String = ""
+        /// When the state was entered, in milliseconds since 1970.
+        var since: Int64 = 0
+
+        var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
+    }
+
+    /// A status without its time. `reason` is an index into `reasons`.
+    private struct Code: Hashable {
+        var state: StartState
+        var marks: Marks
+        var reason: UInt8
+    }
+
+    private struct Entry {
+        var since: Int64
+        var nameOffset: Int
+        var userLength: UInt8
+        var deviceLength: UInt8
+        var code: Code
+    }
+
+    let app: UInt16
+    let instance: UInt32
+    /// Whether a record is of a device without a user.
+    private(set) var hasAnonymous: Bool = false
+    private var entries: [Entry] = []
+    /// Empty unless the app identifies its cards.
+    private var cards: [Card?] = []
+    private var names: [UInt8] = []
+    private var index: HashIndex = HashIndex()
+    private var reasons: [String] = [""]
+    private var counts: [(code: Code, count: Int)] = []
+
+    init(app: UInt16, instance: UInt32) { (self.app, self.instance) = (app, instance) }
+
+    var startIndex: Int { 0 }
+    var endIndex: Int { entries.count }
+
+    subscript(place: Int) -> DeviceStart {
+        let status = status(at: place)
+        return DeviceStart(
+            name: device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
+            reason: status.reason, card: card(at: place))
+    }
+
+    /// How many records have each status.
+    var totals: [(status: Status, count: Int)] { counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) } }
+
+    func status(at place: Int) -> Status { status(entries[place].code, since: entries[place].since) }
+
+    var hasCards: Bool { !cards.isEmpty }
+
+    func card(at place: Int) -> Card? { place < cards.count ? cards[place] : nil }
+
+    mutating func setCard(_ card: Card?, at place: Int) {
+        while card != nil, cards.count <= place { cards.append(nil) }
+        if place < cards.count { cards[place] = card }
+    }
+
+    func device(at place: Int) -> DeviceName {
+        withName(at: place) { DeviceName(app: app, user: Array($0), device: Array($1)) }
+    }
+
+    func place(of name: DeviceName) -> Int? {
+        name.withParts { user, device in
+            index.position(hash: Self.hash(user, device)) { place in
+                withName(at: place) { $0.elementsEqual(user) && $1.elementsEqual(device) }
+            }
+        }
+    }
+
+    /// Lends the user and the device of a record.
+    func withName<Result>(at place: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result {
+        let entry = entries[place]
+        let middle = entry.nameOffset + Int(entry.userLength)
+        return names.withUnsafeBytes { all in
+            body(
+                UnsafeRawBufferPointer(rebasing: all[entry.nameOffset..<middle]),
+                UnsafeRawBufferPointer(rebasing: all[middle..<middle + Int(entry.deviceLength)]))
+        }
+    }
+
+    /// Adds the record of a device that has none.
+    mutating func append(user: UnsafeRawBufferPointer, device: UnsafeRawBufferPointer, _ status: Status) {
+        let code = code(status)
+        if !device.isEmpty { index.insert(hash: Self.hash(user, device), position: entries.count) }
+        entries.append(
+            Entry(
+                since: status.since, nameOffset: names.count, userLength: UInt8(user.count),
+                deviceLength: UInt8(device.count), code: code))
+        hasAnonymous = hasAnonymous || user.isEmpty && !device.isEmpty
+        names += user
+        names += device
+        count(code, 1)
+    }
+
+    mutating func eraseName(at place: Int) {
+        index.remove(hash: withName(at: place, Self.hash), position: place)
+        (entries[place].userLength, entries[place].deviceLength) = (0, 0)
+        setCard(nil, at: place)
+    }
+
+    mutating func set(_ status: Status, at place: Int) {
+        let code = code(status)
+        count(entries[place].code, -1)
+        count(code, 1)
+        entries[place].code = code
+        entries[place].since = status.since
+    }
+
+    private func status(_ code: Code, since: Int64 = 0) -> Status {
+        Status(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
+    }
+
+    /// Reasons beyond the first 255 are dropped. Apple has about thirty.
+    private mutating func code(_ status: Status) -> Code {
+        var code = Code(state: status.state, marks: status.marks, reason: 0)
+        guard !status.reason.isEmpty else { return code }
+        if !reasons.contains(status.reason), reasons.count <= UInt8.max { reasons.append(status.reason) }
+        code.reason = UInt8(reasons.firstIndex(of: status.reason) ?? 0)
+        return code
+    }
+
+    private mutating func count(_ code: Code, _ change: Int) {
+        guard let known = counts.firstIndex(where: { $0.code == code }) else { return counts.append((code, change)) }
+        counts[known].count += change
+    }
+
+    private static func hash(_ user: UnsafeRawBufferPointer, _ device: UnsafeRawBufferPointer) -> UInt32 {
+        var hasher = Hasher()
+        hasher.combine(bytes: user)
+        hasher.combine(bytes: device)
+        return UInt32(truncatingIfNeeded: hasher.finalize())
+    }
+}
+
+extension DeviceName {
+    /// Lends the user and the device.
+    func withParts<Result>(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result {
+        user.withUnsafeBytes { user in device.withUnsafeBytes { body(user, $0) } }
+    }
+}

@@ -1,0 +1,207 @@
+import ActivityTypes
+import Codes
+import CoreTypes
+import Keys
+import Primitives
+import Rows
+import Wire
+
+/// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
+/// request then goes through its audience again, and finds the devices that have no record.
+final class StartLoader {
+    /// The rows of one activity.
+    private struct Rows {
+        let shard: UInt16
+        var starts: [DeviceStart] = []
+        var parts: [(key: StartRowKey, value: [UInt8])] = []
+    }
+
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let records: StartRecords
+    private let overdue: OverdueStarts
+    private let reconciler: StartReconciler
+    private let channels: ActivityChannels
+
+    init(
+        context: OwnerContext, keys: KeyStore, records: StartRecords, overdue: OverdueStarts,
+        reconciler: StartReconciler, channels: ActivityChannels
+    ) {
+        self.context = context
+        self.keys = keys
+        self.records = records
+        self.overdue = overdue
+        self.reconciler = reconciler
+        self.channels = channels
+    }
+
+    /// Loads the plans, and returns the rows that a former owner had not finished deleting.
+    func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
+        var activities: LargeMap<[UInt8], Rows> = LargeMap()
+        for row in staged.starts {
+            activities.change(row.activity, from: Rows(shard: row.shard)) { $0.starts.append(row.start) }
+        }
+        for row in staged.startPlans {
+            activities.change(row.key.activity, from: Rows(shard: row.shard)) { $0.parts.append((row.key, row.value)) }
+        }
+        return activities.all.compactMap { activity, rows in
+            let name = keys.name(stored: activity, in: rows.shard)
+            let id = name?.newest == nil ? nil : rows.parts.first { $0.key.part == .anchor }?.key.plan
+            var rest = CardRemains(rowKey: activity, shard: rows.shard)
+            rest.starts = rows.starts.filter { $0.instance != name?.instance }
+            rest.startRows = rows.parts.map(\.key).filter { $0.plan != id }
+            if let name { load(rows, into: records.plan(of: name, id: id), &summary) }
+            return rest.starts.isEmpty && rest.startRows.isEmpty ? nil : rest
+        }
+    }
+
+    /// Takes over a start that is stored only as one of the name's records, as in 0.2.
+    func loadFromRecords(of name: Name) {
+        let beside = name.beside?.isPushToStart == true ? name.takeLoadedBeside() : nil
+        guard let sending = name.newest?.isPushToStart == true ? name.newest : beside else { return }
+        var request: StartRequest?
+        if sending.record.instance == name.instance, records[name]?.anchor == nil {
+            let outcome = name.recent.outcome(ofSequence: sending.sequence) ?? .accepted
+            request = open(sending, nil, outcome, in: records.plan(of: name), isAnchor: true)
+        }
+        guard beside != nil else { return }
+        guard let request, sending === beside else { return context.buffer.writeNamed(name, .beside, nil) }
+        request.storage = .besideRecord
+        records.store(request)
+    }
+
+    /// Closes the requests for good that were accepted before `time`. Their records may be incomplete, so going
+    /// through their audience again could start a device twice.
+    func retire(_ plan: StartPlan, before time: Int64) {
+        for (_, request) in plan.requests.all where request.sending.record.acceptedAtMilliseconds < time {
+            guard !request.sending.isRetired else { continue }
+            request.sending.expire()
+            reconciler.stop(request, as: .expired)
+            if !request.outcome.isFinal {
+                request.outcome = .unknown
+                plan.name.settle(request.sending, .unknown)
+                keys.writer.touchSettlement(plan.name)
+            }
+            records.leaveBesideRow(request)
+            records.store(request)
+        }
+    }
+
+    private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
+        for start in rows.starts.filter({ $0.instance == plan.instance }).sorted(by: Self.isEarlier) {
+            start.name.withParts { plan.ledger.append(user: $0, device: $1, Self.status(of: start)) }
+            plan.ledger.setCard(start.card, at: plan.ledger.count - 1)
+        }
+        let parts = rows.parts.filter { $0.key.plan == plan.id }.sorted { $0.key.number < $1.key.number }
+        let (names, states) = (parts.filter { $0.key.part == .names }, parts.filter { $0.key.part == .states })
+        var isWhole = names.count == states.count
+        for (number, (names, states)) in zip(UInt64(0)..., zip(names, states)) where isWhole {
+            isWhole = names.key.number == number && states.key.number == number
+            isWhole = isWhole && loadPage(number, names: names.value, states: states.value, into: plan)
+        }
+        records.count(plan, 1)
+        summary.starts += plan.ledger.count
+        var lastSent: Int64 = 0
+        for place in plan.ledger.indices {
+            if plan.ledger.status(at: place).state == .sending {
+                records.set(context.mutant == .startSentAgain ? .wanted : .unknown, at: place, in: plan)
+                summary.startsUnknown += 1
+            }
+            overdue.watch(place, in: plan, attributesType: [])
+            let status = plan.ledger.status(at: place)
+            if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
+            lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
+        }
+        records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
+        followStarts(of: plan.name, sentUpTo: lastSent)
+        for (key, value) in parts where key.part == .anchor || key.part == .request {
+            isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
+        }
+        guard !isWhole else { return }
+        summary.rowsUnreadable += 1
+        context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
+        retire(plan, before: .max)
+    }
+
+    /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a
+    /// broadcast that may have overtaken it.
+    private func followStarts(of name: Name, sentUpTo time: Int64) {
+        name.resumeStarts(sentUpTo: time)
+        for case let event? in [name.beside, name.newest] where !event.isStart {
+            if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(name) }
+        }
+    }
+
+    private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
+        guard let places = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
+            places.count == states.count
+        else { return false }
+        plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + places.count)
+        for (place, card) in zip(plan.ledger.count..., cards) { plan.ledger.setCard(card, at: place) }
+        names.withUnsafeBytes { bytes in
+            for (place, status) in zip(places, states) {
+                plan.ledger.append(
+                    user: UnsafeRawBufferPointer(rebasing: bytes[place.user]),
+                    device: UnsafeRawBufferPointer(rebasing: bytes[place.device]), status)
+            }
+        }
+        return true
+    }
+
+    private func loadRequest(_ value: [UInt8], into plan: StartPlan, isAnchor: Bool) -> Bool {
+        guard let row = StartRequestRow(value), let record = row.record, record.instance == plan.instance else {
+            return false
+        }
+        let sending = plan.name.sending(born: record.born) ?? Sending(loaded: record, ticket: plan.name.tickets.current)
+        if record.expiresAtMilliseconds != sending.record.expiresAtMilliseconds { sending.expire() }
+        guard let request = open(sending, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
+        (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
+        return true
+    }
+
+    private func open(
+        _ sending: Sending, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
+    ) -> StartRequest? {
+        guard let options = StartAudience(packed: sending.record.audience) else { return nil }
+        let (name, request) = (plan.name, StartRequest(sending, options: options, targets: targets, in: plan))
+        if isAnchor { plan.anchor = request }
+        request.loadedAt = context.now.wallMilliseconds
+        request.outcome = outcome
+        let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
+        name.restore(start: sending, outcome: outcome, mayHaveArrived: wasSent)
+        name.noteUse(stored: request.dueAt)
+        reconciler.open(request)
+        return request
+    }
+
+    /// A record's own row has no marks, so they follow from its state.
+    private static func status(of start: DeviceStart) -> StartLedger.Status {
+        let marks = StartLedger.Marks(rawValue: start.state.impliedMarks)
+        return StartLedger.Status(
+            state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
+    }
+
+    private static func isEarlier(_ left: DeviceStart, _ right: DeviceStart) -> Bool {
+        guard left.sinceMilliseconds == right.sinceMilliseconds else {
+            return left.sinceMilliseconds < right.sinceMilliseconds
+        }
+        return (left.name.user + [0] + left.name.device).lexicographicallyPrecedes(
+            right.name.user + [0] + right.name.device)
+    }
+}
+
+extension StartState {
+    /// The `StartLedger.Marks` of a record that was stored without them.
+    package var impliedMarks: UInt8 {
+        let marks: StartLedger.Marks =
+            switch self {
+            case .sending, .unknown: .sent
+            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
+            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
+            case .channel: [.sent, .accepted, .onChannel]
+            case .refused, .limited, .tokenless: .hadFallback
+            case .wanted: []
+            }
+        return marks.rawValue
+    }
+}

@@ -1,0 +1,120 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Keys
+import Primitives
+import Wire
+
+/// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).
+final class StartPlan {
+    /// A start that a lane has.
+    struct Attempt {
+        let request: StartRequest
+        let place: Int
+        let offer: UInt64
+        /// When it was offered, in milliseconds since boot.
+        let offeredAt: Int64
+        /// `Sending.born` of the event whose state it carries.
+        let state: UInt64
+        /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
+        var isObsolete: Bool = false
+        /// Whether the registry has to hear that APNs accepted the token.
+        var renewsToken: Bool = true
+        var purpose: StartPurpose = .first
+        /// What the device's card returns to if the start is not sent after all.
+        var formerCard: Card?
+    }
+
+    /// A push-to-start token with its hash, which is costly to compute and needed several times.
+    struct Token: Hashable {
+        private let mark: Int
+        let destination: Destination
+
+        init(_ destination: Destination) { (mark, self.destination) = (destination.hashValue, destination) }
+
+        var hashValue: Int { mark }
+
+        func hash(into hasher: inout Hasher) { hasher.combine(mark) }
+    }
+
+    let name: Name
+    /// Distinguishes the plan's rows from those that an earlier activity of the same name has left.
+    let id: UInt64
+    var ledger: StartLedger
+    var pages: StartPages = StartPages()
+    /// When `CardSchedule` checks each block of records next.
+    var cardChecks: [Int64] = []
+    /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
+    var requests: LargeMap<UInt64, StartRequest> = LargeMap()
+    /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
+    var anchor: StartRequest?
+    var attempts: LargeMap<Token, Attempt> = LargeMap()
+    /// Identifies the attempts to the lanes.
+    var ticket: UInt64 = 0
+    /// False once the next instance has begun, or the activity is forgotten or has moved.
+    var isCurrent: Bool = true
+    /// Whether a device subscribed to the activity's channel after a broadcast that its start did not include.
+    var hasMissedBroadcast: Bool = false
+
+    init(name: Name, instance: UInt32, id: UInt64) {
+        self.name = name
+        self.id = id
+        ledger = StartLedger(app: name.account.app, instance: instance)
+    }
+
+    var instance: UInt32 { ledger.instance }
+
+    func hasEnded(now: Moment) -> Bool { !isCurrent || name.hasEnded && name.newest?.isDue(now: now) == true }
+
+    /// The record that a registration means. One without a user is looked for only among the first records, since
+    /// device names need not be unique in a large audience.
+    func place(meantBy device: DeviceName) -> Int? {
+        if let place = ledger.place(of: device) { return place }
+        guard device.user.isEmpty else { return nil }
+        return ledger.indices.prefix(DeviceTable.devicesPerUserMax).first { place in
+            ledger.withName(at: place) { $1.elementsEqual(device.device) }
+        }
+    }
+
+    /// The answer to `status`; nil if no request has this event ID.
+    func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusAnswer? {
+        guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
+        let isDeferred = !request.outcome.isFinal && request.sending.isDeferred
+        return StatusAnswer(
+            eventID: eventID, key: name.instanceKey, sequence: request.sending.sequence,
+            outcome: isDeferred ? .deferred : request.outcome, tally: request.sending.tally)
+    }
+
+    /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins
+    /// the next instance instead.
+    func isJoined(by event: PublishInput, now: Moment) -> Bool {
+        guard let audience = event.audience, let anchor, name.hasEnded, !hasEnded(now: now), !event.begins,
+            event.instance ?? instance == instance
+        else { return false }
+        return !anchor.isSingle || audience.user != anchor.options.user || requests.count > 1
+    }
+
+    var funnel: StartFunnel? {
+        guard anchor != nil || ledger.totals.contains(where: { $0.status.state != .dismissed }) else { return nil }
+        var funnel = StartFunnel()
+        funnel.targeted = ledger.count
+        for (status, count) in ledger.totals {
+            let (state, marks) = (status.state, status.marks)
+            // A device may report a dismissal without ever having been in the audience.
+            if state == .dismissed, marks.isEmpty { funnel.targeted -= count }
+            if marks.contains(.sent) { funnel.sent += count }
+            if marks.contains(.accepted) { funnel.accepted += count }
+            if marks.contains([.accepted, .onChannel]) { funnel.onChannel += count }
+            if marks.contains(.tokenReported) { funnel.tokenReported += count }
+            if state == .dismissed { funnel.dismissed += count }
+            if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }
+            if state.hasFailed {
+                funnel.failed[status.reason.isEmpty ? state.name : status.reason, default: 0] += count
+            }
+        }
+        funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
+        funnel.topics = Set(requests.all.flatMap(\.value.targets.topics)).sorted { $0.lexicographicallyPrecedes($1) }
+        funnel.channelID = name.followers.channels.first { $0.instance == instance }?.destination.address
+        return funnel
+    }
+}

@@ -1,0 +1,202 @@
+import ActivityTypes
+import CoreTypes
+import Devices
+import Keys
+import Primitives
+import Rows
+
+/// The start plans of this node's activities. All changes to their records and rows go through here.
+final class StartRecords {
+    /// How long a changed page may wait for further changes before it is written, in milliseconds.
+    private static let flushMilliseconds: Int64 = 250
+
+    private(set) var plans: LargeMap<Name, StartPlan> = LargeMap()
+    /// How many records the activities of each producer have, and how many are dismissals. Topic starts are left out.
+    private(set) var countsByCreator: Holdings = Holdings()
+    private(set) var dismissalsByCreator: Holdings = Holdings()
+    private(set) var topicCount: Int = 0
+    /// How many starts await their update token.
+    private(set) var awaitedCount: Int = 0
+    /// When changed pages are written, in milliseconds since boot.
+    private(set) var flushAt: Int64 = .max
+    let schedule: CardSchedule = CardSchedule()
+    private var dirty: LargeMap<Name, StartPlan> = LargeMap()
+    private var serial: UInt64 = 0
+
+    private let context: OwnerContext
+
+    init(context: OwnerContext) {
+        self.context = context
+    }
+
+    deinit {
+        for (_, plan) in plans.all { (plan.requests, plan.anchor, plan.attempts) = (LargeMap(), nil, LargeMap()) }
+    }
+
+    subscript(name: Name) -> StartPlan? { plans[name] }
+
+    /// The plan of the name's newest instance, which is created if need be.
+    func plan(of name: Name, id: UInt64? = nil) -> StartPlan {
+        if let known = plans[name] { return known }
+        serial += 1
+        let fresh = UInt64(truncatingIfNeeded: context.now.wallMilliseconds) << 20 &+ serial
+        let plan = StartPlan(name: name, instance: name.instance, id: id ?? fresh)
+        plans.updateValue(plan, forKey: name)
+        return plan
+    }
+
+    /// Drops a plan from memory. Its rows stay.
+    func remove(_ plan: StartPlan) {
+        plans.removeValue(forKey: plan.name)
+        dirty.removeValue(forKey: plan.name)
+        count(plan, -1)
+        plan.ledger = StartLedger(app: plan.ledger.app, instance: plan.instance)
+        (plan.isCurrent, plan.requests, plan.anchor, plan.pages) = (false, LargeMap(), nil, StartPages())
+    }
+
+    // MARK: Records
+
+    /// Records a device's status as of now. `known` is its place, if it has one. Returns its place.
+    @discardableResult
+    func put(
+        _ status: StartLedger.Status, of device: DeviceName, at known: Int?, in plan: StartPlan, since: Int64? = nil
+    ) -> Int {
+        if let known {
+            set(status, at: known, in: plan)
+            return known
+        }
+        var status = status
+        status.since = since ?? context.now.wallMilliseconds
+        let place = plan.ledger.count
+        device.withParts { plan.ledger.append(user: $0, device: $1, status) }
+        let isLarge = place >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)
+        if place > plan.pages.firstPlace || isLarge && plan.anchor?.storage == .ownRow { plan.pages.append(place) }
+        count(status, 1, plan)
+        write(place, plan)
+        return place
+    }
+
+    func set(_ status: StartLedger.Status, at place: Int, in plan: StartPlan) {
+        var status = status
+        status.since = context.now.wallMilliseconds
+        count(plan.ledger.status(at: place), -1, plan)
+        count(status, 1, plan)
+        plan.ledger.set(status, at: place)
+        write(place, plan)
+    }
+
+    /// Changes a record's state and keeps its marks.
+    func set(_ state: StartState, adding marks: StartLedger.Marks = [], at place: Int, in plan: StartPlan) {
+        let marks = plan.ledger.status(at: place).marks.union(marks)
+        set(StartLedger.Status(state: state, marks: marks), at: place, in: plan)
+    }
+
+    /// Removes the device from a record, which goes on counting in the funnel.
+    func erase(at place: Int, in plan: StartPlan) {
+        let device = plan.ledger.device(at: place)
+        plan.ledger.eraseName(at: place)
+        set(.ended, at: place, in: plan)
+        guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
+        context.buffer.write(plan.name, .start, DeviceStartRows.startKey(plan.name.rowKey, device), nil)
+    }
+
+    // MARK: Cards
+
+    func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
+
+    /// Stores a card and schedules its renewal. No card is added while a member could not read it.
+    func setCard(_ card: Card?, at place: Int, in plan: StartPlan) {
+        guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
+        plan.ledger.setCard(card, at: place)
+        write(place, plan)
+        scheduleRenewal(at: place, in: plan)
+    }
+
+    /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
+    func scheduleRenewal(at place: Int, in plan: StartPlan) {
+        guard let card = plan.ledger.card(at: place), let time = policy(of: plan)?.renewalTime(of: card) else { return }
+        schedule.check(place, in: plan, at: max(time, context.now.wallMilliseconds + 1_000))
+    }
+
+    // MARK: Counts
+
+    /// Adds all records of a plan to the counts, or with a `sign` of -1 takes them out.
+    func count(_ plan: StartPlan, _ sign: Int) {
+        for (status, number) in plan.ledger.totals { count(status, sign * number, plan) }
+    }
+
+    /// Removed records count against their creator until their rows are deleted.
+    func countUndeleted(_ change: Int, of creator: [UInt8]) { countsByCreator.add(creator, change) }
+
+    private func count(_ status: StartLedger.Status, _ change: Int, _ plan: StartPlan) {
+        if status.awaitsToken { awaitedCount += change }
+        guard !status.marks.contains(.ofTopic) else { return topicCount += change }
+        countsByCreator.add(plan.name.creator, change)
+        if status.state == .dismissed { dismissalsByCreator.add(plan.name.creator, change) }
+    }
+
+    // MARK: Rows
+
+    /// Writes a request's own row, unless a member could not read it yet.
+    func store(_ request: StartRequest) {
+        guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
+            return
+        }
+        leaveBesideRow(request)
+        request.storage = .ownRow
+        let row = StartRequestRow(
+            request.sending.record, request.targets, request.outcome, channelsMax: request.channelsMax)
+        context.buffer.write(request.name, .startPlan, StartRowKey(request).bytes, row.bytes)
+    }
+
+    func leaveBesideRow(_ request: StartRequest) {
+        guard request.storage == .besideRecord else { return }
+        request.storage = .newestRecord
+        if request.name.beside?.isStored != true { context.buffer.writeNamed(request.name, .beside, nil) }
+    }
+
+    func hasUnwritten(in shard: UInt16) -> Bool { dirty.all.contains { $0.key.shard == shard } }
+
+    /// Writes the changed pages of a plan in this batch.
+    func flush(_ plan: StartPlan) {
+        guard dirty.removeValue(forKey: plan.name) != nil else { return }
+        if dirty.isEmpty { flushAt = .max }
+        for page in plan.pages.takeDirty() {
+            if page.hasNewNames {
+                let names = StartPageRows.encodeNames(page.places, of: plan.ledger)
+                context.buffer.write(plan.name, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
+            }
+            let states = StartPageRows.encodeStates(page.places, of: plan.ledger)
+            context.buffer.write(plan.name, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
+        }
+        holdHandoff(plan.name.shard)
+    }
+
+    func flushSoon() { if !dirty.isEmpty { flushAt = context.now.bootMilliseconds } }
+
+    func flushIfDue() {
+        guard flushAt <= context.now.bootMilliseconds else { return }
+        for plan in dirty.all.map(\.value) { flush(plan) }
+        flushAt = .max
+    }
+
+    private func write(_ place: Int, _ plan: StartPlan) {
+        let name = plan.name
+        guard place < plan.pages.firstPlace else {
+            if !plan.pages.isDirty { dirty.updateValue(plan, forKey: name) }
+            plan.pages.touch(place)
+            let delay = context.shards[name.shard].isPaused ? 0 : Self.flushMilliseconds
+            return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
+        }
+        let start = plan.ledger[place]
+        guard start.name.isNamed else { return }
+        let value = start.state == .wanted ? nil : DeviceStartRows.startValue(start)
+        context.buffer.write(name, .start, DeviceStartRows.startKey(name.rowKey, start.name), value)
+        holdHandoff(name.shard)
+    }
+
+    /// A handoff waits for this batch, or the next owner would take starts that came back for `unknown`.
+    private func holdHandoff(_ shard: UInt16) {
+        context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
+    }
+}

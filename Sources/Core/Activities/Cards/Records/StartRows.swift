@@ -1,0 +1,167 @@
+import ActivityTypes
+import CoreTypes
+import Keys
+import LiveActivity
+import Wire
+
+/// The key of a row of kind `startPlan`.
+struct StartRowKey: Hashable {
+    /// Raw values are on disk.
+    enum Part: UInt8 {
+        case anchor = 1, request = 2, names = 3, states = 4
+    }
+
+    /// `Key.nameBytes`.
+    var activity: [UInt8] = []
+    var plan: UInt64 = 0
+    var part: Part = .anchor
+    /// `Sending.born` of a request, or the number of a page.
+    var number: UInt64 = 0
+
+    var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.bytes(&activity, limit: 400)
+        coder.field(&plan)
+        coder.choice(&part)
+        coder.field(&number)
+    }
+}
+
+extension StartRowKey {
+    init?(_ bytes: [UInt8]) {
+        self.init()
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    init(_ plan: StartPlan, _ part: Part, _ number: UInt64) {
+        self.init(activity: plan.name.rowKey, plan: plan.id, part: part, number: number)
+    }
+
+    init(_ request: StartRequest) {
+        self.init(request.plan, request === request.plan.anchor ? .anchor : .request, request.sending.born)
+    }
+}
+
+/// The stored form of a start request.
+struct StartRequestRow {
+    private var recordBytes: [UInt8] = []
+    private(set) var targets: StartTargets = StartTargets()
+    private(set) var outcome: EventOutcome = .accepted
+    private(set) var channelsMax: Int = 0
+
+    init(_ record: Record, _ targets: StartTargets, _ outcome: EventOutcome, channelsMax: Int) {
+        var (record, none) = (record, RecentEvents())
+        recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
+        (self.targets, self.outcome, self.channelsMax) = (targets, outcome, channelsMax)
+    }
+
+    init?(_ bytes: [UInt8]) {
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    var record: Record? {
+        Record.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
+    }
+
+    var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        let most = Int(UInt16.max)
+        coder.version(1)
+        let kind = coder.coded(outcome.code)
+        let reason = coder.coded(Array(outcome.reason.utf8.prefix(RecentEvents.reasonBytesMax)), limit: most)
+        guard let known = EventOutcome(code: kind, reason: reason) else { return coder.refuse() }
+        outcome = known
+        channelsMax = Int(coder.coded(Int64(channelsMax)))
+        coder.bytes(&recordBytes, limit: most)
+        coder.choice(&targets.channelStorage)
+        coder.list(&targets.topics, limit: most, smallest: 2, blank: []) { $1.bytes(&$0, limit: most) }
+        coder.list(&targets.recipients, limit: most, smallest: 4, blank: StartTargets.Recipient(user: [])) {
+            $1.bytes(&$0.user, limit: DeviceName.bytesMax)
+            $1.bytes(&$0.device, limit: DeviceName.bytesMax)
+        }
+        coder.list(&targets.alerts, limit: most, smallest: 4, blank: StartTargets.Alert(language: [], json: [])) {
+            $1.bytes(&$0.language, limit: most)
+            $1.bytes(&$0.json, limit: most)
+        }
+    }
+}
+
+/// The two rows of a page of start records.
+enum StartPageRows {
+    /// Where a record's user and device lie in the row of names.
+    typealias NamePlace = (user: Range<Int>, device: Range<Int>)
+
+    static func encodeNames(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
+        Coder.encode(capacity: 96 * places.count) { coder in
+            _ = codeHead(places.count, &coder)
+            for place in places { _ = ledger.withName(at: place) { codeName($0, $1, &coder) } }
+        }
+    }
+
+    static func decodeNames(_ bytes: [UInt8]) -> [NamePlace]? {
+        let none = UnsafeRawBufferPointer(start: nil, count: 0)
+        var names: [NamePlace] = []
+        let isValid = Coder.decode(bytes) { coder in
+            for _ in 0..<codeHead(0, &coder) { names.append(codeName(none, none, &coder)) }
+        }
+        return isValid ? names : nil
+    }
+
+    static func encodeStates(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
+        var states = places.map(ledger.status)
+        var cards: [Card?] = ledger.hasCards ? places.map(ledger.card) : []
+        return Coder.encode(capacity: 16 + 2 * places.count + 4 * cards.count) { coder in
+            code(&states, &coder)
+            if !cards.isEmpty { Card.code(&cards, &coder) }
+        }
+    }
+
+    static func decodeStates(_ bytes: [UInt8]) -> (states: [StartLedger.Status], cards: [Card?])? {
+        var states: [StartLedger.Status] = []
+        var cards: [Card?] = []
+        let isValid = Coder.decode(bytes) { coder in
+            code(&states, &coder)
+            guard coder.remaining > 0 else { return }
+            Card.code(&cards, &coder)
+            coder.require(cards.count == states.count)
+        }
+        return isValid ? (states, cards) : nil
+    }
+
+    private static func codeHead(_ count: Int, _ coder: inout Coder) -> Int {
+        coder.version(1)
+        return coder.coded(count: count, limit: StartPages.recordsMax, smallest: 2)
+    }
+
+    private static func codeName(
+        _ user: UnsafeRawBufferPointer, _ device: UnsafeRawBufferPointer, _ coder: inout Coder
+    ) -> NamePlace {
+        let first = coder.place(of: user, limit: DeviceName.bytesMax, prefix: .oneByte)
+        return (first, coder.place(of: device, limit: DeviceName.bytesMax, prefix: .oneByte))
+    }
+
+    /// Only failed records keep their own time, which decides about a retry. The others get the page's latest.
+    private static func code(_ states: inout [StartLedger.Status], _ coder: inout Coder) {
+        coder.version(1)
+        var latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        coder.time(&latest)
+        let blank = StartLedger.Status(state: .unknown, since: latest)
+        coder.list(&states, limit: StartPages.recordsMax, smallest: 2, blank: blank) { status, coder in
+            coder.choice(&status.state)
+            coder.field(&status.marks.rawValue)
+            guard status.state.hasFailed else { return }
+            coder.time(&status.since)
+            let limit = RecentEvents.reasonBytesMax
+            let reason = coder.coded(Array(status.reason.utf8.prefix(limit)), limit: limit, prefix: .oneByte)
+            if coder.isReading { status.reason = String(decoding: reason, as: UTF8.self) }
+        }
+    }
+}

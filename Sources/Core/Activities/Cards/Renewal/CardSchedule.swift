@@ -1,0 +1,39 @@
+import Primitives
+
+/// When start records are checked for renewal. Neighboring records share a timer, so a million need 4,000.
+final class CardSchedule {
+    private static let blockSize: Int = StartPages.recordsMax
+
+    /// By the wall clock. An entry is valid while its time is the one in `StartPlan.cardChecks`.
+    private var timers: TimeLine<(plan: StartPlan, block: Int)> = TimeLine()
+
+    /// In milliseconds since 1970.
+    var nextTime: Int64? { timers.first?.milliseconds }
+
+    /// Has a record checked no later than `time`.
+    func check(_ place: Int, in plan: StartPlan, at time: Int64) {
+        let block: Int = place / Self.blockSize
+        while plan.cardChecks.count <= block { plan.cardChecks.append(.max) }
+        guard time < plan.cardChecks[block] else { return }
+        plan.cardChecks[block] = time
+        if timers.hasDoubled { timers.keep(where: Self.isValid) }
+        timers.append(TimeLine.Entry(name: (plan, block), milliseconds: time))
+    }
+
+    func checkAll(of plan: StartPlan, at time: Int64) {
+        guard plan.ledger.hasCards else { return }
+        for place in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(place, in: plan, at: time) }
+    }
+
+    /// The records of the next due timer, which are none if it is obsolete.
+    func takeDue(_ time: Int64) -> (plan: StartPlan, places: Range<Int>)? {
+        guard let first = timers.first, let (plan, block) = timers.takeDue(time) else { return nil }
+        guard Self.isValid(first) else { return (plan, 0..<0) }
+        plan.cardChecks[block] = .max
+        return (plan, block * Self.blockSize..<min(plan.ledger.count, (block + 1) * Self.blockSize))
+    }
+
+    private static func isValid(_ timer: TimeLine<(plan: StartPlan, block: Int)>.Entry) -> Bool {
+        timer.name.plan.isCurrent && timer.name.plan.cardChecks[timer.name.block] == timer.milliseconds
+    }
+}

@@ -1,0 +1,226 @@
+import ActivityTypes
+import CoreTypes
+import Delivery
+import Events
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// The channels that Carillon creates for topic starts, one for each instance. Such a channel is a subscriber of its
+/// activity, beside the update tokens, so one event reaches both.
+///
+/// Its row in the activity's shard is committed before the coordinator is asked, and deleted only after the channel is
+/// gone. So no failover leaves a channel behind.
+final class ActivityChannels {
+    private final class Binding {
+        let key: Key
+        let shard: UInt16
+        var row: ActivityChannelRow
+        /// When the coordinator was last asked, in milliseconds since boot.
+        var askedAt: Int64?
+        var isRefused: Bool = false
+
+        init(key: Key, shard: UInt16, row: ActivityChannelRow) { (self.key, self.shard, self.row) = (key, shard, row) }
+    }
+
+    /// How long a start waits for its channel before it uses tokens, in milliseconds.
+    private static let waitMilliseconds: Int64 = 10_000
+    /// APNs stores the end for offline phones that long.
+    private static let keepMilliseconds: Int64 = 8 * 3_600_000
+    private static let retryMilliseconds: Int64 = 60_000
+    private static let repeatMilliseconds: Int64 = 500
+
+    private var bindings: [Key: Binding] = [:]
+    /// The channel of each activity's latest instance that had one.
+    private var latest: [Name: Binding] = [:]
+    /// By the wall clock.
+    private var deletions: TimeLine<Binding> = TimeLine()
+    /// By the boot clock, each with the last version at the time.
+    private var repeats: TimeLine<(Name, UInt64)> = TimeLine()
+    private var repeating: Set<Name> = []
+
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let settler: Settler
+
+    init(context: OwnerContext, keys: KeyStore, settler: Settler) {
+        self.context = context
+        self.keys = keys
+        self.settler = settler
+    }
+
+    private var now: Moment { context.now }
+
+    /// The links of all shards, in no order.
+    var rows: [(shard: UInt16, key: Key, row: ActivityChannelRow)] {
+        bindings.values.map { ($0.shard, $0.key, $0.row) }
+    }
+
+    func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
+
+    /// Asks for the channel of the request's instance if need be. Returns whether it is worth waiting for.
+    func awaitsChannel(for request: StartRequest) -> Bool {
+        guard let binding = binding(of: request.name) ?? bind(request.plan), !binding.isRefused,
+            now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
+        else { return false }
+        if let entry = keys.channels[binding.key] { return entry.state == .intended }
+        guard keys.channelCounts[binding.key.app] ?? 0 < context.settings.channelsPerAppMax else { return false }
+        if binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true {
+            binding.askedAt = now.bootMilliseconds
+            let producer = ChannelProducer(name: request.sending.record.producer, channelsMax: request.channelsMax)
+            context.buffer.afterWrites(
+                binding.shard, .channelWanted(binding.key, request.targets.channelStorage, producer))
+        }
+        return true
+    }
+
+    /// The catalog's entry has changed. `isRevised` means that APNs may not have taken the last broadcast.
+    func channelChanged(_ key: Key, isRevised: Bool) {
+        guard let binding = bindings[key] else { return }
+        binding.isRefused = keys.channels[key] == nil
+        subscribe(binding, repeats: isRevised)
+    }
+
+    /// Broadcasts the newest state again, without its alert, for phones that subscribed just after it.
+    func repeatBroadcast(for plan: StartPlan) {
+        guard plan.attempts.isEmpty || !repeating.contains(plan.name) else { return }
+        plan.hasMissedBroadcast = false
+        if plan.attempts.isEmpty { repeatBroadcast(of: plan.name) } else { repeatSoon(plan.name) }
+    }
+
+    private func repeatBroadcast(of name: Name) {
+        guard let binding = binding(of: name), let state = name.current else { return }
+        // A broadcast without a response may already have passed those phones by.
+        guard !name.followers.channels.contains(where: { $0.hasUnderWay(state) }) else { return repeatSoon(name) }
+        subscribe(binding, repeats: true)
+    }
+
+    /// Repeats the broadcast in a moment, unless a newer state has come by then.
+    func repeatSoon(_ name: Name) {
+        repeating.insert(name)
+        let time: Int64 = now.bootMilliseconds + Self.repeatMilliseconds
+        repeats.append(TimeLine.Entry(name: (name, name.lastSequence), milliseconds: time))
+    }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { repeats.first?.milliseconds ?? .max }
+
+    func repeatDue() {
+        var done: Set<Name> = []
+        while let (name, last) = repeats.takeDue(now.bootMilliseconds) {
+            if !done.contains(name) { repeating.remove(name) }
+            if name.isUsed, name.current?.born ?? .max <= last, done.insert(name).inserted { repeatBroadcast(of: name) }
+        }
+    }
+
+    /// Whether the end may have to be repeated for starts that it has overtaken. The next instance would replace it,
+    /// and those phones would keep their card.
+    func needsEnd(of plan: StartPlan) -> Bool {
+        let name = plan.name
+        guard let end = name.newest, end.isEnd, !end.isExpired(now: now),
+            now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds),
+            let channel = name.followers.channels.first(where: { $0.instance == plan.instance })
+        else { return false }
+        return !plan.attempts.isEmpty || repeating.contains(name)
+            || end.isReleased && !end.counts(channel) && channel.lacks(end)
+    }
+
+    func noteEnd(of name: Name) {
+        guard let binding = binding(of: name), binding.row.deleteAt == nil, let end = name.newest else { return }
+        delete(binding, at: max(now.wallMilliseconds, end.dueAtMilliseconds) + Self.keepMilliseconds)
+    }
+
+    func forget(_ name: Name) {
+        guard !bindings.isEmpty else { return }
+        let subscribed = name.followers.channels.compactMap { ($0 as? ChannelFollower).flatMap { bindings[$0.key] } }
+        for case let binding? in subscribed + [latest.removeValue(forKey: name)] {
+            // A later activity of the same name must not take the channel for its own.
+            binding.row.instance = 0
+            delete(binding, at: binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds)
+        }
+    }
+
+    func deleteDue() {
+        while let binding = deletions.takeDue(now.wallMilliseconds) {
+            guard bindings[binding.key] === binding else { continue }
+            guard keys.channels[binding.key] != nil else {
+                bindings[binding.key] = nil
+                context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), nil)
+                continue
+            }
+            context.buffer.afterWrites(binding.shard, .channelUnwanted(binding.key))
+            deletions.append(TimeLine.Entry(name: binding, milliseconds: now.wallMilliseconds + Self.retryMilliseconds))
+        }
+    }
+
+    /// Call it before the activity's followers are resumed.
+    func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16) {
+        let binding = Binding(key: key, shard: shard, row: row)
+        bindings[key] = binding
+        let name = name(of: binding)
+        if let name {
+            name.restore(channels: followers(of: binding, name))
+            if row.instance == name.instance { latest[name] = binding }
+        }
+        guard row.deleteAt != nil || row.instance != name?.instance else { return }
+        let time = row.deleteAt ?? now.wallMilliseconds + Self.keepMilliseconds
+        deletions.append(TimeLine.Entry(name: binding, milliseconds: time))
+    }
+
+    /// Drops the channels of shards that have moved away.
+    func unloadMoved() {
+        bindings = bindings.filter { context.shards.owns($0.value.shard) }
+        latest = latest.filter { $0.key.isUsed }
+        deletions.keep { context.shards.owns($0.name.shard) }
+    }
+
+    private func binding(of name: Name) -> Binding? {
+        latest[name].flatMap { $0.row.instance == name.instance ? $0 : nil }
+    }
+
+    private func name(of binding: Binding) -> Name? {
+        binding.row.instance == 0 ? nil : keys.name(stored: binding.row.activity, in: binding.shard)
+    }
+
+    private func bind(_ plan: StartPlan) -> Binding? {
+        let (name, activity) = (plan.name, plan.name.key)
+        var label = activity.name
+        while label.utf8.count > 160 { label.unicodeScalars.removeLast() }
+        let id = String(SipHash.hash(activity.nameBytes, seed: (plan.id, 0)), radix: 16)
+        guard let key = Key(app: activity.app, kind: .channel, name: "auto/\(label)/\(id)") else { return nil }
+        let row = ActivityChannelRow(activity: name.rowKey, instance: plan.instance, createdAt: now.wallMilliseconds)
+        let binding = Binding(key: key, shard: name.shard, row: row)
+        (bindings[key], latest[name]) = (binding, binding)
+        write(binding)
+        if name.hasEnded { noteEnd(of: name) }
+        return binding
+    }
+
+    private func delete(_ binding: Binding, at time: Int64) {
+        guard bindings[binding.key] === binding else { return }
+        if binding.row.deleteAt == nil { deletions.append(TimeLine.Entry(name: binding, milliseconds: time)) }
+        binding.row.deleteAt = time
+        write(binding)
+    }
+
+    private func write(_ binding: Binding) {
+        context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), binding.row.bytes)
+    }
+
+    private func followers(of binding: Binding, _ name: Name) -> [Follower] {
+        let account = keys.channels.account(of: binding.key, app: name.account.app)
+        return keys.channels.destinations(of: binding.key, app: account.app).map {
+            ChannelFollower(
+                $0, key: binding.key, account: account, instance: binding.row.instance, since: name.offerCount)
+        }
+    }
+
+    /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
+    private func subscribe(_ binding: Binding, repeats: Bool) {
+        guard let name = name(of: binding) else { return }
+        name.setChannels(followers(of: binding, name), of: binding.row.instance, repeats: repeats, now: now)
+        settler.review(name)
+    }
+}

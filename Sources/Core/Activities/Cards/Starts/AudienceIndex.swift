@@ -1,0 +1,75 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Keys
+import Primitives
+
+/// Finds the open start requests whose audience has a device.
+final class AudienceIndex {
+    private struct Topic: Hashable {
+        let app: UInt16
+        let name: [UInt8]
+    }
+
+    private var byTopic: LargeMap<Topic, [StartRequest]> = LargeMap()
+    /// An empty device stands for all devices of the user.
+    private var byRecipient: LargeMap<DeviceName, [StartRequest]> = LargeMap()
+    private(set) var topicRequestCount: Int = 0
+
+    var isEmpty: Bool { byTopic.isEmpty && byRecipient.isEmpty }
+
+    /// Every request, once for each of its topics and recipients.
+    var all: [StartRequest] { byTopic.all.flatMap(\.value) + byRecipient.all.flatMap(\.value) }
+
+    func add(_ request: StartRequest) { change(request, by: 1) { $0.append(request) } }
+
+    func remove(_ request: StartRequest) { change(request, by: -1) { list in list.removeAll { $0 === request } } }
+
+    func requests(topic: [UInt8], app: UInt16) -> [StartRequest] { byTopic[Topic(app: app, name: topic)] ?? [] }
+
+    /// The requests that name the device or its user.
+    func requests(naming name: DeviceName) -> [StartRequest] {
+        guard !byRecipient.isEmpty else { return [] }
+        return (byRecipient[name] ?? []) + (byRecipient[DeviceName(app: name.app, user: name.user, device: [])] ?? [])
+    }
+
+    /// The requests for the topics that the device follows.
+    func requests(followedBy name: DeviceName, in table: DeviceTable) -> [StartRequest] {
+        guard !byTopic.isEmpty, let profile = table.profile(of: name) else { return [] }
+        return profile.topics.flatMap { requests(topic: $0, app: name.app) }
+    }
+
+    /// The plans whose first pass has the device still ahead of it.
+    func plans(awaitedBy name: DeviceName, in table: DeviceTable) -> [StartPlan] {
+        var (plans, seen): ([StartPlan], Set<ObjectIdentifier>) = ([], [])
+        for request in requests(naming: name) + requests(followedBy: name, in: table) where !request.outcome.isFinal {
+            let plan: StartPlan = request.plan
+            if plan.ledger.place(of: name) == nil, seen.insert(ObjectIdentifier(plan)).inserted { plans.append(plan) }
+        }
+        return plans
+    }
+
+    /// How many followers the app's due topic starts have not reached. A device counts once for each topic.
+    func waitingCount(app: UInt16, in table: DeviceTable, now: Moment) -> Int {
+        var count: Int = 0
+        for (topic, requests) in byTopic.all where topic.app == app {
+            for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
+                count += request.walk.remaining(of: topic.name, among: request.targets, app: app, in: table)
+            }
+        }
+        return count
+    }
+
+    private func change(_ request: StartRequest, by count: Int, _ body: (inout [StartRequest]) -> Void) {
+        let app = request.name.account.app
+        if request.hasTopics { topicRequestCount += count }
+        for topic in request.targets.topics.map({ Topic(app: app, name: $0) }) {
+            byTopic.change(topic, from: [], body)
+            byTopic.removeValue(forKey: topic, if: \.isEmpty)
+        }
+        for name in request.targets.names(app: app) {
+            byRecipient.change(name, from: [], body)
+            byRecipient.removeValue(forKey: name, if: \.isEmpty)
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import ActivityTypes
+import Devices
+import Primitives
+
+/// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
+struct AudienceWalk {
+    private var recipient: Int = 0
+    private var topic: Int = 0
+    private var cursor: TopicCursor = TopicCursor()
+    private var isThrough: Bool = false
+    /// Devices of the first pass that their lanes have given back.
+    private var retries: FIFO<DeviceName> = FIFO()
+    private var latecomers: FIFO<DeviceName> = FIFO()
+    private(set) var hasBegun: Bool = false
+
+    /// Whether devices other than latecomers are left.
+    var isInPass: Bool { !isThrough || !retries.isEmpty }
+    var hasMore: Bool { isInPass || !latecomers.isEmpty }
+
+    mutating func retry(_ device: DeviceName) { retries.append(device) }
+
+    mutating func addLatecomer(_ device: DeviceName) {
+        if hasBegun, latecomers.all.last != device { latecomers.append(device) }
+    }
+
+    /// Takes back devices that `next` has returned. `wasInPass` is `isInPass` before that call.
+    mutating func putBack(_ devices: ArraySlice<DeviceName>, wasInPass: Bool) {
+        for device in devices { if wasInPass { retries.append(device) } else { latecomers.append(device) } }
+    }
+
+    /// How many followers of one of the start's topics the walk has not reached.
+    func remaining(of name: [UInt8], among targets: StartTargets, app: UInt16, in table: DeviceTable) -> Int {
+        guard let place = targets.topics.dropFirst(topic).firstIndex(of: name) else { return 0 }
+        return table.slots(following: name, app: app).count(from: place == topic ? cursor.nextSlot : 0)
+    }
+
+    /// Returns about `count` devices at most. Latecomers come after the pass, and never together with others.
+    mutating func next(_ count: Int, of targets: StartTargets, app: UInt16, in table: DeviceTable) -> [DeviceName] {
+        hasBegun = true
+        guard isInPass else { return Self.take(count, from: &latecomers, targets, table) }
+        var found = Self.take(count, from: &retries, targets, table)
+        while found.count < count, recipient < targets.recipients.count {
+            found += table.devices(of: targets.recipients[recipient], app: app)
+            recipient += 1
+        }
+        while found.count < count, topic < targets.topics.count {
+            found += table.devices(
+                following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count)
+            guard cursor.isFinished else { break }
+            (topic, cursor) = (topic + 1, TopicCursor())
+        }
+        isThrough = recipient == targets.recipients.count && topic == targets.topics.count
+        return found
+    }
+
+    /// Leaves out devices that have left the audience while they waited.
+    private static func take(
+        _ count: Int, from queue: inout FIFO<DeviceName>, _ targets: StartTargets, _ table: DeviceTable
+    ) -> [DeviceName] {
+        (0..<min(count, queue.count)).compactMap { _ in queue.removeFirst() }.filter {
+            targets.stillIncludes($0, in: table)
+        }
+    }
+}
+
+extension StartTargets {
+    /// Whether a device that was in the audience has not left it.
+    func stillIncludes(_ name: DeviceName, in table: DeviceTable) -> Bool {
+        topics.isEmpty || table.follows(name, anyOf: topics)
+            || recipients.contains { $0.user == name.user && ($0.device.isEmpty || $0.device == name.device) }
+    }
+}
+
+extension DeviceTable {
+    /// The devices that a start is for, sorted by name. An explicitly named device is returned even if it is unknown.
+    func devices(of audience: StartAudience, app: UInt16) -> [DeviceName] {
+        devices(matching: DeviceName(app: app, user: audience.user, device: audience.device))
+    }
+
+    func devices(of recipient: StartTargets.Recipient, app: UInt16) -> [DeviceName] {
+        devices(of: StartAudience(user: recipient.user, device: recipient.device, attributesType: []), app: app)
+    }
+}

@@ -1,0 +1,107 @@
+import ActivityTypes
+import Devices
+import Keys
+import Primitives
+import Rows
+
+/// Finds the topic starts that a device was sent in the last hour.
+///
+/// The ledgers of its topics' activities have them, but a device may follow a thousand topics, and is looked up once
+/// for each of those activities. So the result is kept for devices with many topics, and extended by later starts.
+final class RecentTopicStarts {
+    /// A request holds its activity's whole ledger, which must be freed with the activity.
+    private struct Reference {
+        weak var request: StartRequest?
+    }
+
+    private struct Entry {
+        /// `OwnedShards.openCount` at the time of the search. Adopted shards may have brought more starts.
+        let openCount: Int
+        var requests: [Reference]
+    }
+
+    private static let hourMilliseconds: Int64 = 3_600_000
+    /// Searching so many topics each time is cheaper than keeping the result.
+    private static let fewTopicsMax: Int = 32
+    private static let droppedPerTurn: Int = 2_000
+
+    /// By the hash of the device's name. The ledgers confirm each entry, so a collision cannot add a start.
+    private var entries: LargeMap<Int, Entry> = LargeMap()
+    /// When each entry is dropped, in milliseconds since boot.
+    private var expiries: FIFO<(key: Int, at: Int64)> = FIFO()
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let index: AudienceIndex
+
+    init(context: OwnerContext, registry: DeviceRegistry, index: AudienceIndex) {
+        self.context = context
+        self.registry = registry
+        self.index = index
+    }
+
+    /// How many running activities of a producer have started the device by topic within the hour.
+    func count(on device: DeviceName, of producer: UInt32) -> Int {
+        let started: [StartRequest] = (kept(for: device) ?? search(device)).filter { request in
+            (request.name.payer == producer || request.name.creator.isEmpty)
+                && status(of: device, in: request)?.marks.contains(.sent) == true
+        }
+        return started.count < 2 ? started.count : Set(started.map(\.name)).count
+    }
+
+    /// Does the search of a later `count` now, and charges its lookups to the turn's `Effort`.
+    func prepare(for device: DeviceName) {
+        let lookups: Int = kept(for: device)?.count ?? 0
+        registry.table.topicsVisited += lookups
+    }
+
+    /// Call it when the device's record has become `sending`, or its card is renewed.
+    func add(_ request: StartRequest, on device: DeviceName) {
+        guard !entries.isEmpty else { return }
+        entries.change(device.hashValue) { entry in
+            entry.requests.removeAll { $0.request.map { $0 === request || !mayCount($0, device) } ?? true }
+            entry.requests.append(Reference(request: request))
+        }
+    }
+
+    func dropOld() {
+        for _ in 0..<Self.droppedPerTurn {
+            guard let (key, time) = expiries.first, time <= context.now.bootMilliseconds else { return }
+            expiries.removeFirst()
+            entries.removeValue(forKey: key)
+        }
+    }
+
+    /// Nil for a device with few topics.
+    private func kept(for device: DeviceName) -> [StartRequest]? {
+        guard registry.table.topicCount(of: device) > Self.fewTopicsMax else { return nil }
+        let key: Int = device.hashValue
+        if let entry = entries[key], entry.openCount == context.shards.openCount {
+            return entry.requests.compactMap(\.request)
+        }
+        let found: [StartRequest] = search(device)
+        if entries.updateValue(
+            Entry(openCount: context.shards.openCount, requests: found.map(Reference.init)), forKey: key)
+            == nil
+        {
+            expiries.append((key, context.now.bootMilliseconds + Self.hourMilliseconds))
+        }
+        return found
+    }
+
+    private func search(_ device: DeviceName) -> [StartRequest] {
+        index.requests(followedBy: device, in: registry.table).filter { mayCount($0, device) }
+    }
+
+    private func mayCount(_ request: StartRequest, _ device: DeviceName) -> Bool {
+        status(of: device, in: request).map { $0.marks.contains(.sent) || $0.state == .sending } ?? false
+    }
+
+    /// Nil unless the request is open, and a topic start has changed the device's record within the hour.
+    private func status(of device: DeviceName, in request: StartRequest) -> StartLedger.Status? {
+        guard request.closure == nil, let place = request.plan.ledger.place(of: device) else { return nil }
+        let status: StartLedger.Status = request.plan.ledger.status(at: place)
+        let isRecent: Bool = context.now.isWithin(Self.hourMilliseconds, ofStored: status.since)
+        return status.marks.contains(.ofTopic) && isRecent ? status : nil
+    }
+}

@@ -1,0 +1,128 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Keys
+import LiveActivity
+import Primitives
+import Wire
+
+/// Builds the pushes of a start at the moment they are sent: the request's attributes and alert, the activity's newest
+/// state, and a channel or a token for each device.
+struct StartComposer {
+    /// What devices must have in common to share a push.
+    struct Variant: Hashable {
+        var subscription: StartPayload.Subscription
+        /// An index into the request's translated alerts.
+        var alert: Int?
+        var registrant: UInt32
+        /// 0 unless the app identifies its cards.
+        var generation: UInt16 = 0
+        var purpose: StartPurpose = .first
+
+        /// Only the first start alerts, and the one that makes up for it.
+        var isQuiet: Bool { purpose != .first && (purpose != .restart || generation > 2) }
+
+        /// Makes this the start that follows `card`.
+        mutating func follow(_ card: Card?, for purpose: StartPurpose) {
+            (generation, self.purpose) = (min(card?.generation ?? 0, .max - 1) + 1, purpose)
+            if isQuiet { alert = nil }
+            // Only the arrival of a new token ends a card that has one.
+            if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }
+        }
+    }
+
+    /// The first iOS version with channels and `input-push-token`.
+    private static let channelsSince: UInt8 = 18
+
+    private let request: StartRequest
+    private let update: Sending?
+    private let channel: [UInt8]?
+    private let languages: [[UInt8]]
+    private let stamp: Int64
+    private let now: Moment
+    private let storedSeconds: Int64
+
+    /// `update` is the event whose state the start carries; nil for its own.
+    init(_ request: StartRequest, update: Sending?, storedSeconds: Int64, now: Moment) {
+        let name = request.name
+        (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
+        let own = request.wantsChannel ? name.followers.channels.first { $0.instance == name.instance } : nil
+        // An older event that the channel still waits for would take the phone back, so the phone gets a token.
+        let isBehind = name.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
+        channel = isBehind ? nil : own?.destination.address
+        languages = request.targets.alerts.map(\.language)
+        stamp = name.startTimestamp(now: now)
+        self.now = now
+    }
+
+    /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
+    func variant(for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true) -> Variant {
+        let alert = languages.isEmpty ? nil : StartPayload.bestLanguage(for: device.language, among: languages)
+        var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
+        if !hasChannels, request.options.followsChannel { variant.subscription = .token }
+        guard !request.choosesSubscription, device.osMajor ?? .max >= Self.channelsSince else { return variant }
+        variant.subscription = if let channel, hasChannels, device.osMajor != nil { .channel(channel) } else { .token }
+        return variant
+    }
+
+    /// Returns the push, the event whose state it carries, and whether it subscribes to a channel. If attributes and
+    /// newest state are too large together, the start keeps its own state, and the newest follows as an update.
+    func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
+        let record = request.sending.record
+        let merged = update.flatMap { payload(variant, update: Array($0.record.payload)) }
+        let built = merged ?? payload(variant, update: nil)
+        var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
+        if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
+            let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
+            item.expirationSeconds = min(latest, now.wallSeconds + Int64(seconds))
+        }
+        // The published alert must not ring again, even if APNs then refuses the start.
+        item.quiet = built == nil && variant.isQuiet
+        item.collapseID = SipHash.hash(
+            request.name.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
+        let state = (merged == nil ? nil : update?.born) ?? record.born
+        request.name.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
+        if variant.subscription == .token { return (item, state, false) }
+        guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
+        return (item, state, built != nil)
+    }
+
+    /// The ordinary notification that stands in for the start; nil if the start has no alert.
+    func fallback(_ variant: Variant) -> PushItem? {
+        let plain = Variant(subscription: .unchanged, alert: variant.alert, registrant: variant.registrant)
+        let start = payload(plain, update: nil)?.bytes ?? Array(request.sending.record.payload)
+        guard let payload = FallbackPayload(start: start) else { return nil }
+        var item = item(payload.bytes, payload.layout, variant)
+        // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? (stamp + storedSeconds) * 1000
+        return item
+    }
+
+    /// Nil if the published payload is to be used as it is.
+    private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
+        guard update != nil || variant.alert != nil || variant.subscription != .unchanged || variant.generation > 0
+        else { return nil }
+        return StartPayload(
+            start: labeledStart(variant), update: update,
+            alert: variant.alert.map { request.targets.alerts[$0].json }, subscription: variant.subscription)
+    }
+
+    private func labeledStart(_ variant: Variant) -> [UInt8] {
+        let start: [UInt8] = Array(request.sending.record.payload)
+        guard variant.generation > 0 else { return start }
+        let isOnChannel: Bool =
+            variant.subscription == .unchanged ? request.options.followsChannel : variant.subscription != .token
+        let label = CardLabel(
+            activity: request.name.key.name, instance: request.plan.instance, generation: variant.generation,
+            isOnChannel: isOnChannel)
+        return label.added(to: start, isQuiet: variant.isQuiet)
+    }
+
+    private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
+        var item = PushItem(
+            request.sending, of: request.name, payload: payload, layout: layout, stamp: stamp,
+            storedSeconds: storedSeconds)
+        (item.ticket, item.registrant, item.important) = (request.name.tickets.current, variant.registrant, true)
+        return item
+    }
+}

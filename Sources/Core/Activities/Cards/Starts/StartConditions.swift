@@ -1,0 +1,120 @@
+import ActivityTypes
+import Codes
+import Delivery
+import Devices
+import Events
+import Keys
+import Primitives
+import Rows
+
+/// Decides whether a start request may send now, has to wait, or is over.
+final class StartConditions {
+    enum Verdict: Equatable {
+        case send
+        case wait(Delay)
+        case close(EventOutcome)
+    }
+
+    /// How long a start waits at most for the device registry, in milliseconds.
+    private static let registryMilliseconds: Int64 = 30_000
+    /// How long a start for many waits for registrations that were acknowledged just before it.
+    private static let catchUpMilliseconds: Int64 = 1_000
+    /// How old the registry may be when a request is loaded, and how long the request waits for a newer one.
+    private static let reloadMilliseconds: Int64 = 5_000
+
+    private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let channels: ActivityChannels
+
+    init(context: OwnerContext, registry: DeviceRegistry, channels: ActivityChannels) {
+        self.context = context
+        self.registry = registry
+        self.channels = channels
+    }
+
+    private var now: Moment { context.now }
+
+    /// When a settled request without topics stops waiting for late tokens, in milliseconds since 1970.
+    func closingTime(of request: StartRequest) -> Int64 { request.dueAt + context.settings.lateStartMilliseconds }
+
+    func verdict(on request: StartRequest) -> Verdict {
+        if request.plan.hasEnded(now: now) { return .close(.superseded) }
+        if request.sending.isExpired(now: now) { return .close(.expired) }
+        if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds {
+            return .close(.expired)
+        }
+        if request.sending.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
+            return .wait(.budget(.notBefore))
+        }
+        if let since = hold(request) {
+            let isOver = now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds
+            return isOver ? .close(.failed(reason: Code.notAllowed.slug)) : .wait(.rights)
+        }
+        // Trials may have begun while the start waited for the budget.
+        if awaitsTrials(request) { return .wait(.devices) }
+        guard !request.walk.hasBegun else { return .send }
+        if request.wantsChannel, channels.awaitsChannel(for: request) { return .wait(.channel) }
+        // The end of the previous instance goes first.
+        if let end = request.name.beside, end.isEnd, !end.isReleased { return .wait(.turn) }
+        return awaitsDevices(request) ? .wait(.devices) : .send
+    }
+
+    /// A node that has just returned may still know devices that signed out while it was down.
+    func hasStaleRegistry(_ request: StartRequest) -> Bool {
+        guard let loaded = request.loadedAt, now.isWithin(Self.reloadMilliseconds, ofStored: loaded) else {
+            return false
+        }
+        return !context.knowsDevices || context.devicesKnownUntil < loaded - Self.reloadMilliseconds
+    }
+
+    /// Whether the first pass would fail only because this node has not heard of a token yet.
+    private func awaitsDevices(_ request: StartRequest) -> Bool {
+        let (record, app) = (request.sending.record, request.name.account.app)
+        if hasStaleRegistry(request) { return true }
+        let waited = now.wallMilliseconds - request.dueAt
+        guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
+        guard context.knowsDevices else { return true }
+        let mayLag = waited >= 0 && context.devicesKnownUntil <= request.dueAt
+        guard request.isSingle else { return mayLag && waited < Self.catchUpMilliseconds }
+        return mayLag && registry.findsNoToken(record, app)
+    }
+
+    /// Whether trials have yet to show if APNs accepts refused tokens again.
+    private func awaitsTrials(_ request: StartRequest) -> Bool {
+        let app = request.name.account.app
+        return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
+            && request.sending.tally.offered == 0 && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
+            && registry.hasRefusedDevice(request.sending.record, app)
+    }
+
+    /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when
+    /// the hold began, in milliseconds since boot; nil if the start may go.
+    private func hold(_ start: StartRequest) -> Int64? {
+        guard start.sending.acceptedHereAt ?? .min <= context.rightsSince, !context.mayStart(start) else {
+            endHold(of: start)
+            return nil
+        }
+        let since = withheldStarts[ObjectIdentifier(start)]?.since ?? now.bootMilliseconds
+        withheldStarts[ObjectIdentifier(start)] = (start.sending.record.producer, since)
+        return since
+    }
+
+    func endHold(of start: StartRequest) {
+        if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
+    }
+}
+
+extension OwnerContext {
+    func mayStart(_ start: StartRequest) -> Bool {
+        let producer = start.sending.record.producer
+        guard let rights, !producer.isEmpty else { return true }
+        let (user, app) = (
+            String(decoding: producer, as: UTF8.self), settings.apps[Int(start.name.account.app)]
+        )
+        return mayPublish(start.name, producer)
+            && start.targets.recipients.allSatisfy { rights.allowsForwarded(user: user, app: app, startsFor: $0.user) }
+            && start.targets.topics.allSatisfy { rights.allowsForwarded(user: user, app: app, startsTopic: $0) }
+    }
+}

@@ -1,0 +1,86 @@
+import ActivityTypes
+import Primitives
+import Rows
+
+/// The starts that this node has sent to each device in the last hour. They outlive their names and devices.
+struct StartHistory {
+    private static let hour: Int64 = 3_600_000
+
+    private(set) var times = LargeMap<DeviceName, [StartTime]>()
+    /// How many of the times each producer has caused, by `StartTime.producer`.
+    private(set) var counts: [UInt32: Int] = [:]
+    /// The devices that have times of each shard, so that a hand-over looks at no others.
+    private var devicesByShard: [UInt16: Set<DeviceName>] = [:]
+    /// The times by the boot clock. `since` is the stored time, in milliseconds since 1970.
+    private var line = TimeLine<(device: DeviceName, since: Int64)>()
+
+    func count(of producer: UInt32) -> Int { counts[producer] ?? 0 }
+
+    /// A time whose producer is unknown counts for every producer.
+    func count(of producer: UInt32, on device: DeviceName, now: Moment) -> Int {
+        (times[device] ?? []).count { time in
+            (time.producer == producer || time.producer == 0) && now.isWithin(Self.hour, ofStored: time.milliseconds)
+        }
+    }
+
+    func times(of device: DeviceName, in shard: UInt16) -> [StartTime] {
+        (times[device] ?? []).filter { $0.shard == shard }
+    }
+
+    mutating func add(_ time: StartTime, of device: DeviceName, now: Moment) {
+        times.change(device, from: []) { $0.append(time) }
+        counts[time.producer, default: 0] += 1
+        devicesByShard[time.shard, default: []].insert(device)
+        watch(device, since: time.milliseconds, now: now)
+    }
+
+    /// The next device that has a time which has become an hour old.
+    mutating func takeDue(now: Moment) -> DeviceName? {
+        guard let first = line.first, first.milliseconds + Self.hour <= now.bootMilliseconds else { return nil }
+        line.removeFirst()
+        let (device, since) = first.name
+        // The time still counts if the wall clock was set back, or is behind that of the former owner.
+        if now.isWithin(Self.hour, ofStored: since) { watch(device, since: since, now: now) }
+        return device
+    }
+
+    private mutating func watch(_ device: DeviceName, since: Int64, now: Moment) {
+        line.append(.init(name: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
+    }
+
+    // MARK: Removing times
+
+    /// Drops the device's times that no longer count. Returns their shards.
+    mutating func dropOld(of device: DeviceName, now: Moment) -> [UInt16] {
+        let old = remove(of: device) { _, time in !now.isWithin(Self.hour, ofStored: time.milliseconds) }
+        return Set(old.map(\.shard)).sorted()
+    }
+
+    /// Takes back the device's latest time in a shard. Returns false if there is none.
+    mutating func removeLast(of device: DeviceName, in shard: UInt16) -> Bool {
+        let last = times[device]?.lastIndex { $0.shard == shard }
+        return !remove(of: device) { place, _ in place == last }.isEmpty
+    }
+
+    /// Drops the times of a shard that has moved away.
+    mutating func letGo(of shard: UInt16) {
+        for device in devicesByShard.removeValue(forKey: shard) ?? [] {
+            _ = remove(of: device) { _, time in time.shard == shard }
+        }
+    }
+
+    mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
+        guard let all = times[device], all.enumerated().contains(where: goes) else { return [] }
+        var (gone, kept) = ([StartTime](), [StartTime]())
+        for (place, time) in all.enumerated() {
+            if goes(place, time) { gone.append(time) } else { kept.append(time) }
+        }
+        if kept.isEmpty { times.removeValue(forKey: device) } else { times.updateValue(kept, forKey: device) }
+        for time in gone {
+            let left = count(of: time.producer) - 1
+            counts[time.producer] = left > 0 ? left : nil
+            if !kept.contains(where: { $0.shard == time.shard }) { devicesByShard[time.shard]?.remove(device) }
+        }
+        return gone
+    }
+}

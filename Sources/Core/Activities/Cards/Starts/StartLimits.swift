@@ -1,0 +1,101 @@
+import ActivityTypes
+import CoreTypes
+import Devices
+import Keys
+import Primitives
+import Rows
+
+/// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
+final class StartLimits {
+    /// Topic starts are not in it, since it costs a row for each device. Their ledgers are asked instead.
+    private(set) var history: StartHistory = StartHistory()
+
+    private let context: OwnerContext
+    private let records: StartRecords
+    private let index: AudienceIndex
+    private let topicStarts: RecentTopicStarts
+
+    init(context: OwnerContext, records: StartRecords, index: AudienceIndex, registry: DeviceRegistry) {
+        self.context = context
+        self.records = records
+        self.index = index
+        topicStarts = RecentTopicStarts(context: context, registry: registry, index: index)
+    }
+
+    private var now: Moment { context.now }
+
+    /// Whether a producer has `most` records on the activities of the name's creator, or as many starts in this hour.
+    func hasReached(_ most: Int, producer: [UInt8], _ name: Name?) -> Bool {
+        let sent = history.count(of: StartTime.number(of: producer))
+        return context.shards.hasReached(most, max(records.countsByCreator[name?.creator ?? producer], sent))
+    }
+
+    /// Whether the activity may have another record that no topic start adds.
+    func hasRoom(in plan: StartPlan) -> Bool {
+        let most = context.settings.startsPerActivityMax
+        return plan.ledger.count < most
+            || plan.ledger.totals.reduce(0) { $0 + ($1.status.marks.contains(.ofTopic) ? 0 : $1.count) } < most
+    }
+
+    /// Whether the device has reached its hourly limit. Starts are counted for each producer, so that one cannot use
+    /// up another's allowance, and on each owner.
+    func isLimited(_ device: DeviceName, _ producer: UInt32) -> Bool {
+        let left: Int = startsLeft(device, producer)
+        guard left > 0, left <= index.topicRequestCount else { return left <= 0 }
+        return topicStarts.count(on: device, of: producer) >= left
+    }
+
+    /// Does the costly part of a later `isLimited` now, where the caller can bound it.
+    func prepare(for device: DeviceName, _ producer: UInt32) {
+        if startsLeft(device, producer) <= index.topicRequestCount { topicStarts.prepare(for: device) }
+    }
+
+    /// The device's allowance before topic starts are counted.
+    private func startsLeft(_ device: DeviceName, _ producer: UInt32) -> Int {
+        min(context.settings.startsPerDeviceHourMax, DeviceStartRows.timesMax)
+            - history.count(of: producer, on: device, now: now)
+    }
+
+    func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest) {
+        guard !request.hasTopics else { return topicStarts.add(request, on: device) }
+        let shard = request.name.shard
+        dropOldTimes(device)
+        history.add(
+            StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer), of: device, now: now)
+        writeTimes(shard, device)
+    }
+
+    /// Takes back the count of a start that was not sent after all.
+    func uncount(_ device: DeviceName, for request: StartRequest) {
+        let shard = request.name.shard
+        if !request.hasTopics, history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
+    }
+
+    func load(_ times: [StartTime], of device: DeviceName) {
+        for time in times { history.add(time, of: device, now: now) }
+    }
+
+    func erase(_ device: DeviceName, where isErased: (StartTime) -> Bool) {
+        let removed = history.remove(of: device) { isErased($1) }
+        for shard in Set(removed.map(\.shard)).sorted() { writeTimes(shard, device) }
+    }
+
+    func unload(_ shard: UInt16) { history.letGo(of: shard) }
+
+    func dropOldTimes() {
+        topicStarts.dropOld()
+        while let device = history.takeDue(now: now) { dropOldTimes(device) }
+    }
+
+    private func dropOldTimes(_ device: DeviceName) {
+        for shard in history.dropOld(of: device, now: now) { writeTimes(shard, device) }
+    }
+
+    /// A shard's row holds the times of its own starts.
+    private func writeTimes(_ shard: UInt16, _ device: DeviceName) {
+        let times = history.times(of: device, in: shard)
+        context.buffer.write(
+            shard, .startTimes, DeviceStartRows.timesKey(device, app: context.settings.apps[Int(device.app)]),
+            times.isEmpty ? nil : DeviceStartRows.timesValue(times))
+    }
+}

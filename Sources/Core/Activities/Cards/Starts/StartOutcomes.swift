@@ -1,0 +1,56 @@
+import ActivityTypes
+import Delivery
+import Events
+import Keys
+
+/// Gives start requests their outcomes and receipts.
+final class StartOutcomes {
+    private let events: EventLayer
+    private let records: StartRecords
+
+    init(events: EventLayer, records: StartRecords) {
+        self.events = events
+        self.records = records
+    }
+
+    /// Settles a request whose first pass has no start left to send or in flight.
+    func conclude(_ request: StartRequest) {
+        let (sending, name) = (request.sending, request.name)
+        request.outcome = name.allowingForLostAnswers(outcome(of: request), of: sending)
+        records.flush(request.plan)
+        records.leaveBesideRow(request)
+        records.store(request)
+        // Only the start that began the instance is among the name's events, and bears on its health.
+        if name.unsettled.contains(where: { $0 === sending }) {
+            events.settler.conclude(sending, of: name, request.outcome)
+        } else {
+            sending.settleAddedStart()
+            events.settler.announce(request.outcome, of: sending, name)
+        }
+    }
+
+    func note(_ report: LaneReport, of request: StartRequest) {
+        if case .deferred(let reason) = report.outcome, report.offer.counts {
+            events.settler.noteDeferred(request.sending, reason, request.name)
+        }
+        if report.outcome == .accepted { request.noteAccepted() }
+        guard report.outcome == .accepted, request.outcome.isFinal, request.outcome != .apnsAccepted else { return }
+        // A late device was started after all. The status changes, but there is no second receipt.
+        request.outcome = .apnsAccepted
+        records.store(request)
+        guard request.name.correctOutcome(of: request.sending.sequence, .apnsAccepted) else { return }
+        events.writer.touchSettlement(request.name)
+        events.monitor.clearMiss(request.name, upTo: request.sending.sequence)
+        if request.name.newest === request.sending { events.monitor.unmarkTokenless(request.name) }
+    }
+
+    private func outcome(of request: StartRequest) -> EventOutcome {
+        let sending = request.sending
+        if sending.tally.accepted > 0 || request.finding == .apnsAccepted { return .apnsAccepted }
+        if sending.tally.unknown > 0 || request.finding == .unknown { return .unknown }
+        if sending.tally.offered > 0 { return sending.outcome }
+        if let closure = request.closure { return closure }
+        if sending.foundRunning { return .superseded }
+        return request.finding ?? .failed(reason: request.hasTopics ? "no-follower" : StartState.tokenless.name)
+    }
+}

@@ -1,0 +1,96 @@
+import ActivityTypes
+import Events
+import Keys
+import Primitives
+import Rows
+
+/// Holds start requests while they wait for their turn, for a time, or for the app's budget.
+final class StartQueue {
+    /// Devices that wait for the budget together.
+    struct Chunk {
+        let request: StartRequest
+        let devices: [DeviceName]
+        let isFirstPass: Bool
+    }
+
+    private var ready: FIFO<StartRequest> = FIFO()
+    /// By the boot clock, and by the wall clock.
+    private var pauses: TimeLine<StartRequest> = TimeLine()
+    private var alarms: TimeLine<StartRequest> = TimeLine()
+    private var chunks: [UInt64: Chunk] = [:]
+    private var serial: UInt64 = 0
+    private let context: OwnerContext
+    private let scheduler: SendScheduler
+
+    init(context: OwnerContext, scheduler: SendScheduler) {
+        self.context = context
+        self.scheduler = scheduler
+    }
+
+    private var now: Moment { context.now }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 {
+        guard ready.isEmpty else { return now.bootMilliseconds + 1 }
+        let alarm = alarms.first.map { now.bootMilliseconds + max(1, $0.milliseconds - now.wallMilliseconds) }
+        return min(pauses.first?.milliseconds ?? .max, alarm ?? .max)
+    }
+
+    /// Gives an idle request a turn.
+    func wake(_ request: StartRequest) {
+        guard request.wait == .idle, request.closure == nil else { return }
+        request.wait = .turn
+        ready.append(request)
+    }
+
+    func pause(_ request: StartRequest, for milliseconds: Int64, because delay: Delay) {
+        guard request.wait == .idle, request.closure == nil else { return }
+        request.wait = .timer(delay)
+        pauses.append(TimeLine.Entry(name: request, milliseconds: now.bootMilliseconds + milliseconds))
+    }
+
+    /// Gives the request a turn at a time, in milliseconds since 1970.
+    func setAlarm(for request: StartRequest, at time: Int64) {
+        if alarms.hasDoubled { alarms.keep { $0.name.closure == nil } }
+        alarms.append(TimeLine.Entry(name: request, milliseconds: time))
+    }
+
+    /// Wakes the requests whose time has come. Returns how many requests wait for their turn.
+    func wakeDue() -> Int {
+        while let request = pauses.takeDue(now.bootMilliseconds) ?? alarms.takeDue(now.wallMilliseconds) {
+            if case .timer = request.wait { request.wait = .idle }
+            wake(request)
+        }
+        return ready.count
+    }
+
+    func next() -> StartRequest? {
+        ready.first?.wait = .idle
+        return ready.removeFirst()
+    }
+
+    // MARK: Budget
+
+    /// Each chunk has a ticket of its own, which belongs to no key, so the key interval does not apply.
+    func requestBudget(for chunk: Chunk) {
+        serial += 1
+        let ticket = ChunkKind.starts.ticket(serial: serial)
+        chunks[ticket] = chunk
+        chunk.request.wait = .budget(ticket: ticket)
+        let isUrgent = chunk.request.sending.record.important && !chunk.request.hasTopics
+        scheduler.request(ticket: ticket, for: chunk.request.name, cost: chunk.devices.count, isUrgent: isUrgent)
+    }
+
+    func takeChunk(_ ticket: UInt64) -> Chunk? {
+        chunks[ticket]?.request.wait = .idle
+        return chunks.removeValue(forKey: ticket)
+    }
+
+    func holdsFirstPass(of request: StartRequest) -> Bool {
+        if case .budget(let ticket) = request.wait { chunks[ticket]?.isFirstPass == true } else { false }
+    }
+
+    func cancel(_ request: StartRequest) {
+        if case .budget(let ticket) = request.wait, takeChunk(ticket) != nil { scheduler.withdraw(ticket: ticket) }
+    }
+}

@@ -1,0 +1,230 @@
+import ActivityTypes
+import CoreTypes
+import Delivery
+import Devices
+import Keys
+import Primitives
+import Rows
+
+/// Works towards the desired state: finds the devices of each open request that have no start yet, and has them
+/// started, a bounded number in each turn.
+final class StartReconciler {
+    /// Some milliseconds' work.
+    private static let devicesPerTurn: Int = 4_096
+    /// What a request's turn costs apart from its devices, counted in devices.
+    private static let requestCost: Int = 4
+    /// Pairs of a changed device and a request that one turn follows up.
+    private static let pairsPerTurn: Int = 16_384
+
+    /// Changed devices that have yet to be passed to their requests.
+    private var changed: FIFO<DeviceName> = FIFO()
+    /// `DeviceRegistry.generation` as last seen.
+    private var generation: Int = 0
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let index: AudienceIndex
+    private let queue: StartQueue
+    private let conditions: StartConditions
+    private let selector: StartSelector
+    private let sender: StartSender
+    private let outcomes: StartOutcomes
+    private let renewer: Renewer
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, index: AudienceIndex, queue: StartQueue,
+        conditions: StartConditions, selector: StartSelector, sender: StartSender, outcomes: StartOutcomes,
+        renewer: Renewer
+    ) {
+        self.context = context
+        self.registry = registry
+        self.index = index
+        self.queue = queue
+        self.conditions = conditions
+        self.selector = selector
+        self.sender = sender
+        self.outcomes = outcomes
+        self.renewer = renewer
+    }
+
+    /// Whether `followRegistry` has devices left.
+    var isBehindRegistry: Bool { !changed.isEmpty }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { min(queue.deadline, renewer.deadline) }
+
+    func open(_ request: StartRequest) {
+        let replaced = request.plan.requests.updateValue(request, forKey: request.sending.record.eventMark)
+        if let replaced { renewer.unwatch(replaced) }
+        renewer.watch(request)
+        index.add(request)
+        queue.wake(request)
+        if request.outcome.isFinal { scheduleClosing(request) }
+    }
+
+    /// Starts no further device, and recalls the starts that have not left.
+    func close(_ plan: StartPlan) {
+        let open = plan.requests.all.map(\.value).filter { $0.closure == nil }
+        for request in open { close(request, as: .superseded) }
+        if !open.isEmpty || plan.ledger.hasCards { sender.recall(plan) }
+    }
+
+    /// Stops a request without giving it an outcome.
+    func stop(_ request: StartRequest, as closure: EventOutcome) {
+        guard request.closure == nil else { return }
+        (request.closure, request.walk) = (closure, AudienceWalk())
+        index.remove(request)
+        queue.cancel(request)
+        conditions.endHold(of: request)
+    }
+
+    /// Keeps only some of a request's recipients, and calls `store`. A request for nobody is then closed.
+    func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient], store: () -> Void) {
+        if request.closure == nil { index.remove(request) }
+        renewer.unwatch(request)
+        request.narrow(to: recipients)
+        renewer.watch(request)
+        store()
+        if request.closure == nil {
+            queue.cancel(request)
+            open(request)
+        }
+        guard recipients.isEmpty, !request.hasTopics else { return }
+        close(request, as: .superseded)
+        discard(request)
+    }
+
+    /// Passes devices that have got a token or a topic to the requests whose audience has them.
+    func followRegistry() {
+        let new: [DeviceName] = registry.takeChangedDevices()
+        renewer.noteChanged(new)
+        defer { generation = registry.generation }
+        guard !index.isEmpty else { return changed = FIFO() }
+        for request in generation == registry.generation ? [] : index.all {
+            request.walk = AudienceWalk()
+            queue.wake(request)
+        }
+        for device in new { changed.append(device) }
+        let effort = Effort(in: registry.table)
+        var left: Int = Self.pairsPerTurn
+        while left > effort.spent * Effort.topicsPerDevice, let device = changed.removeFirst() {
+            left -= 1
+            for request in index.requests(naming: device) + index.requests(followedBy: device, in: registry.table) {
+                request.walk.addLatecomer(device)
+                queue.wake(request)
+                left -= 1
+            }
+        }
+    }
+
+    func takeTurns() {
+        renewer.takeTurn()
+        let effort = Effort(in: registry.table)
+        var left = Self.devicesPerTurn
+        for _ in 0..<queue.wakeDue() {
+            guard left > effort.spent, let request = queue.next() else { return }
+            left -= Self.requestCost
+            if maySend(request) { left -= gather(request) }
+        }
+    }
+
+    /// Sends the chunk that the budget has released.
+    func release(_ ticket: UInt64) {
+        guard let chunk = queue.takeChunk(ticket) else { return }
+        let request = chunk.request
+        guard maySend(request) else { return request.walk = AudienceWalk() }
+        let choices = selector.choose(among: chunk.devices, for: request, isFirstPass: chunk.isFirstPass)
+        sender.send(choices, of: request, counts: chunk.isFirstPass)
+        review(request)
+    }
+
+    /// Returns the plan of the start that the report is about.
+    func settle(_ report: LaneReport) -> StartPlan? {
+        guard let request = sender.settle(report) else { return nil }
+        outcomes.note(report, of: request)
+        if report.outcome == .overloaded { queue.pause(request, for: 1_000, because: .lanes) }
+        review(request)
+        return request.plan
+    }
+
+    private func maySend(_ request: StartRequest) -> Bool {
+        guard request.closure == nil, !context.shards[request.name.shard].isPaused else { return false }
+        switch conditions.verdict(on: request) {
+        case .send: return true
+        case .close(let outcome):
+            close(request, as: outcome)
+            if outcome == .expired { discard(request) }
+        case .wait(.budget(.notBefore)):
+            request.wait = .timer(.budget(.notBefore))
+            queue.setAlarm(for: request, at: request.sending.record.notBeforeMilliseconds ?? 0)
+        case .wait(let delay): queue.pause(request, for: delay == .rights ? 1_000 : 50, because: delay)
+        }
+        return false
+    }
+
+    /// Asks the budget for the next devices that may need a start. Returns how many devices it has looked at.
+    private func gather(_ request: StartRequest) -> Int {
+        let (plan, app) = (request.plan, request.name.account.app)
+        if !request.walk.hasBegun {
+            request.window.fit(
+                audience: request.targets.topics.reduce(0) {
+                    max($0, registry.table.slots(following: $1, app: app).count)
+                })
+        }
+        let wasInPass: Bool = request.walk.isInPass
+        let isFirstPass = wasInPass && !request.outcome.isFinal
+        let room = request.window.room
+        var (devices, seen): ([DeviceName], Int) = ([], 0)
+        // After a failover most devices have a record, and skipping them must not go at the window's pace.
+        repeat {
+            let found = request.walk.next(room, of: request.targets, app: app, in: registry.table)
+            seen += max(1, found.count)
+            devices = found.filter { device in
+                guard let place = plan.ledger.place(of: device) else { return true }
+                let status = plan.ledger.status(at: place)
+                if !status.state.mayBeStarted { request.skip(status) }
+                return status.state.mayBeStarted
+            }
+        } while devices.isEmpty && room > 0 && request.walk.isInPass && seen < Self.devicesPerTurn / 2
+        let prepared: Int = selector.prepare(devices, for: request, effortMax: Self.devicesPerTurn / 2)
+        request.walk.putBack(devices[prepared...], wasInPass: wasInPass)
+        devices.removeLast(devices.count - prepared)
+        if devices.isEmpty {
+            review(request)
+        } else {
+            queue.requestBudget(for: StartQueue.Chunk(request: request, devices: devices, isFirstPass: isFirstPass))
+        }
+        return seen
+    }
+
+    /// Gives the request another turn if it can use one, and its outcome once the first pass is over.
+    func review(_ request: StartRequest) {
+        if request.walk.hasMore, request.window.room > 0 { queue.wake(request) }
+        guard request.sending.inLanes == 0, !request.outcome.isFinal,
+            request.closure != nil || !request.walk.isInPass && !queue.holdsFirstPass(of: request)
+        else { return }
+        outcomes.conclude(request)
+        scheduleClosing(request)
+        if request.plan.isCurrent, request.targets.recipients.isEmpty, !request.hasTopics { discard(request) }
+    }
+
+    private func scheduleClosing(_ request: StartRequest) {
+        guard !request.hasTopics, request.closure == nil else { return }
+        queue.setAlarm(for: request, at: conditions.closingTime(of: request))
+    }
+
+    private func close(_ request: StartRequest, as outcome: EventOutcome) {
+        // An expired record stays closed under the next owner, and if the clocks are set back.
+        if outcome != .superseded, !request.outcome.isFinal { request.sending.expire() }
+        stop(request, as: outcome)
+        review(request)
+    }
+
+    /// Forgets a closed request, since an activity may get one for each of its users.
+    private func discard(_ request: StartRequest) {
+        guard request.outcome.isFinal, request !== request.plan.anchor, !renewer.needs(request) else { return }
+        renewer.unwatch(request)
+        request.plan.requests.removeValue(forKey: request.sending.record.eventMark)
+        context.buffer.write(request.name, .startPlan, StartRowKey(request).bytes, nil)
+    }
+}

@@ -1,0 +1,86 @@
+import ActivityTypes
+import Delivery
+import Keys
+import LiveActivity
+
+/// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays
+/// open for devices that come late.
+final class StartRequest {
+    /// Where the request is stored.
+    enum Storage {
+        /// Only as the activity's newest record, as in 0.2.
+        case newestRecord
+        /// In the row beside the newest record, where a node of 0.2 finds it.
+        case besideRecord
+        case ownRow
+    }
+
+    /// What the request waits for in `StartQueue`.
+    enum Wait: Equatable {
+        /// A report from a lane, or a late device.
+        case idle
+        case turn
+        case timer(Delay)
+        case budget(ticket: UInt64)
+    }
+
+    let plan: StartPlan
+    let sending: Sending
+    private(set) var options: StartAudience
+    private(set) var targets: StartTargets
+    /// Whether the payload says how the activity gets its updates.
+    let choosesSubscription: Bool
+    var channelsMax: Int = .max
+    /// When this owner read it from its row, in milliseconds since 1970.
+    var loadedAt: Int64?
+    var storage: Storage = .newestRecord
+    var wait: Wait = .idle
+    /// Whether `Renewer` has it in its index.
+    var isWatched: Bool = false
+    var walk: AudienceWalk = AudienceWalk()
+    var window: StartWindow = StartWindow()
+    var outcome: EventOutcome = .accepted
+    /// Why no further device is started; nil while the request is open.
+    var closure: EventOutcome?
+    /// The outcome if the first pass sends nothing.
+    private(set) var finding: EventOutcome?
+
+    init(_ sending: Sending, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
+        self.plan = plan
+        self.sending = sending
+        self.options = options
+        self.targets = targets ?? StartTargets(options)
+        choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(sending.record.payload))
+    }
+
+    var name: Name { plan.name }
+    var hasTopics: Bool { !targets.topics.isEmpty }
+    var wantsChannel: Bool { hasTopics && !choosesSubscription }
+    /// Whether it names one user or device, which its record then holds too.
+    var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
+
+    /// In milliseconds since 1970.
+    var dueAt: Int64 { max(sending.record.acceptedAtMilliseconds, sending.record.notBeforeMilliseconds ?? .min) }
+
+    /// Keeps only some of the recipients. The walk begins anew.
+    func narrow(to recipients: [StartTargets.Recipient]) {
+        (targets.recipients, walk) = (recipients, AudienceWalk())
+        (options.user, options.device) = ([], [])
+        sending.narrowAudience(to: options)
+    }
+
+    /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
+    func noteAccepted() { finding = .apnsAccepted }
+
+    /// Notes a device that the first pass leaves out because of its record.
+    func skip(_ status: StartLedger.Status) {
+        if sending.acceptedHereAt == nil, status.marks.contains(.sent), status.since >= dueAt, !status.state.hasFailed {
+            // A former owner has sent this start.
+            if finding != .apnsAccepted { finding = status.marks.contains(.accepted) ? .apnsAccepted : .unknown }
+        } else if status.state.hasFailed || status.state == .dismissed || status.state == .ended {
+            finding = finding ?? .failed(reason: status.state.name)
+        } else {
+            sending.noteFoundRunning()
+        }
+    }
+}

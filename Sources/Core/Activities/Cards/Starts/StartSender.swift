@@ -1,0 +1,317 @@
+import ActivityTypes
+import CoreTypes
+import Delivery
+import Devices
+import Events
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.
+final class StartSender {
+    /// Larger chunks queue apart in the lanes, so that they do not delay small activities.
+    private static let smallChunkMax: Int = 100
+
+    /// The plans with starts in the lanes, by ticket.
+    private var busy: LargeMap<UInt64, StartPlan> = LargeMap()
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let records: StartRecords
+    private let limits: StartLimits
+    private let overdue: OverdueStarts
+    private let fallbacks: FallbackSender
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, records: StartRecords, limits: StartLimits,
+        overdue: OverdueStarts, fallbacks: FallbackSender
+    ) {
+        self.context = context
+        self.registry = registry
+        self.records = records
+        self.limits = limits
+        self.overdue = overdue
+        self.fallbacks = fallbacks
+    }
+
+    private var now: Moment { context.now }
+
+    var isSending: Bool { !busy.isEmpty }
+    var shards: [UInt16] { Set(busy.all.map(\.value.name.shard)).sorted() }
+
+    func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.name.shard == shard } }
+    func isSending(for name: Name) -> Bool { isSending && name.tickets.all.contains(where: busy.contains) }
+
+    /// The offers wait until the devices' records are committed, so no start is sent without its record.
+    func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
+        let (plan, name, sending) = (request.plan, request.name, request.sending)
+        let policy: CardPolicy? = records.policy(of: plan)
+        let update: Sending? = stateToCarry(of: name) ?? (choices.first?.purpose == .first ? nil : lastState(of: name))
+        let composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
+        var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
+        for choice in choices {
+            // The token has moved to this device while the same phone is being started under its former name.
+            guard !plan.attempts.contains(choice.key) else {
+                records.set(.unknown, at: choice.place, in: plan)
+                continue
+            }
+            let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
+            var variant = composer.variant(for: choice.device, token: choice.token, hasChannels: hasChannels)
+            if policy != nil { variant.follow(plan.ledger.card(at: choice.place), for: choice.purpose) }
+            groups.change(variant, from: []) { $0.append(choice) }
+        }
+        name.numberOffer()
+        var offers: [OwnerEffect] = []
+        for (variant, group) in groups.all {
+            let built = composer.start(variant)
+            var item = built.item
+            item.offer = Offer(event: sending.born, number: name.offerCount, counts: counts)
+            item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
+            if context.settings.traces, counts, sending.tally.offered == 0 {
+                context.outbox.emit(.stage(TraceID(sending, of: name), .admitted))
+                item.traceMark = sending.record.eventMark
+            }
+            if case .renewal(let attempt) = variant.purpose, let policy {
+                // A channel's renewal is not repeated once APNs has it, so it is stored as long as any start.
+                let own = Int64(sending.record.lifecycle?.startExpirationSeconds ?? 0)
+                let stored: Int64 = own > 0 ? own : context.settings.storedSeconds
+                let seconds: Int64 = built.isOnChannel ? stored : policy.timeout(ofAttempt: attempt) / 1_000
+                (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
+            }
+            begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel)
+            if policy != nil { storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel) }
+            offers.append(.offer(item, group.map(\.token.destination)))
+        }
+        records.flush(plan)
+        if !offers.isEmpty { name.queueOffer(after: context.buffer.batchNumber) }
+        for offer in offers { context.buffer.afterWrites(name.shard, offer) }
+    }
+
+    /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
+    /// would take the phone back. The newest then follows as for everybody else.
+    private func stateToCarry(of name: Name) -> Sending? {
+        var states: [Sending?] = [name.newest?.isDue(now: now) == true ? name.newest : name.standing]
+        if name.newest?.isReleased == false {
+            if name.beside?.isReleased == false { states.insert(name.beside, at: 0) }
+            if let broadcast = name.followers.channels.first(where: { $0.instance == name.instance })?.underWay,
+                broadcast.record.stampSeconds >= name.startTimestamp(now: now)
+            {
+                states.insert(broadcast, at: 0)
+            }
+        }
+        return states.compactMap { $0 }.first { state in
+            state.record.event == .update && state.record.instance == name.instance && !state.isExpired(now: now)
+                && (state.isReleased || context.mayLeave(state.record, name))
+        }
+    }
+
+    /// The newest update even if it has expired, because the start's own state is older still.
+    private func lastState(of name: Name) -> Sending? {
+        name.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
+    }
+
+    private func storeCards(
+        _ group: [StartSelector.Choice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
+        isOnChannel: Bool
+    ) {
+        var card = Card(
+            request: request.sending.record.eventMark, sentAt: now.wallMilliseconds,
+            expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
+            isOnChannel: isOnChannel)
+        for choice in group {
+            if case .renewal(let attempt) = variant.purpose, let former = request.plan.ledger.card(at: choice.place) {
+                (card.attempts, card.confirmed) = (attempt, former.isRenewing ? former.confirmed : former.generation)
+            }
+            records.setCard(card, at: choice.place, in: request.plan)
+        }
+        if variant.purpose == .restart { context.outbox.counters.startsRepeated += UInt64(group.count) }
+        if card.isRenewing { context.outbox.counters.renewals += UInt64(group.count) }
+    }
+
+    private func begin(
+        _ group: [StartSelector.Choice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
+    ) {
+        let plan = request.plan
+        plan.ticket = item.ticket
+        busy.updateValue(plan, forKey: item.ticket)
+        if state != request.sending.born { plan.name.sending(born: state)?.noteSentToOthers() }
+        for choice in group {
+            if choice.purpose == .first {
+                records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
+            }
+            let attempt = StartPlan.Attempt(
+                request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
+                state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
+                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.place))
+            plan.attempts.updateValue(attempt, forKey: choice.key)
+            request.window.take()
+        }
+        if !item.offer.counts { request.sending.noteSentToOthers() }
+        if item.offer.counts {
+            request.sending.addDestinations(group.count)
+            request.sending.enterLanes(group.count)
+        }
+        context.outbox.counters.offered += UInt64(group.count)
+        context.outbox.counters.startsSent += UInt64(group.count)
+        guard !isOnChannel else { return }
+        context.outbox.counters.startsByType.sent(
+            group.count, app: plan.ledger.app, request.options.attributesType, now: now)
+    }
+
+    // MARK: Reports
+
+    /// Applies a lane's report. Returns its request; nil if the report is about no start that is in flight.
+    func settle(_ report: LaneReport) -> StartRequest? {
+        guard let plan = busy[report.ticket] else { return nil }
+        let key = StartPlan.Token(report.destination)
+        guard report.isFinal else { return plan.attempts[key]?.request }
+        guard
+            let attempt = plan.attempts.removeValue(forKey: key, if: { $0.offer == report.offer.number })
+        else { return nil }
+        if plan.attempts.isEmpty {
+            busy.removeValue(forKey: report.ticket)
+            plan.attempts = LargeMap()
+        }
+        if attempt.renewsToken, report.outcome == .accepted { registry.noteUse(of: report.destination) }
+        var report = report
+        if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
+        attempt.request.window.giveBack(after: now.bootMilliseconds - attempt.offeredAt)
+        if report.offer.counts { tally(report, attempt) }
+        guard plan.isCurrent else { return attempt.request }
+        if plan.ledger.hasCards { recordCard(report, attempt) }
+        if attempt.purpose == .first { record(report, attempt) } else { recordRepeat(report, attempt) }
+        return attempt.request
+    }
+
+    private func tally(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let sending = attempt.request.sending
+        sending.leaveLane()
+        if !report.isGivenBack {
+            sending.count(report.outcome)
+        } else if attempt.isObsolete {
+            sending.countRemoved()
+        } else if let closure = attempt.request.closure {
+            sending.count(closure == .expired ? .expired : .superseded)
+        } else {
+            sending.removeDestination()
+        }
+        guard case .failed(let status, let reason) = report.outcome, sending.tally.failed == 1 else { return }
+        context.outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
+    }
+
+    private func record(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let (request, plan) = (attempt.request, attempt.request.plan)
+        let former = plan.ledger.status(at: attempt.place)
+        var status = former
+        var needsFallback = false
+        switch report.outcome {
+        case .accepted:
+            status.marks.insert(.accepted)
+            status.state = status.marks.contains(.onChannel) ? .channel : .pending
+        case .unknown, .deferred:
+            (status.state, needsFallback) = (.unknown, context.mutant == .fallbackAfterLostAnswer)
+        case .failed(_, let reason), .gone(_, let reason, _):
+            (status.state, status.reason, needsFallback) = (.refused, reason, !attempt.isObsolete)
+        case .environmentUnavailable:
+            (status.state, status.reason) = (.refused, TokenFault.environmentUnavailable.name)
+            needsFallback = !attempt.isObsolete
+        case .expired, .superseded, .stale, .overloaded:
+            if context.mutant == .startNotPutBack, report.outcome == .superseded { return }
+            status.marks.subtract([.sent, .onChannel])
+            (status.state, status.reason) = takeBack(attempt, report)
+        }
+        if status.marks.contains(.onChannel), !status.state.hasFailed, let current = plan.name.current,
+            current.born != attempt.state, current.isReleased
+        {
+            plan.hasMissedBroadcast = true
+        }
+        // The app may have reported a token or a dismissal before APNs responded.
+        if former.state != .sending { (status.state, status.reason, needsFallback) = (former.state, "", false) }
+        records.set(status, at: attempt.place, in: plan)
+        if status.state == .wanted { records.flushSoon() }
+        overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
+        if needsFallback, report.offer.counts { fallbacks.add(attempt.place, of: request) }
+    }
+
+    private func recordCard(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let plan: StartPlan = attempt.request.plan
+        guard let sent = plan.ledger.card(at: attempt.place) else { return }
+        var card: Card? = sent
+        if report.isGivenBack {
+            card = attempt.formerCard
+            if card?.isRenewing == true { card?.confirm(sent.confirmed) }
+        } else if report.outcome == .accepted {
+            card?.expiresAt = max(sent.expiresAt, now.wallMilliseconds)
+            if sent.isOnChannel, sent.isRenewing { card?.confirm(sent.generation) }
+        }
+        if card != sent { records.setCard(card, at: attempt.place, in: plan) }
+    }
+
+    /// A renewal or restart that fails leaves the record's state alone, and has no fallback.
+    private func recordRepeat(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
+        let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
+        guard !report.isGivenBack else {
+            limits.uncount(plan.ledger.device(at: place), for: request)
+            records.flushSoon()
+            return records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
+        }
+        let isOnChannel: Bool = plan.ledger.card(at: place)?.isOnChannel == true
+        if isOnChannel, let current = plan.name.current, current.born != attempt.state, current.isReleased {
+            plan.hasMissedBroadcast = true
+        }
+        var status = plan.ledger.status(at: place)
+        guard report.outcome == .accepted, status.state.mayHaveCard, status.state != .joined else { return }
+        status.state = isOnChannel ? .channel : .pending
+        status.marks = status.marks.subtracting(.onChannel).union(isOnChannel ? [.accepted, .onChannel] : .accepted)
+        records.set(status, at: place, in: plan)
+        overdue.watch(place, in: plan, attributesType: request.options.attributesType)
+    }
+
+    /// Handles a start that has certainly not arrived.
+    private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> (StartState, reason: String) {
+        let request = attempt.request
+        let device = request.plan.ledger.device(at: attempt.place)
+        limits.uncount(device, for: request)
+        if attempt.isObsolete || !device.isNamed { return (.refused, "unregistered") }
+        guard report.outcome != .expired, request.closure == nil else {
+            return (.refused, request.closure == .superseded ? "ended" : "expired")
+        }
+        if report.offer.counts { request.walk.retry(device) } else { request.walk.addLatecomer(device) }
+        return (.wanted, "")
+    }
+
+    // MARK: Recalls
+
+    /// Recalls the starts for a token, of all activities unless `plan` is given. Returns their requests.
+    @discardableResult func recall(from token: Destination, in plan: StartPlan? = nil) -> [StartRequest] {
+        let key = StartPlan.Token(token)
+        return (plan.map { [$0] } ?? busy.all.map(\.value)).compactMap { plan in
+            guard let attempt = plan.attempts[key] else { return nil }
+            plan.attempts.change(key) { $0.isObsolete = true }
+            context.buffer.afterWrites(
+                plan.name.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
+            return attempt.request
+        }
+    }
+
+    /// The lanes hear of it at once, and again after the writes that its offers may still wait for.
+    func recall(_ plan: StartPlan) {
+        guard !plan.attempts.isEmpty else { return }
+        let item = PushItem(recalling: plan.ticket, upTo: plan.name.offerCount)
+        let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key.destination))
+        if context.buffer.heldCount(of: plan.name.shard) > 0 { context.buffer.afterWrites(plan.name.shard, recall) }
+        context.outbox.emit(recall)
+    }
+
+    func recall(in shard: UInt16) {
+        for (_, plan) in busy.all where plan.name.shard == shard { recall(plan) }
+    }
+
+    /// Forgets the attempts of a name whose offers are withdrawn from the lanes.
+    func abandon(_ name: Name) {
+        guard isSending else { return }
+        for ticket in name.tickets.all { busy.removeValue(forKey: ticket)?.attempts = LargeMap() }
+    }
+}

@@ -1,0 +1,28 @@
+import Devices
+
+/// Limits how many starts of one request are in flight. They are stored as `sending` first, so a crash turns exactly
+/// these into `unknown`. The window grows while APNs and the budget keep up, to 1.9% of a large audience.
+struct StartWindow {
+    private static let sizeMin: Int = 16
+    private static let chunkMax: Int = 1_024
+    /// A response that is this much slower than the fastest has queued in the lanes, in milliseconds.
+    private static let queuedMilliseconds: Int64 = 500
+
+    private var size: Int = DeviceTable.devicesPerUserMax
+    private var sizeMax: Int = 2_048
+    private var used: Int = 0
+    private var fastest: Int64 = 2_000
+
+    /// How many starts may be sent now. It is 0 until there is room for a chunk that is worth a write.
+    var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
+
+    mutating func fit(audience count: Int) { sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) }
+
+    mutating func take() { used += 1 }
+
+    mutating func giveBack(after milliseconds: Int64) {
+        used -= 1
+        fastest = min(fastest, milliseconds)
+        size = max(Self.sizeMin, min(sizeMax, size + (milliseconds - fastest < Self.queuedMilliseconds ? 1 : -1)))
+    }
+}

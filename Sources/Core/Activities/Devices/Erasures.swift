@@ -1,0 +1,32 @@
+import ActivityTypes
+import Primitives
+import Wire
+
+/// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID.
+package struct Erasures {
+    private var times: SignOuts = SignOuts()
+    /// Grows whenever an erasure is added, loaded or expired.
+    package private(set) var revision: Int = 0
+
+    package var count: Int { times.all.count }
+
+    static func pseudonym(of user: [UInt8], app: UInt16, seed: (UInt64, UInt64)) -> DeviceName {
+        var hash: UInt64 = SipHash.hash(user[...], seed: seed)
+        return DeviceName(app: app, user: Coder.encode(capacity: 8) { $0.field(&hash) }, device: [])
+    }
+
+    /// In milliseconds since 1970.
+    func time(of pseudonym: DeviceName) -> Int64? { times.all[pseudonym]?.stopsUpTo }
+
+    mutating func set(_ erasure: SignOut?, of pseudonym: DeviceName) {
+        if times.all[pseudonym] != erasure { revision += 1 }
+        times.set(erasure, of: pseudonym)
+        _ = times.takeNew()
+    }
+
+    mutating func removeAll() { times = SignOuts() }
+
+    mutating func findExpired(after milliseconds: Int64, atMost count: Int, now: Moment) -> [DeviceName] {
+        times.findExpired(after: milliseconds, atMost: count, now: now)
+    }
+}

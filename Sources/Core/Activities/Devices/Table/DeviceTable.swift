@@ -1,0 +1,417 @@
+package import ActivityTypes
+import CoreTypes
+package import Delivery
+import Primitives
+import Rows
+import Wire
+
+/// Devices with their tokens and profiles, found by name, user, token and topic.
+///
+/// The table only indexes rows, whose bytes it shares with the shard's table. A device exists, and keeps its slot, for
+/// as long as it has a row. Rows must be valid.
+package final class DeviceTable {
+    private struct Device {
+        /// The profile's row; empty if there is none.
+        var profile: [UInt8] = []
+        /// The producer that the device counts against while it has no token.
+        var producer: [UInt8] = []
+        var firstToken: Int32 = -1
+        var nextOfUser: Int32 = -1
+        /// Where the topics end in `profile`, so that what follows them is found without reading them.
+        var topicsEnd: Int32 = 0
+        var app: UInt16 = 0
+
+        var isFree: Bool { firstToken < 0 && profile.isEmpty }
+    }
+
+    private struct Token {
+        var row: [UInt8] = []
+        var producer: [UInt8] = []
+        var device: Int32 = -1
+        var next: Int32 = -1
+    }
+
+    /// Most devices of a user and most tokens of a device.
+    package static let devicesPerUserMax: Int = 64
+    package static let tokensPerDeviceMax: Int = 32
+
+    let generation: Int
+    private var entries: Slab<Device> = Slab(blank: Device())
+    private var tokenEntries: Slab<Token> = Slab(blank: Token())
+    private var byName: HashIndex = HashIndex()
+    /// The first device of each named user.
+    private var byUser: HashIndex = HashIndex()
+    private var byToken: HashIndex = HashIndex()
+    private var byApp: [UInt16: SlotSet] = [:]
+    private var topics: TopicIndex = TopicIndex()
+    /// What only this node knows of the few tokens that APNs has refused, by slot.
+    private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
+    private var tokenlessCount: Int = 0
+    /// The hashed names of the devices that have frequent updates off.
+    private var infrequent: LargeMap<Int, Void> = LargeMap()
+    private var changed: [Int] = []
+
+    /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
+    /// over devices charge the growth of this number to their turn; see `Effort`.
+    package var topicsVisited: Int = 0
+    /// Each producer's part of `load`, as far as it was registered on this node.
+    private(set) var holdings: Holdings = Holdings()
+
+    init(generation: Int = 0) { self.generation = generation }
+
+    /// The number of tokens.
+    package var count: Int { byToken.count }
+    /// What counts against the limit: tokens, and devices without any.
+    package var load: Int { count + tokenlessCount }
+    /// All slots of devices are below this.
+    package var slotCount: Int { entries.count }
+
+    // MARK: Tokens
+
+    package func owner(of destination: Destination) -> DeviceName? {
+        slot(of: destination).flatMap { name(at: Int(tokenEntries[$0].device)) }
+    }
+
+    package func token(_ destination: Destination) -> DeviceToken? { slot(of: destination).map { token(at: $0) } }
+
+    func row(of destination: Destination) -> RowContent? {
+        slot(of: destination).map { DeviceTokenRow(tokenEntries[$0].row).content }
+    }
+
+    package func tokens(of name: DeviceName) -> [DeviceToken] { slot(of: name).map(tokens(at:)) ?? [] }
+
+    package func tokens(at device: Int) -> [DeviceToken] { tokenSlots(of: device).map { token(at: $0) } }
+
+    /// The device's push-to-start token for a type, or its ordinary token.
+    package func token(of name: DeviceName, _ kind: Destination.Kind, _ attributesType: [UInt8]) -> DeviceToken? {
+        slot(of: name).flatMap { token(ofDevice: $0, kind, attributesType) }
+    }
+
+    /// The token that a row with this key would replace.
+    func token(named row: RowContent, app: UInt16) -> DeviceToken? {
+        guard let device = slot(of: RegistryKey(row.bytes), app: app) else { return nil }
+        let read = DeviceTokenRow(row.bytes)
+        return token(ofDevice: device, read.kind, Array(read.attributesType))
+    }
+
+    /// The token that starts a type on the device: the type's own, or else the one for all types.
+    package func startToken(of name: DeviceName, for attributesType: [UInt8]) -> DeviceToken? {
+        slot(of: name).flatMap { startToken(ofDevice: $0, attributesType) }
+    }
+
+    /// Adds a row. The table must have neither its key nor its token.
+    func add(token row: RowContent, app: UInt16, producer: [UInt8] = []) {
+        let device = claimSlot(RegistryKey(row.bytes), app: app)
+        let slot = tokenEntries.add(Token(row: row.bytes, producer: holdings.shared(producer), device: Int32(device)))
+        countIfTokenless(device, -1)
+        if let last = tokenSlots(of: device).first(where: { tokenEntries[$0].next < 0 }) {
+            tokenEntries[last].next = Int32(slot)
+        } else {
+            entries[device].firstToken = Int32(slot)
+        }
+        let token = DeviceTokenRow(row.bytes).token(app: app, type: [])
+        byToken.insert(hash: Self.hash(token.destination), position: slot)
+        holdings.add(producer)
+        if token.destination.kind == .startToken, token.fault == nil { noteChange(of: device) }
+    }
+
+    /// Returns the token's row.
+    @discardableResult func remove(_ destination: Destination) -> RowContent? {
+        guard let slot = slot(of: destination) else { return nil }
+        let (entry, device) = (tokenEntries[slot], Int(tokenEntries[slot].device))
+        let isLastRow = entries[device].profile.isEmpty && entries[device].firstToken == slot && entry.next < 0
+        if isLastRow {
+            release(device)
+        } else if let previous = tokenSlots(of: device).first(where: { tokenEntries[$0].next == slot }) {
+            tokenEntries[previous].next = entry.next
+        } else {
+            entries[device].firstToken = entry.next
+            countIfTokenless(device, 1)
+        }
+        byToken.remove(hash: Self.hash(destination), position: slot)
+        notes.removeValue(forKey: slot)
+        holdings.remove(entry.producer)
+        tokenEntries.remove(slot)
+        return DeviceTokenRow(entry.row).content
+    }
+
+    /// Changes a token's time, fault, refusal or dispute. `row` is its new row, if the caller has that already.
+    func change(_ destination: Destination, row: RowContent? = nil, _ body: (inout DeviceToken) -> Void) {
+        guard let slot = slot(of: destination) else { return }
+        let old = token(at: slot)
+        if let row { tokenEntries[slot].row = row.bytes }
+        let stored = row == nil ? old : token(at: slot)
+        var new = stored
+        body(&new)
+        if new.fault != stored.fault || new.registeredAtMilliseconds != stored.registeredAtMilliseconds {
+            tokenEntries[slot].row = DeviceTokenRow(tokenEntries[slot].row).bytes(withStateOf: new)
+        }
+        if new.refusal == nil, !new.isDisputed {
+            notes.removeValue(forKey: slot)
+        } else {
+            notes.updateValue((new.refusal, new.isDisputed), forKey: slot)
+        }
+        guard destination.kind == .startToken, old.fault != nil, new.fault == nil else { return }
+        noteChange(of: Int(tokenEntries[slot].device))
+    }
+
+    private func slot(of destination: Destination) -> Int? {
+        byToken.position(hash: Self.hash(destination)) {
+            DeviceTokenRow(tokenEntries[$0].row).destination(app: app(ofToken: $0)) == destination
+        }
+    }
+
+    private func app(ofToken slot: Int) -> UInt16 { entries[Int(tokenEntries[slot].device)].app }
+
+    private func token(at slot: Int, type: [UInt8]? = nil) -> DeviceToken {
+        var token = DeviceTokenRow(tokenEntries[slot].row).token(app: app(ofToken: slot), type: type)
+        if let note = notes[slot] { (token.refusal, token.isDisputed) = note }
+        return token
+    }
+
+    private func token(ofDevice device: Int, _ kind: Destination.Kind, _ type: [UInt8]) -> DeviceToken? {
+        for slot in tokenSlots(of: device) {
+            let row = DeviceTokenRow(tokenEntries[slot].row)
+            if row.kind == kind, row.attributesType == type[...] { return token(at: slot, type: type) }
+        }
+        return nil
+    }
+
+    private func startToken(ofDevice device: Int, _ type: [UInt8]) -> DeviceToken? {
+        token(ofDevice: device, .startToken, type) ?? token(ofDevice: device, .startToken, DeviceToken.anyType)
+    }
+
+    private func tokenSlots(of device: Int) -> Chain {
+        Chain(table: self, isOfTokens: true, slot: Int(entries[device].firstToken))
+    }
+
+    // MARK: Profiles and topics
+
+    package func profile(of name: DeviceName) -> DeviceProfile? { slot(of: name).flatMap(profile(at:)) }
+
+    package func profile(at device: Int) -> DeviceProfile? {
+        let bytes = entries[device].profile
+        guard !bytes.isEmpty else { return nil }
+        let keyCount = RegistryKey(bytes).device.upperBound
+        let profile: DeviceProfile? = DeviceProfile.decode(
+            RowContent(kind: StoredKind.deviceProfile.rawValue, bytes: bytes, keyCount: keyCount))
+        topicsVisited += profile?.topics.count ?? 0
+        return profile
+    }
+
+    /// The profile with an empty list of topics, in a time that does not depend on their number.
+    package func profileWithoutTopics(of name: DeviceName) -> DeviceProfile? {
+        slot(of: name).flatMap(profileWithoutTopics)
+    }
+
+    func profileWithoutTopics(at device: Int) -> DeviceProfile? {
+        let entry: Device = entries[device]
+        guard !entry.profile.isEmpty else { return nil }
+        return DeviceProfile.decode(withoutTopics: entry.profile, topicsEnd: Int(entry.topicsEnd))
+    }
+
+    package func hasProfile(_ name: DeviceName) -> Bool { slot(of: name).map { !entries[$0].profile.isEmpty } ?? false }
+
+    package func topicCount(of name: DeviceName) -> Int {
+        guard let device = slot(of: name), !entries[device].profile.isEmpty else { return 0 }
+        return DeviceProfile.topicField(inRow: entries[device].profile).count
+    }
+
+    package func follows(_ name: DeviceName, anyOf wanted: some Sequence<[UInt8]>) -> Bool {
+        guard let device = slot(of: name) else { return false }
+        return wanted.contains { topic in
+            topicsVisited += 1
+            return topics.slots(of: topic, app: name.app).contains(device)
+        }
+    }
+
+    /// Nil if the device is unknown.
+    package func candidate(_ name: DeviceName, attributesType: [UInt8]) -> StartCandidate? {
+        guard let device = slot(of: name) else { return nil }
+        let (row, end) = (entries[device].profile, Int(entries[device].topicsEnd))
+        var candidate = row.isEmpty ? StartCandidate() : DeviceProfile.candidate(inRow: row, topicsEnd: end)
+        candidate.token = startToken(ofDevice: device, attributesType)
+        return candidate
+    }
+
+    /// Applies a profile's row, which decodes to `new`, or its tombstone.
+    func put(profile row: RowContent, _ new: DeviceProfile, app: UInt16, producer: [UInt8] = []) {
+        let key = RegistryKey(row.bytes)
+        guard let device = row.hasValue ? claimSlot(key, app: app) : slot(of: key, app: app) else { return }
+        let old = profile(at: device) ?? DeviceProfile()
+        if topics.move(device, app: app, from: old.topics, to: new.topics) || new.mayNeedStart(since: old) {
+            noteChange(of: device)
+        }
+        countIfTokenless(device, -1)
+        noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
+        guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
+        if entries[device].profile.isEmpty { entries[device].producer = holdings.shared(producer) }
+        entries[device].profile = row.hasValue ? row.bytes : []
+        if row.hasValue {
+            let start: Int = DeviceProfile.topicField(inRow: row.bytes).start
+            entries[device].topicsEnd = Int32(new.topics.reduce(start) { $0 + 1 + $1.count })
+            topicsVisited += new.topics.count
+        }
+        countIfTokenless(device, 1)
+    }
+
+    package var hasInfrequentDevices: Bool { !infrequent.isEmpty }
+
+    /// Whether the device has frequent updates off.
+    package func isInfrequent(_ parts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>), app: UInt16) -> Bool {
+        infrequent.contains(Self.wideHash(app, parts.user, parts.device))
+    }
+
+    private func noteFrequency(isOff: Bool, _ key: RegistryKey, app: UInt16) {
+        guard isOff || hasInfrequentDevices else { return }
+        let hash: Int = Self.wideHash(app, key.bytes[key.user], key.bytes[key.device])
+        if isOff { infrequent.updateValue((), forKey: hash) } else { infrequent.removeValue(forKey: hash) }
+    }
+
+    /// The slots of a topic's devices, or with nil of all devices of the app.
+    package func slots(following topic: [UInt8]?, app: UInt16) -> SlotSet {
+        topic.map { topics.slots(of: $0, app: app) } ?? byApp[app] ?? SlotSet()
+    }
+
+    /// The next devices of a topic. A device that follows it throughout the walk is never missed.
+    package func devices(following topic: [UInt8], app: UInt16, cursor: inout TopicCursor, atMost: Int) -> [DeviceName]
+    {
+        guard !cursor.isFinished else { return [] }
+        let first = cursor.generation == generation ? cursor.nextSlot : 0
+        let (found, next) = topics.slots(of: topic, app: app).page(from: first, atMost: atMost)
+        cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, generation: generation)
+        return found.compactMap(name(at:))
+    }
+
+    /// The slots of the devices that have got a usable start token or a topic since the last call.
+    func takeChanged() -> [Int] {
+        defer { changed = [] }
+        return changed
+    }
+
+    private func noteChange(of device: Int) { if changed.last != device { changed.append(device) } }
+
+    private func countIfTokenless(_ device: Int, _ change: Int) {
+        guard entries[device].firstToken < 0, !entries[device].profile.isEmpty else { return }
+        tokenlessCount += change
+        holdings.add(entries[device].producer, change)
+    }
+
+    // MARK: Devices
+
+    /// Nil if the slot is free.
+    package func name(at device: Int) -> DeviceName? {
+        entries[device].isFree ? nil : key(at: device).name(app: entries[device].app)
+    }
+
+    package func slot(of name: DeviceName) -> Int? { slot(name.app, name.user[...], name.device[...]) }
+
+    /// None for an empty user.
+    package func slots(ofUser user: [UInt8], app: UInt16) -> [Int] { Array(userSlots(from: firstSlot(app, user[...]))) }
+
+    /// The named device, or all devices of the user if `pattern` names none.
+    package func devices(matching pattern: DeviceName) -> [DeviceName] {
+        guard !pattern.isNamed else { return [pattern] }
+        return slots(ofUser: pattern.user, app: pattern.app).compactMap(name(at:)).sorted {
+            $0.device.lexicographicallyPrecedes($1.device)
+        }
+    }
+
+    /// Up to `count` devices, in no order.
+    package func someDevices(_ count: Int) -> [DeviceName] {
+        var found: [Int] = []
+        for app in byApp.keys.sorted() {
+            found += slots(following: nil, app: app).page(from: 0, atMost: count - found.count).slots
+        }
+        return found.compactMap(name(at:))
+    }
+
+    /// Frees a part of a table that is out of use. Returns whether anything is left.
+    func dismantle(_ count: Int) -> Bool {
+        entries.truncate(by: count)
+        tokenEntries.truncate(by: count)
+        topics.shrink(by: count)
+        return entries.count + tokenEntries.count > 0 || !topics.isEmpty
+    }
+
+    private func key(at device: Int) -> RegistryKey {
+        let profile = entries[device].profile
+        return RegistryKey(profile.isEmpty ? tokenEntries[Int(entries[device].firstToken)].row : profile)
+    }
+
+    private func slot(of key: RegistryKey, app: UInt16) -> Int? {
+        slot(app, key.bytes[key.user], key.bytes[key.device])
+    }
+
+    private func slot(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int? {
+        byName.position(hash: Self.hash(app, user, device)) { slot in
+            let key = key(at: slot)
+            return entries[slot].app == app && key.bytes[key.user] == user && key.bytes[key.device] == device
+        }
+    }
+
+    private func firstSlot(_ app: UInt16, _ user: ArraySlice<UInt8>) -> Int? {
+        byUser.position(hash: Self.hash(app, user)) { slot in
+            let key = key(at: slot)
+            return entries[slot].app == app && key.bytes[key.user] == user
+        }
+    }
+
+    private func userSlots(from first: Int?) -> Chain { Chain(table: self, isOfTokens: false, slot: first ?? -1) }
+
+    /// Finds or adds a device. The caller must give a new one a row before the next lookup.
+    private func claimSlot(_ key: RegistryKey, app: UInt16) -> Int {
+        if let known = slot(of: key, app: app) { return known }
+        let (user, device) = (key.bytes[key.user], entries.add(Device(app: app)))
+        byName.insert(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
+        byApp[app, default: SlotSet()].insert(device)
+        if let first = firstSlot(app, user) {
+            entries[device].nextOfUser = entries[first].nextOfUser
+            entries[first].nextOfUser = Int32(device)
+        } else if !user.isEmpty {
+            byUser.insert(hash: Self.hash(app, user), position: device)
+        }
+        return device
+    }
+
+    /// Removes a device while it still has its last row.
+    private func release(_ device: Int) {
+        let (key, app, next) = (key(at: device), entries[device].app, entries[device].nextOfUser)
+        let user = key.bytes[key.user]
+        if let previous = userSlots(from: firstSlot(app, user)).first(where: { entries[$0].nextOfUser == device }) {
+            entries[previous].nextOfUser = next
+        } else if next >= 0 {
+            byUser.move(hash: Self.hash(app, user), from: device, to: Int(next))
+        } else {
+            byUser.remove(hash: Self.hash(app, user), position: device)
+        }
+        byName.remove(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
+        byApp[app]?.remove(device)
+        entries.remove(device)
+    }
+
+    private static func hash(_ destination: Destination) -> UInt32 { UInt32(truncatingIfNeeded: destination.hashValue) }
+
+    private static func hash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8> = []) -> UInt32 {
+        UInt32(truncatingIfNeeded: wideHash(app, user, device))
+    }
+
+    private static func wideHash(_ app: UInt16, _ user: ArraySlice<UInt8>, _ device: ArraySlice<UInt8>) -> Int {
+        var hasher = Hasher()
+        DeviceName.hash(app, user, device, into: &hasher)
+        return hasher.finalize()
+    }
+
+    /// The slots of a device's tokens or of a user's devices.
+    private struct Chain: Sequence, IteratorProtocol {
+        let table: DeviceTable
+        let isOfTokens: Bool
+        var slot: Int
+
+        mutating func next() -> Int? {
+            guard slot >= 0 else { return nil }
+            defer { slot = Int(isOfTokens ? table.tokenEntries[slot].next : table.entries[slot].nextOfUser) }
+            return slot
+        }
+    }
+}

@@ -1,0 +1,14 @@
+/// Measures the work that has gone into the topics of devices, so that a turn's share of devices takes about the same
+/// time whether they follow three topics or a thousand.
+package struct Effort {
+    /// So many topics cost about as much as one ordinary device.
+    package static let topicsPerDevice: Int = 8
+
+    private let table: DeviceTable
+    private let before: Int
+
+    package init(in table: DeviceTable) { (self.table, before) = (table, table.topicsVisited) }
+
+    /// The work since this value was created, counted in ordinary devices.
+    package var spent: Int { (table.topicsVisited - before) / Self.topicsPerDevice }
+}

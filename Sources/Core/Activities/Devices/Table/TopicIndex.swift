@@ -1,0 +1,124 @@
+import Primitives
+
+/// A position in a walk over a topic's devices. The walk begins again if the table is replaced.
+package struct TopicCursor: Hashable, Sendable {
+    package var isFinished: Bool = false
+    package var nextSlot: Int = 0
+    var generation: Int = 0
+
+    package init() {}
+
+    init(isFinished: Bool, nextSlot: Int, generation: Int) {
+        (self.isFinished, self.nextSlot, self.generation) = (isFinished, nextSlot, generation)
+    }
+}
+
+/// The devices of each topic, as their slots in `DeviceTable`. A device keeps its slot, so a walk in the order of slots
+/// neither misses nor repeats it while others come and go.
+struct TopicIndex {
+    private struct Topic: Hashable {
+        let app: UInt16
+        let name: [UInt8]
+
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(app)
+            name.withUnsafeBytes { hasher.combine(bytes: $0) }
+        }
+    }
+
+    private var members: LargeMap<Topic, SlotSet> = LargeMap()
+
+    var isEmpty: Bool { members.isEmpty }
+
+    func slots(of topic: [UInt8], app: UInt16) -> SlotSet { members[Topic(app: app, name: topic)] ?? SlotSet() }
+
+    /// Returns whether the device has gained a topic.
+    mutating func move(_ slot: Int, app: UInt16, from old: [[UInt8]], to new: [[UInt8]]) -> Bool {
+        let kept: Set<[UInt8]> = old.isEmpty ? [] : Set(old).intersection(new)
+        for name in old where !kept.contains(name) {
+            let topic = Topic(app: app, name: name)
+            members.change(topic) { $0.remove(slot) }
+            members.removeValue(forKey: topic) { $0.count == 0 }
+        }
+        for name in new where !kept.contains(name) {
+            members.change(Topic(app: app, name: name), from: SlotSet()) { $0.insert(slot) }
+        }
+        return new.count > kept.count
+    }
+
+    mutating func shrink(by count: Int) {
+        for _ in 0..<min(count, members.count) { members.removeValue(forKey: members.entry(at: members.count - 1).key) }
+    }
+}
+
+/// An ordered set of slots in short sorted runs, so that a change moves at most one run.
+package struct SlotSet {
+    private static let runMax: Int = 512
+
+    /// None is empty.
+    private var runs: [[Int32]] = []
+    package private(set) var count: Int = 0
+
+    mutating func insert(_ slot: Int) {
+        if runs.isEmpty { runs = [[]] }
+        let (run, place) = position(of: slot)
+        guard place == runs[run].count || runs[run][place] != slot else { return }
+        runs[run].insert(Int32(slot), at: place)
+        count += 1
+        guard runs[run].count == Self.runMax else { return }
+        let (full, half) = (runs[run], Self.runMax / 2)
+        runs.replaceSubrange(run...run, with: [Array(full[..<half]), Array(full[half...])])
+    }
+
+    mutating func remove(_ slot: Int) {
+        guard count > 0 else { return }
+        let (run, place) = position(of: slot)
+        guard place < runs[run].count, runs[run][place] == slot else { return }
+        runs[run].remove(at: place)
+        count -= 1
+        if runs[run].isEmpty { runs.remove(at: run) }
+    }
+
+    func contains(_ slot: Int) -> Bool {
+        guard count > 0 else { return false }
+        let (run, place) = position(of: slot)
+        return place < runs[run].count && runs[run][place] == slot
+    }
+
+    /// The number of slots from `first` on.
+    package func count(from first: Int) -> Int {
+        guard count > 0, first > 0 else { return count }
+        let (run, place) = position(of: first)
+        return runs[run...].reduce(-place) { $0 + $1.count }
+    }
+
+    /// The lowest slots from `first` on, and the one that follows them.
+    func page(from first: Int, atMost most: Int) -> (slots: [Int], next: Int?) {
+        guard count > 0 else { return ([], nil) }
+        let (run, place) = position(of: first)
+        var found: [Int] = []
+        for index in run..<runs.count {
+            for slot in runs[index].dropFirst(index == run ? place : 0) {
+                guard found.count < most else { return (found, Int(slot)) }
+                found.append(Int(slot))
+            }
+        }
+        return (found, nil)
+    }
+
+    private func position(of slot: Int) -> (run: Int, place: Int) {
+        let run = bisect(runs.count - 1) { Int(runs[$0 + 1][0]) > slot }
+        let slots = runs[run]
+        return (run, bisect(slots.count) { Int(slots[$0]) >= slot })
+    }
+}
+
+/// The first number below `end` from which on `holds` is true, or else `end`.
+func bisect(_ end: Int, _ holds: (Int) -> Bool) -> Int {
+    var (low, high) = (0, end)
+    while low < high {
+        let middle = (low + high) / 2
+        if holds(middle) { high = middle } else { low = middle + 1 }
+    }
+    return low
+}

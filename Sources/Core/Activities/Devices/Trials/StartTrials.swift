@@ -1,0 +1,72 @@
+import Delivery
+
+/// Limits the starts that go to device tokens that APNs has refused, for one app on this node. Times are in
+/// milliseconds since boot.
+///
+/// Such a token can be tested only with a real start, which cannot be put off. So the first few starts go as *scouts*,
+/// and each one that APNs accepts allows two more. If APNs refuses them, trials nearly stop until it accepts some push
+/// again, because it penalizes senders of many bad tokens.
+package struct StartTrials: Sendable {
+    /// The pause before the next scouts, when the ones before were refused.
+    private static let pauses: ClosedRange<Int64> = 10_000...60_000
+    /// Unused places expire after this time, because old successes say nothing about APNs now.
+    private static let idleMilliseconds: Int64 = 60_000
+    /// How long an answer to a trial is expected.
+    private static let answerMilliseconds: Int64 = 2_000
+    /// How long a start waits for scouts at most.
+    package static let waitMilliseconds: Int64 = 10_000
+
+    /// How many more trials are allowed. It can be negative, because a start goes to all of its devices or to none.
+    private var window = ProbeWindow(pauses: pauses)
+    private var leftAt: Int64 = 0
+    private var openAt = Int64.min
+    /// How many trials are unanswered.
+    private var awaited = 0
+    /// Tokens that were part of a mass refusal and have not been accepted since.
+    private(set) var doubted: Set<Destination> = []
+
+    private func hasPlaces(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
+
+    /// Whether answers are still expected. After `answerMilliseconds` they count as lost.
+    private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.answerMilliseconds }
+
+    /// Whether the refused tokens of one more start may be tried.
+    func isOpen(now: Int64) -> Bool { hasPlaces(now) || !hasAwaited(now) && now >= openAt }
+
+    /// Whether the next start for refused tokens should wait for the scouts' answers.
+    func isUndecided(now: Int64) -> Bool { !hasPlaces(now) && hasAwaited(now) }
+
+    /// Records that a trial is sent.
+    mutating func leave(now: Int64) {
+        if !hasPlaces(now), !hasAwaited(now) {
+            window.resetSize()
+            awaited = 0
+        }
+        window.spend(1)
+        awaited += 1
+        leftAt = now
+    }
+
+    /// Records APNs' answer to a trial.
+    mutating func answered(isTaken: Bool, now: Int64) {
+        awaited = max(0, awaited - 1)
+        if isTaken {
+            window.grow(successes: 1)
+            window.resetBackoff()
+        } else if window.size <= 0, awaited == 0 {
+            openAt = now + window.backOff()
+        }
+    }
+
+    /// APNs has served another token of the app: the next scouts need not wait.
+    mutating func noteServed(now: Int64) { openAt = min(openAt, now) }
+
+    // MARK: Status
+
+    mutating func doubt(_ destination: Destination) { doubted.insert(destination) }
+
+    /// The token was accepted, or is gone.
+    mutating func trust(_ destination: Destination) { doubted.remove(destination) }
+
+    mutating func forgetDoubts() { doubted = [] }
+}

@@ -1,0 +1,114 @@
+import ActivityTypes
+import CoreTypes
+import Delivery
+import Devices
+import Keys
+import Primitives
+import Rows
+
+/// Turns an event and the subscribers that lack it into items for the lanes.
+final class OfferBuilder {
+    /// What followers must have in common to share an item.
+    private struct Treatment: Hashable {
+        var isQuiet: Bool
+        var counts: Bool
+        /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
+        var registrant: UInt32
+        var isChannel: Bool
+        /// Whether the device has used its reduced allowance of priority 10.
+        var isDemoted: Bool
+    }
+
+    /// An offer to more followers is bulk. The lanes get offers in pieces, so only the core can count them.
+    static let smallAudienceMax = 100
+    private static let hugeAudienceMin: Int = 500_000
+
+    private let context: OwnerContext
+    private let writer: KeyWriter
+    private let registry: DeviceRegistry
+    private let monitor: DeliveryMonitor
+    private let scheduler: SendScheduler
+
+    init(
+        context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
+        scheduler: SendScheduler
+    ) {
+        self.context = context
+        self.writer = writer
+        self.registry = registry
+        self.monitor = monitor
+        self.scheduler = scheduler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
+    /// intent even without an alert, so that a restart knows which of them may have left.
+    func offer(_ sending: Sending, of name: Name, to followers: [Follower]) {
+        guard !followers.isEmpty else { return }
+        // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
+        if !sending.isSettled { monitor.unmarkTokenless(name) }
+        context.outbox.counters.offered += UInt64(followers.count)
+        name.numberOffer()
+        var groups: [(treatment: Treatment, destinations: [Destination])] = []
+        var flight: Follower.Flight?
+        let demotes: Bool =
+            registry.table.hasInfrequentDevices
+            && scheduler.priorities.exceedsReduced(sending, of: name, now: now.bootMilliseconds)
+        for follower in followers {
+            let treatment = Treatment(
+                isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
+                registrant: follower.registrant, isChannel: follower.destination.kind == .channel,
+                isDemoted: demotes && isInfrequent(follower))
+            if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
+                groups[known].destinations.append(follower.destination)
+            } else {
+                groups.insert((treatment, [follower.destination]), at: treatment.isChannel ? 0 : groups.count)
+            }
+            if treatment.counts { sending.enterLanes(1) } else { sending.noteSentToOthers() }
+            follower.noteOffer(of: sending, number: name.offerCount, sharing: &flight)
+            if context.mutant == .importantNotHeld { follower.giveWay() }
+        }
+        let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
+        var batch = sending.batch
+        if sending.needsIntent && isOpen || name.beside != nil, !name.hasIntent(for: sending) {
+            writer.writeIntent(for: sending, of: name)
+            batch = context.buffer.batchNumber
+        }
+        batch = name.queueOffer(after: batch)
+        var item = PushItem(
+            sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout,
+            stamp: sending.record.stampSeconds,
+            storedSeconds: context.settings.storedSeconds)
+        let expiration = item.expirationSeconds
+        item.isHuge = followers.count >= Self.hugeAudienceMin
+        if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
+        if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
+        for (treatment, destinations) in groups {
+            (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
+            if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
+            item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
+            let own = treatment.isChannel && !name.isChannel ? name.followers.channel(destinations[0]) : nil
+            item.expirationSeconds =
+                own.flatMap { $0 as? ChannelFollower }?.account.scope == .channelUnstored ? 0 : expiration
+            item.offer = Offer(event: sending.born, number: name.offerCount, counts: treatment.counts)
+            context.buffer.after(name.shard, batch, .offer(item, destinations))
+            item.traceMark = 0
+        }
+    }
+
+    private func isInfrequent(_ follower: Follower) -> Bool {
+        guard let token = follower as? TokenEntry else { return false }
+        return registry.table.isInfrequent(token.deviceParts, app: token.destination.app)
+    }
+
+    /// Returns the mark by which the item traces its arrival at the lanes. An effect of its own would take a place in
+    /// the gate.
+    private func traceRelease(_ sending: Sending, of name: Name) -> UInt64 {
+        let cause = scheduler.admission.lastDeferral(of: name.tickets.first)
+        let id = TraceID(sending, of: name)
+        context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
+        if sending.sequence != sending.born { context.outbox.emit(.stage(id, .restamped)) }
+        return id.event
+    }
+}

@@ -1,0 +1,70 @@
+package import ActivityTypes
+import Delivery
+import Keys
+import LiveActivity
+import Wire
+
+/// Counts each key's events of priority 10 per hour, and demotes plain updates beyond the allowance.
+///
+/// An event counts once when it is released, because each phone gets it once. A key's hour begins with its first such
+/// event. Only keys that use priority 10 have an entry.
+package struct PriorityAllowance {
+    private struct Hour {
+        var end: Int64 = .min
+        var instance: UInt32 = 0
+        var count: Int32 = 0
+    }
+
+    private struct App {
+        var use: PriorityUse = PriorityUse()
+        var busiest: Hour = Hour()
+    }
+
+    private static let hourMilliseconds: Int64 = 3_600_000
+
+    /// Nil if events are only counted.
+    private let perHour: Int?
+    /// By the key's first ticket.
+    private var hours: NumberMap<Hour> = NumberMap()
+    private var apps: [App] = []
+
+    init(perHour: Int?) { self.perHour = perHour }
+
+    /// Counts or demotes an event that is being released. `now` is in milliseconds since boot.
+    mutating func charge(_ sending: Sending, of name: Name, now: Int64) {
+        guard sending.record.priority == 10 else { return }
+        let (app, instance) = (Int(name.account.app), sending.record.instance)
+        while apps.count <= app { apps.append(App()) }
+        var hour = hours[name.tickets.first] ?? Hour()
+        if hour.end <= now || hour.instance < instance {
+            hour = Hour(end: now + Self.hourMilliseconds, instance: instance)
+        }
+        if let perHour, hour.count >= perHour, !sending.isImportant, !sending.record.layout.hasAlert {
+            apps[app].use.demoted += 1
+            return sending.demote()
+        }
+        hour.count += 1
+        hours.set(hour, for: name.tickets.first)
+        apps[app].use.sent += 1
+        guard hour.count > apps[app].busiest.count || apps[app].busiest.end <= now else { return }
+        (apps[app].busiest, apps[app].use.busiestName) = (hour, name.key.name)
+    }
+
+    /// Whether a released event goes at priority 5 to devices with frequent updates off, whose allowance is a quarter.
+    func exceedsReduced(_ sending: Sending, of name: Name, now: Int64) -> Bool {
+        guard let perHour, sending.record.priority == 10, !sending.isImportant, !sending.record.layout.hasAlert,
+            let hour = hours[name.tickets.first]
+        else { return false }
+        return hour.end > now && Int(hour.count) > (perHour + 3) / 4
+    }
+
+    mutating func remove(_ name: Name) { hours.remove(name.tickets.first) }
+
+    package func use(of app: UInt16, now: Int64) -> PriorityUse {
+        guard Int(app) < apps.count else { return PriorityUse() }
+        var use = apps[Int(app)].use
+        let busiest = apps[Int(app)].busiest
+        if busiest.end > now { use.busiestCount = Int(busiest.count) } else { use.busiestName = "" }
+        return use
+    }
+}

@@ -1,0 +1,65 @@
+package import Delivery
+package import Devices
+package import Keys
+package import Rows
+
+/// Brings each key's newest state to its subscribers. This type composes the parts, each of which knows only those that
+/// `init` creates before it. None knows of starts.
+package final class EventLayer {
+    package let keys: KeyStore
+    package let writer: KeyWriter
+    package let tokens: UpdateTokens
+    package let idleEnds: IdleEnds = IdleEnds()
+    package let signOutEnds: SignOutEnds
+    package let monitor: DeliveryMonitor
+    package let scheduler: SendScheduler
+    package let settler: Settler
+    package let recorder: EventRecorder
+    package let dispatcher: Dispatcher
+    package let rejections: TokenRejections
+    package let handoff: EventHandoff
+    package let reports: ReportHandler
+    package let tokenLoader: TokenLoader
+    package let recovery: KeyRecovery
+
+    package init(context: OwnerContext, registry: DeviceRegistry, admission: AdmissionSettings) {
+        keys = KeyStore(context: context)
+        writer = keys.writer
+        tokens = UpdateTokens(context: context, registry: registry)
+        signOutEnds = SignOutEnds(context: context)
+        monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
+        scheduler = SendScheduler(context: context, admission: admission)
+        settler = Settler(context: context, writer: writer, tokens: tokens, monitor: monitor, scheduler: scheduler)
+        recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
+        let offers: OfferBuilder = OfferBuilder(
+            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler)
+        dispatcher = Dispatcher(
+            context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler, offers: offers)
+        rejections = TokenRejections(context: context, keys: keys, registry: registry, tokens: tokens, settler: settler)
+        handoff = EventHandoff(context: context, keys: keys, tokens: tokens, settler: settler)
+        reports = ReportHandler(
+            context: context, keys: keys, tokens: tokens, monitor: monitor, settler: settler, rejections: rejections,
+            handoff: handoff)
+        tokenLoader = TokenLoader(
+            context: context, keys: keys, tokens: tokens, settler: settler, rejections: rejections)
+        recovery = KeyRecovery(
+            context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, idleEnds: idleEnds)
+    }
+
+    /// A node may begin anew within its process, and names, their tokens and their starts hold each other.
+    deinit {
+        tokens.active.dissolve()
+        for name in keys.names.slots { name?.vacate() }
+    }
+
+    /// Drops a key from the tables; later reports on it are ignored. Its shard's list, its tokens and its rows are
+    /// left to the caller.
+    package func vacate(_ name: Name) {
+        scheduler.remove(name)
+        monitor.remove(name)
+        idleEnds.remove(name)
+        settler.unwatchExpiry(of: name)
+        keys.remove(name)
+        name.vacate()
+    }
+}

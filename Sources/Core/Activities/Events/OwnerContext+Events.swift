@@ -1,0 +1,36 @@
+package import ActivityTypes
+import CoreTypes
+import Delivery
+package import Keys
+import Rows
+import Wire
+
+/// What the callers' current rights and the settings say about an event that was accepted earlier.
+extension OwnerContext {
+    package func mayPublish(_ name: Name, _ producer: [UInt8]) -> Bool {
+        // Without certificates, producers are anonymous.
+        guard let rights, !producer.isEmpty else { return true }
+        return rights.allowsForwarded(
+            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(name.account.app)],
+            name: name.stem.ownNameBytes)
+    }
+
+    package func mayLeave(_ record: Record, _ name: Name) -> Bool { mayPublish(name, record.producer) }
+
+    /// Whether the name's creator or `registrant` may use the name, and `producer` may not.
+    package func isOfOtherProducer(_ name: Name, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
+        guard rights != nil, name.isUsed, !mayPublish(name, producer) else { return false }
+        return [name.creator, registrant ?? []].contains { !$0.isEmpty && $0 != producer && mayPublish(name, $0) }
+    }
+
+    /// The feedback on an outcome; nil if none is due.
+    package func feedback(on outcome: EventOutcome, of sending: Sending, _ name: Name) -> OwnerEffect? {
+        guard outcome.isFailure || outcome == .expired, settings.emitsFeedback else { return nil }
+        return .notice(.feedback(.eventFailed(name.receipt(for: sending, outcome))))
+    }
+
+    /// The rule itself, unless the simulation has switched its fault on.
+    func effective(_ rule: KeyTimestamps.Rule) -> KeyTimestamps.Rule {
+        mutant == .stampFromClockOnly ? .reusing(now.wallSeconds) : rule
+    }
+}

@@ -1,0 +1,56 @@
+import ActivityTypes
+import Keys
+import Primitives
+import Rows
+
+/// Decides what becomes of a key's pending events when a newer one arrives.
+final class Conflation {
+    private let context: OwnerContext
+    private let writer: KeyWriter
+    private let settler: Settler
+
+    init(context: OwnerContext, writer: KeyWriter, settler: Settler) {
+        self.context = context
+        self.writer = writer
+        self.settler = settler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Moves or drops the record that is about to be replaced. Returns the rule for the new record's timestamp.
+    func makeWay(_ name: Name, for next: PublishInput) -> KeyTimestamps.Rule {
+        guard let old = name.newest else { return .next }
+        var freed = next.waits(now) ? nil : endStanding(name)
+        let alertStamp = name.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
+        if let alert = name.beside, next.replacesAlert(alert, now) {
+            freed = alertStamp
+            if !alert.isReleased { context.outbox.counters.conflated += 1 }
+            settler.dropBeside(name)
+        }
+        let fate = name.fateOfNewest(before: next, now: now)
+        guard fate == .replaced else {
+            let unused: Int64? = alertStamp.flatMap(name.inheritTimestamp)
+            settler.dropBeside(name)
+            name.moveAside(stands: fate == .stands)
+            writer.writeBeside(name)
+            return KeyTimestamps.Rule(unused: unused)
+        }
+        let unused = old.unusedStamp
+        if !old.isReleased { context.outbox.counters.conflated += 1 }
+        settler.giveUp(old, of: name, as: .superseded)
+        // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
+        guard let unused else { return .next }
+        return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
+    }
+
+    /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
+    /// standing record's stamp for reuse if the record is dropped unsent.
+    @discardableResult func endStanding(_ name: Name) -> Int64? {
+        guard let standing = name.endStanding() else { return nil }
+        // An important record or an alert keeps its place until it has reached its followers.
+        if standing.keepsPlace, name.isAwaited(standing) { return nil }
+        let unused = standing.unusedStamp
+        settler.dropBeside(name)
+        return unused
+    }
+}

@@ -1,0 +1,39 @@
+package import ActivityTypes
+package import Codes
+
+/// Checks that an event's times are plausible. A wrong one would be accepted silently, and phones would wait for ever.
+package enum EventTimes {
+    private static let day: Int64 = 24 * 3_600_000
+    /// How far ahead an event may be scheduled: enough to publish a whole season at once.
+    private static let aheadMilliseconds = 366 * day
+    /// A number that is within ten years of now when read in another unit is assumed to be in that unit.
+    private static let nearMilliseconds = 3_652 * day
+
+    /// The refusal for implausible times, or nil. `now` is in milliseconds since 1970.
+    package static func fault(_ event: PublishInput, now: Int64) -> Fault? {
+        let (start, end) = (event.notBeforeMilliseconds, event.expiresAtMilliseconds)
+        guard start != nil || end != nil else { return nil }
+        for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
+            guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }
+            return Fault(.badField, "looks like \(unit); expected milliseconds since 1970", at: place)
+        }
+        if let end, end <= now { return Fault(.badField, "is in the past", at: "expires_at_ms") }
+        guard let start else { return nil }
+        if start > now, start - now > aheadMilliseconds {
+            let words = "is more than a year ahead; expected milliseconds since 1970"
+            return Fault(.badField, words, at: "not_before_ms")
+        }
+        guard let end, end <= start else { return nil }
+        return Fault(.badField, "is not before expires_at_ms, so the event could never be sent", at: "not_before_ms")
+    }
+
+    /// The unit other than milliseconds in which the number would be a time near now, if any.
+    private static func otherUnit(_ time: Int64, now: Int64) -> String? {
+        func isNear(_ milliseconds: Int64) -> Bool {
+            now - nearMilliseconds < milliseconds && milliseconds < now + nearMilliseconds
+        }
+        if time > 0, time < now / 100, isNear(time * 1_000) { return "seconds" }
+        if isNear(time / 1_000) { return "microseconds" }
+        return isNear(time / 1_000_000) ? "nanoseconds" : nil
+    }
+}

@@ -1,0 +1,73 @@
+package import ActivityTypes
+package import Codes
+import Keys
+import LiveActivity
+package import Wire
+
+/// Applies an app's lifecycle settings, and an event's overrides of them, to an event that is being accepted.
+package struct LifecyclePolicy {
+    /// As long as the channel IDs that APNs issues.
+    private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+
+    let defaults: LifecycleOptions
+    /// In milliseconds since 1970.
+    let now: Int64
+
+    package init(defaults: LifecycleOptions, now: Int64) {
+        self.defaults = defaults
+        self.now = now
+    }
+
+    /// Returns the event as it is to be stored, or refuses it if its date makes it too large.
+    package func apply(to event: PublishInput) -> Result<PublishInput, Fault> {
+        let own: LifecycleOptions = event.lifecycle
+        let dueSeconds: Int64 = (max(now, event.notBeforeMilliseconds ?? now) + 999) / 1000
+        func time(after seconds: Int32?) -> Int64? { seconds.flatMap { $0 > 0 ? dueSeconds + Int64($0) : nil } }
+        var stored = StoredLifecycle()
+        stored.payloadHash = RecentEvents.content(of: event.payload, event.layout)
+        stored.dismissAfterSeconds = own.dismissAfterSeconds ?? defaults.dismissAfterSeconds ?? -1
+        if event.event != .end {
+            stored.idleEndSeconds = time(after: own.endAfterIdleSeconds ?? defaults.endAfterIdleSeconds) ?? 0
+        }
+        if event.event == .start {
+            let usual: Int32? = event.expiresAtMilliseconds == nil ? defaults.startExpirationSeconds : nil
+            stored.startExpirationSeconds = own.startExpirationSeconds ?? usual ?? 0
+        }
+        var result: PublishInput = event
+        result.storedLifecycle = stored
+        let field: StaticString = event.event == .end ? "dismissal-date" : "stale-date"
+        let date: Int64? =
+            event.event == .end
+            ? DismissalPayload.date(after: stored.dismissAfterSeconds, nowSeconds: dueSeconds)
+            : time(after: own.staleAfterSeconds ?? defaults.staleAfterSeconds)
+        guard let date, let dated = DefaultDate.adding(field, seconds: date, to: event.payload) else {
+            return .success(result)
+        }
+        result.payload = dated
+        return sizeFault(of: dated, event).map { .failure($0) } ?? .success(result)
+    }
+
+    private func sizeFault(of dated: [UInt8], _ event: PublishInput) -> Fault? {
+        let kind: RequestKind = event.key.kind == .channel ? .broadcast : event.event == .start ? .start : .device
+        let size: Int = event.layout.renderedBytes(payloadBytes: dated.count, stampSeconds: now / 1000, quiet: false)
+        guard size > kind.payloadBytesMax || kind == .start && breaksVariant(dated, of: event) else { return nil }
+        let (setting, off): (String, Int) = event.event == .end ? ("dismiss_after_s", -1) : ("stale_after_s", 0)
+        let detail: String =
+            "the push exceeds \(kind.payloadBytesMax) bytes once \(setting) adds a date of "
+            + "\(dated.count - event.payload.count) bytes; shorten the payload, or publish with \(setting)=\(off)"
+        return Fault(.tooLarge, detail, at: setting)
+    }
+
+    /// Whether the date takes the room that a start needs for its subscription or its longest translation.
+    private func breaksVariant(_ dated: [UInt8], of start: PublishInput) -> Bool {
+        let longest: [UInt8]? = start.targets?.alerts.map(\.json).max { $0.count < $1.count }
+        guard dated.count + (longest?.count ?? 0) > RequestKind.start.payloadBytesMax / 2 else { return false }
+        let added: StartPayload.Subscription =
+            start.targets?.topics.isEmpty == false ? .channel(Self.sampleChannelID) : .token
+        let subscription: StartPayload.Subscription = StartPayload.choosesSubscription(dated) ? .unchanged : added
+        func fits(_ payload: [UInt8], _ alert: [UInt8]?) -> Bool {
+            StartPayload(start: payload, update: nil, alert: alert, subscription: subscription) != nil
+        }
+        return [nil, longest].contains { !fits(dated, $0) && fits(start.payload, $0) }
+    }
+}

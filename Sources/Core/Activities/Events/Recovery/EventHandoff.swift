@@ -1,0 +1,190 @@
+import ActivityTypes
+import CoreTypes
+import Delivery
+import Keys
+import Primitives
+import Rows
+
+/// Saves the unsent records and alerts of a paused shard for its next owner.
+package final class EventHandoff {
+    /// The names whose records were recalled for a hand-over since the last turn ended.
+    private var recalledNames: [Name] = []
+
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let tokens: UpdateTokens
+    private let settler: Settler
+
+    init(context: OwnerContext, keys: KeyStore, tokens: UpdateTokens, settler: Settler) {
+        self.context = context
+        self.keys = keys
+        self.tokens = tokens
+        self.settler = settler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Whether recalled records wait for the end of a turn.
+    package var hasRecalled: Bool { !recalledNames.isEmpty }
+
+    // MARK: Putting records back
+
+    // What becomes of released records when their shard is handed over. If a record may have left, the next owner drops
+    // its alert, and drops the record beside the newest altogether. So those that have certainly not arrived
+    // are put back as if they had never been released.
+
+    /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
+    package func isSendingFragile(in shard: UInt16) -> Bool {
+        context.shards.owns(shard) && keys.names(in: shard).contains { $0.isSendingFragile }
+    }
+
+    /// Whether a lane has yet to give back a record for putting back. It does so at once, unless a request is out.
+    package func awaitsRecalled(in shard: UInt16) -> Bool {
+        guard context.shards.owns(shard) else { return false }
+        return keys.names(in: shard).contains {
+            $0.unsettled.contains { $0.isRecalled && !$0.isPassedOn && $0.inLanes > 0 }
+        }
+    }
+
+    /// Asks the lanes for the shard's records that can be put back. Returns whether there were any.
+    package func recallRecords(of shard: UInt16) -> Bool {
+        let before = recalledNames.count
+        for name in keys.names(in: shard) {
+            guard let sending = name.recordToPutBack else { continue }
+            recall(sending, of: name, from: name.audience(of: sending))
+            recalledNames.append(name)
+        }
+        return recalledNames.count > before
+    }
+
+    private func recall(_ sending: Sending, of name: Name, from followers: [Follower]) {
+        guard !sending.isRecalled else { return }
+        sending.markRecalled()
+        for recall in followers.compactMap(name.recall) {
+            // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
+            // They hear of it again after those writes, which the record's own offer may be waiting for.
+            if context.buffer.heldCount(of: name.shard) > 0 { context.buffer.afterWrites(name.shard, recall) }
+            context.outbox.emit(recall)
+        }
+    }
+
+    /// Puts back the records that lanes had given back before their shard was paused. It happens at the end of a turn,
+    /// where the rows get into a batch.
+    package func putRecalledBack() {
+        while let name = recalledNames.popLast() {
+            putBack(name)
+            guard let alert = name.passedOnAlerts.first else { continue }
+            for follower in name.audience(of: alert) { noteUnrung(follower, of: name) }
+        }
+    }
+
+    /// Recalls what a name of a paused shard can put back, and takes its release back once no lane has it any more.
+    func putBack(_ name: Name) {
+        guard context.shards[name.shard].isPaused else { return }
+        while let sending = name.recordToPutBack {
+            recall(sending, of: name, from: name.audience(of: sending))
+            guard sending.inLanes == 0 else { return }
+            takeBackRelease(of: sending, name)
+        }
+    }
+
+    private func takeBackRelease(of sending: Sending, _ name: Name) {
+        name.takeBackRelease(of: sending, now: now)
+        context.buffer.writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
+        context.shards.notePutBack(in: name.shard, batch: context.buffer.batchNumber)
+        guard sending === name.beside else { return }
+        // An end waits for nothing that APNs has put off.
+        let isEnded = name.isEndedByNewest(sending) && name.newest?.isDue(now: now) == true
+        if isEnded { settler.dropBeside(name) } else { keys.writer.writeBeside(name) }
+    }
+
+    // MARK: Passing alerts on
+
+    // Passes an alert that has reached only some of its tokens on to the next owner. The intent stays, and an
+    // `UnrungRow` makes an exception for each token that the alert has certainly not reached.
+    //
+    // Only one owner can use such a row. The one that writes it never offers the record again, and the one that reads
+    // it rings only after it has committed the row's replacement. A crash in between loses the alert, but never repeats
+    // it.
+    //
+    // An important alert beside the newest record is passed on too. A token has one row, about the first alert that it
+    // lacks, and that row also says that the token has been sent nothing newer.
+
+    /// Recalls the alerts of a paused shard that is about to be given up. Returns whether anything is to be written.
+    package func passOnAlerts(of shard: UInt16) -> Bool {
+        guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
+        var room = context.settings.passedOnTokensMax
+        var storesBeside = false
+        for name in keys.names(in: shard) {
+            for alert in name.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
+                // After a load all tokens lack an unsettled record, also those on which it has rung.
+                let unrung = name.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
+                guard !unrung.isEmpty else { continue }
+                // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
+                if alert === name.beside {
+                    alert.markStored()
+                    storesBeside = true
+                    keys.writer.writeBeside(name)
+                    context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
+                }
+                guard unrung.count <= room else { continue }
+                room -= unrung.count
+                alert.markPassedOn()
+                recall(alert, of: name, from: unrung)
+                recalledNames.append(name)
+            }
+        }
+        return storesBeside || room < context.settings.passedOnTokensMax
+    }
+
+    /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
+    func noteUnrung(_ follower: Follower, of name: Name) {
+        let alerts = name.passedOnAlerts
+        guard let alert = alerts.first(where: { follower.sent < $0.born && follower.lacks($0) }),
+            let last = alerts.last, let token = tokens.active[follower.destination], token.doubt == nil
+        else { return }
+        follower.markSent(upTo: last.born)
+        name.setBehind(follower, true)
+        let epoch = alert === name.beside ? context.shards[name.shard].epoch : 0
+        let row = UnrungRow(alert.record, wasServed: token.wasServed, besideIn: epoch)
+        context.buffer.write(name, .behind, tokens.tokenKey(follower.destination), row.bytes)
+        context.shards.notePutBack(in: name.shard, batch: context.buffer.batchNumber)
+    }
+
+    /// The tokens whose rows say that a loaded alert has not reached them.
+    func tokensUnrung(by alert: Sending, of name: Name, _ rows: [Destination: UnrungRow]) -> [Follower] {
+        guard !rows.isEmpty, name.mayPassOn(alert) else { return [] }
+        let epoch = context.shards[name.shard].epoch
+        return name.audience(of: alert).filter { follower in
+            guard follower.isBehind, let row = rows[follower.destination] else { return false }
+            return row.isAbout(alert.record) && (alert === name.newest || row.holdsForBeside(in: epoch))
+        }
+    }
+
+    /// Lets the loaded alerts ring for the tokens whose rows say that they have not. Returns whether the newest
+    /// record has such rows.
+    func resumeAlerts(of name: Name, _ rows: [Destination: UnrungRow]) -> Bool {
+        guard !rows.isEmpty else { return false }
+        var resumed: Sending?
+        for alert in name.unfinishedAlerts {
+            let unrung = tokensUnrung(by: alert, of: name, rows)
+            if alert === name.beside { name.releaseLoaded(alert, onlyTo: unrung, now: now) }
+            for follower in unrung {
+                context.buffer.write(name, .behind, tokens.tokenKey(follower.destination), [1])
+                tokens.active[follower.destination]?.setServed(rows[follower.destination]?.wasServed == true)
+                follower.allowAlerts()
+                name.owe(follower, now: now)
+            }
+            if context.mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
+                for follower in name.audience(of: alert) { follower.allowAlerts() }
+            }
+            // The newest alert also rings on the tokens that have yet to get the older one.
+            guard !unrung.isEmpty || resumed != nil else { continue }
+            name.queueOffer(after: context.buffer.batchNumber)
+            // The intent must never be taken back, because the alert may have rung on tokens that have left since.
+            alert.noteSentToOthers()
+            if !unrung.isEmpty { resumed = alert }
+        }
+        return resumed === name.newest
+    }
+}

@@ -1,0 +1,53 @@
+import ActivityTypes
+package import CoreTypes
+package import Delivery
+package import Rows
+package import Wire
+
+/// Rows that can be applied only after all records are loaded, each with the shard it came from.
+package struct StagedRows: Sendable {
+    var besides: [(shard: UInt16, key: [UInt8], record: Record)] = []
+    var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
+    var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
+    var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
+    var behind: [(shard: UInt16, destination: Destination)] = []
+    package var unrung: [UInt16: [Destination: UnrungRow]] = [:]
+    var doubts: [Destination: TokenDoubt] = [:]
+
+    package init() {}
+
+    /// Returns false if the row is unusable.
+    package mutating func add(_ stored: RowContent, _ kind: StoredKind, in shard: UInt16, apps: [String: UInt16])
+        -> Bool
+    {
+        var key: [UInt8] { stored.key }
+        var value: [UInt8] { stored.value ?? [] }
+        switch kind {
+        case .beside:
+            guard let record = Record.decode(stored)?.record else { return false }
+            besides.append((shard, key, record))
+        case .intent:
+            guard let born = SmallRows.decodeIntent(value) else { return false }
+            intents.append((shard, key, born))
+        case .settlement:
+            guard let outcomes = SmallRows.decodeSettlement(value) else { return false }
+            settlements.append((shard, key, outcomes))
+        case .token:
+            guard let row = TokenRow(stored), let place = TokenRow.destination(key: key, apps: apps)
+            else { return false }
+            tokens.append((shard, place.moved(into: stored), row))
+        case .behind:
+            guard let place = TokenRow.destination(key: key, apps: apps) else {
+                return false
+            }
+            if let doubt = TokenDoubt(bytes: value) {
+                doubts[place] = doubt
+            } else {
+                behind.append((shard, place))
+                if let row = UnrungRow(bytes: value) { unrung[shard, default: [:]][place] = row }
+            }
+        default: return false
+        }
+        return true
+    }
+}

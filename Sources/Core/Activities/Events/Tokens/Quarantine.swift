@@ -1,0 +1,79 @@
+import ActivityTypes
+package import Delivery
+package import Keys
+package import Primitives
+package import Rows
+
+/// A token that APNs does not take for this app and environment.
+package struct QuarantinedToken {
+    package var name: Name
+    package var row: TokenRow
+    var doubt: TokenDoubt
+    fileprivate var isInOtherEnvironment: Bool
+    /// The token's index in its name's list in `Quarantine.byName`.
+    fileprivate var position: Int
+
+    /// The device that it belongs to.
+    package var owner: TokenOwner { TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device) }
+}
+
+/// The update tokens that APNs has refused. They are kept and shown, but nothing is sent to them.
+package struct Quarantine {
+    package private(set) var tokens = LargeMap<Destination, QuarantinedToken>()
+    /// No list is empty.
+    private(set) var byName = LargeMap<Name, [Destination]>()
+    /// The tokens whose registration named a device.
+    private var byOwner = LargeMap<TokenOwner, [Destination]>()
+    private(set) var countsByProducer = Holdings()
+    /// How many of each app's tokens APNs calls dead, and how many it refuses in the app's own environment.
+    private(set) var deadCounts: [UInt16: Int] = [:]
+    private(set) var refusedCounts: [UInt16: Int] = [:]
+
+    package var count: Int { tokens.count }
+
+    package subscript(destination: Destination) -> QuarantinedToken? { tokens[destination] }
+
+    package func destinations(of name: Name) -> [Destination] { byName[name] ?? [] }
+    package func destinations(of owner: TokenOwner) -> [Destination] { byOwner[owner] ?? [] }
+
+    mutating func add(
+        _ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt, isInOtherEnvironment: Bool = false
+    ) {
+        let token = QuarantinedToken(
+            name: name, row: row, doubt: doubt, isInOtherEnvironment: isInOtherEnvironment,
+            position: byName[name]?.count ?? 0)
+        tokens.updateValue(token, forKey: destination)
+        byName.change(name, from: []) { $0.append(destination) }
+        if !row.device.isEmpty { byOwner.change(token.owner, from: []) { $0.append(destination) } }
+        count(token, app: destination.app, 1)
+    }
+
+    @discardableResult mutating func remove(_ destination: Destination) -> QuarantinedToken? {
+        guard let token = tokens.removeValue(forKey: destination) else { return nil }
+        count(token, app: destination.app, -1)
+        if !token.row.device.isEmpty {
+            byOwner.change(token.owner) { list in list.removeAll { $0 == destination } }
+            byOwner.removeValue(forKey: token.owner, if: \.isEmpty)
+        }
+        guard let last = byName.change(token.name, { $0.popLast() }) else { return token }
+        if last != destination {
+            byName.change(token.name) { $0[token.position] = last }
+            tokens.change(last) { $0.position = token.position }
+        } else {
+            byName.removeValue(forKey: token.name, if: \.isEmpty)
+        }
+        return token
+    }
+
+    /// Takes the list of a name that is no longer served. Its tokens stay until the caller removes them one by one.
+    mutating func unlist(_ name: Name) -> [Destination] { byName.removeValue(forKey: name) ?? [] }
+
+    private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {
+        countsByProducer.add(token.row.producer, change)
+        if token.doubt.fault == .dead {
+            deadCounts[app, default: 0] += change
+        } else if !token.isInOtherEnvironment {
+            refusedCounts[app, default: 0] += change
+        }
+    }
+}

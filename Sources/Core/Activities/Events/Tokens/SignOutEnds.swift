@@ -1,0 +1,119 @@
+import ActivityTypes
+package import Delivery
+package import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.
+///
+/// The token has left its activity, but its row stays until APNs has responded. After a failover the next owner
+/// therefore finds both the token and the sign-out, and sends the end.
+package final class SignOutEnds {
+    private final class End {
+        let token: TokenEntry
+        let adoption: UInt64
+        var item: PushItem
+        var isInLane: Bool = false
+        /// In milliseconds since boot.
+        var notBefore: Int64 = .min
+
+        init(token: TokenEntry, adoption: UInt64, item: PushItem) {
+            (self.token, self.adoption, self.item) = (token, adoption, item)
+        }
+    }
+
+    private static let checkMilliseconds: Int64 = 1_000
+
+    private var pending: LargeMap<Destination, End> = LargeMap()
+    /// Ordered by time since boot.
+    private var checks: FIFO<(at: Int64, end: End)> = FIFO()
+
+    private let context: OwnerContext
+
+    init(context: OwnerContext) {
+        self.context = context
+    }
+
+    private var now: Moment { context.now }
+
+    /// In milliseconds since boot.
+    package var deadline: Int64 { checks.first?.at ?? .max }
+
+    package var count: Int { pending.count }
+
+    package func token(at position: Int) -> TokenEntry { pending.entry(at: position).value.token }
+
+    package func isReplacing(_ destination: Destination) -> Bool { pending[destination]?.token.row.isReplaced == true }
+
+    /// Takes a token that was just removed.
+    package func begin(for token: TokenEntry) {
+        let name = token.name
+        // A scheduled state must not show before its time.
+        let state = [name.newest, name.beside].compactMap { $0 }.first {
+            $0.record.instance == token.instance && $0.isDue(now: now)
+        }
+        let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
+        let expiry = now.wallSeconds + context.settings.storedSeconds
+        var item = PushItem(
+            ticket: name.tickets.current, sequence: name.lastSequence,
+            stampSeconds: name.timestamps.preview(.next, clockSeconds: now.wallSeconds), event: .end,
+            important: true, quiet: false, priority: 10, expirationSeconds: expiry,
+            expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
+        item.registrant = token.registrant
+        cancel(for: token.destination)
+        let end = End(token: token, adoption: context.shards[name.shard].adoption, item: item)
+        pending.updateValue(end, forKey: token.destination)
+        context.buffer.write(name.shard, token.stored)
+        check(end)
+    }
+
+    /// Offers the ends that lanes have given back or that waited for a lease.
+    package func offerDue() {
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard deadline <= now.bootMilliseconds, let end = checks.removeFirst()?.end else { return }
+            if pending[end.token.destination] === end { check(end) }
+        }
+    }
+
+    package func settle(_ report: LaneReport) {
+        guard report.isFinal, let end = pending[report.destination], end.item.ticket == report.ticket,
+            end.item.offer == report.offer
+        else { return }
+        let isSuspended: Bool = report.outcome == .environmentUnavailable
+        if isSuspended { end.notBefore = now.bootMilliseconds + SuspendedTokens.pauseMilliseconds }
+        if report.isGivenBack || isSuspended { end.isInLane = false } else { finish(end) }
+    }
+
+    /// Gives up the end of a token that is about to be registered again.
+    package func cancel(for destination: Destination) {
+        guard let end = pending[destination] else { return }
+        if end.isInLane, end.token.name.isUsed {
+            let recall = PushItem(recalling: end.item.ticket, upTo: end.item.offer.number)
+            context.buffer.afterWrites(end.token.name.shard, .offer(recall, [destination]))
+        }
+        finish(end)
+    }
+
+    private func check(_ end: End) {
+        let name = end.token.name
+        guard name.isUsed else { return finish(end) }
+        checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
+        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend, context.shards.releases(name.shard)
+        else {
+            return
+        }
+        end.item.offer = Offer(subject: .dismissal, number: name.numberOffer())
+        end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)
+        end.isInLane = true
+        context.buffer.afterWrites(name.shard, .offer(end.item, [end.token.destination]))
+    }
+
+    private func finish(_ end: End) {
+        let shard = end.token.name.shard
+        pending.removeValue(forKey: end.token.destination)
+        guard context.shards.owns(shard), context.shards[shard].adoption == end.adoption else { return }
+        context.buffer.write(shard, end.token.stored.tombstone)
+    }
+}

@@ -1,0 +1,306 @@
+import ActivityTypes
+import CoreTypes
+package import Delivery
+import Devices
+package import Keys
+package import Primitives
+package import Rows
+import Wire
+
+/// Quarantines or removes tokens that APNs has rejected, and tries them again later.
+package final class TokenRejections {
+    /// How often a token that APNs had served is tried with growing pauses of ten seconds and more, because APNs may
+    /// be wrong for a while. After that it is not tried again.
+    private static let servedTries = 6
+    /// How long a phone shows an activity at most (Docs/APNs.md 5.7), in milliseconds: then all its tokens die.
+    private static let activityMilliseconds: Int64 = 8 * 3_600_000
+
+    /// The retry schedule of refused tokens, by app.
+    private(set) var trials: [UInt16: TokenTrials] = [:]
+    private var suspended: SuspendedTokens = SuspendedTokens()
+
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let registry: DeviceRegistry
+    private let tokens: UpdateTokens
+    private let settler: Settler
+
+    init(context: OwnerContext, keys: KeyStore, registry: DeviceRegistry, tokens: UpdateTokens, settler: Settler) {
+        self.context = context
+        self.keys = keys
+        self.registry = registry
+        self.tokens = tokens
+        self.settler = settler
+    }
+
+    private var now: Moment { context.now }
+
+    /// Records that APNs refused a device token. `TokenTrials` decides shortly afterwards whether it was a mass
+    /// refusal.
+    private func refused(_ destination: Destination, _ fault: TokenFault) {
+        guard let token = registry.table.token(destination) else { return }
+        registry.noteRefusal(of: token, fault)
+        trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+    }
+
+    /// How many device tokens were part of a recent mass refusal and have not been accepted since.
+    package func startTokensDoubted(app: UInt16, now: Moment) -> Int {
+        guard trials[app]?.haveManyDied(now: now.bootMilliseconds) == true else { return 0 }
+        return registry.doubtedCount(app: app)
+    }
+
+    /// A token that is not of this app's environment or topic is kept, shown and not sent to.
+    private func putInQuarantine(_ destination: Destination, _ fault: TokenFault, _ reason: String) {
+        if destination.kind == .token {
+            guard let doubt = takeOut(destination, fault) else { return }
+            wait(for: destination, doubt)
+            guard doubt.tries == 0 else { return }
+        } else {
+            let isKnown = registry.table.token(destination)?.fault != nil
+            refused(destination, fault)
+            guard !isKnown else { return }
+        }
+        switch fault {
+        case .wrongEnvironment: context.outbox.counters.tokensWrongEnvironment += 1
+        case .wrongTopic: context.outbox.counters.tokensWrongTopic += 1
+        case .dead, .environmentUnavailable: break
+        }
+        let notice: Notice = .tokenQuarantined(
+            app: destination.app, fault: fault, reason: reason,
+            isInOtherEnvironment: context.settings.isInOtherEnvironment(destination))
+        context.outbox.emit(.notice(notice))
+    }
+
+    /// Takes a token out of use and keeps it with what is known of its refusal.
+    private func takeOut(_ destination: Destination, _ fault: TokenFault) -> TokenDoubt? {
+        guard let entry = tokens.active[destination] else { return nil }
+        guard entry.name.isUsed else {
+            settler.removeToken(destination)
+            return nil
+        }
+        var doubt = TokenDoubt(
+            fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
+        doubt.wasServed = entry.wasServed
+        if let former = entry.doubt, former.fault != .environmentUnavailable {
+            _ = trials[destination.app]?.tried(isTaken: false, now: now.bootMilliseconds)
+            doubt.tries = min(former.tries, .max - 1) + 1
+            if fault == .dead, former.fault == .dead { doubt.sinceMilliseconds = former.sinceMilliseconds }
+        }
+        var row = entry.row
+        row.fault = fault
+        settler.removeToken(destination)
+        tokens.addQuarantined(destination, of: entry.name, row: row, doubt: doubt)
+        context.buffer.write(entry.name, .token, tokens.tokenKey(destination), row.bytes)
+        context.buffer.write(entry.name, .behind, tokens.tokenKey(destination), doubt.bytes)
+        return doubt
+    }
+
+    /// A checksum of the app's settings that decide whether APNs accepts a token.
+    private func appChecksum(_ destination: Destination) -> UInt32 {
+        context.settings.appChecksums[destination.app] ?? 0
+    }
+
+    /// Notes when a token in quarantine is to be tried again.
+    private func wait(for destination: Destination, _ doubt: TokenDoubt) {
+        let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
+        guard doubt.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
+        let pause = TokenTrials.pauses.lowerBound
+        // A producer that registers one bad token again and again must not fill the queues. There are five of them.
+        if trials[destination.app]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
+            trials[destination.app]?.dropObsolete { tokens.quarantine[$0] != nil }
+        }
+        if doubt.fault == .dead {
+            let end = boot + max(0, TokenTrials.deadMilliseconds - age)
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot, until: end)
+        } else if doubt.appChecksum != appChecksum(destination) {
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
+        } else if doubt.wasServed, doubt.tries < Self.servedTries {
+            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
+        } else {
+            trials[destination.app, default: TokenTrials()].wait(
+                for: destination, tries: Int(doubt.tries), age: age, now: boot)
+        }
+    }
+
+    /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
+    package func retryQuarantined(of apps: Set<UInt16>) {
+        guard !apps.isEmpty else { return }
+        for (_, destinations) in tokens.quarantine.byName.all.sorted(by: { $0.key < $1.key }) {
+            for destination in destinations where apps.contains(destination.app) {
+                guard let doubt = tokens.quarantine[destination]?.doubt, doubt.fault != .dead else { continue }
+                if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }
+            }
+        }
+    }
+
+    /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
+    /// app's settings had changed.
+    package func restoreQuarantined(_ destination: Destination, _ name: Name, _ row: TokenRow, _ known: TokenDoubt?) {
+        let doubt =
+            known
+            ?? TokenDoubt(
+                fault: row.fault ?? .wrongEnvironment, appChecksum: ~appChecksum(destination),
+                sinceMilliseconds: row.registeredAtMilliseconds)
+        var row = row
+        row.fault = doubt.fault
+        tokens.addQuarantined(destination, of: name, row: row, doubt: doubt)
+        wait(for: destination, doubt)
+    }
+
+    /// Tries refused tokens whose turn it is, and forgets dead ones.
+    package func tryTokens() {
+        guard context.maySend, !context.buffer.storeIsFailing else { return }
+        for destination in suspended.takeDue(now: now.bootMilliseconds) {
+            if tokens.quarantine[destination]?.doubt.fault == .environmentUnavailable { putOnTrial(destination) }
+        }
+        guard !trials.isEmpty else { return }
+        for app in trials.keys.sorted() where trials[app]!.isDue(now: now.bootMilliseconds) {
+            if trials[app]!.judgeDeaths(now: now.bootMilliseconds) {
+                registry.forgetDoubts(app: app)
+                context.outbox.emit(.notice(.tokensDied(app: app)))
+            }
+            for destination in trials[app]!.takeDoubted() { registry.doubt(ofDevice: destination) }
+            for destination in trials[app]!.takeDead(now: now.bootMilliseconds) {
+                if tokens.quarantine[destination]?.doubt.fault == .dead { tokens.removeQuarantined(destination) }
+                registry.removeIfStillDead(deviceToken: destination)
+            }
+            var due = trials[app]!
+            let chosen = due.takeDue(now: now.bootMilliseconds) { tokens.quarantine[$0] != nil }
+            trials[app] = due
+            for destination in chosen { putOnTrial(destination) }
+        }
+    }
+
+    /// A token on trial is in use like any other: it gets the newest state, and the answer says whether it stays.
+    private func putOnTrial(_ destination: Destination) {
+        guard let held = tokens.quarantine[destination], held.name.isUsed else { return }
+        // No phone shows that instance any more.
+        if held.name.newest != nil, held.name.instance > held.row.instance {
+            return tokens.removeQuarantined(destination)
+        }
+        tokens.leaveQuarantine(destination)
+        var row = held.row
+        row.fault = nil
+        let token = tokens.addToken(destination, held.name, row)
+        token.setServed(held.doubt.wasServed)
+        token.doubt = held.doubt
+        context.buffer.write(held.name.shard, token.stored)
+        settler.welcome(token)
+    }
+
+    /// Records that APNs accepted a push. `entry` is that of an update token.
+    func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
+        guard destination.kind != .channel else { return }
+        if !trials.isEmpty, !context.settings.isInOtherEnvironment(destination) {
+            trials[destination.app]?.noteServed(now: now.bootMilliseconds)
+            registry.noteServed(app: destination.app)
+        }
+        // `StartSender` does this for start tokens, most of which need no lookup.
+        if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
+        guard let entry, !entry.wasServed || entry.doubt != nil else { return }
+        entry.setServed(true)
+        guard let doubt = entry.doubt else { return }
+        entry.doubt = nil
+        guard doubt.fault != .environmentUnavailable else { return }
+        context.outbox.counters.tokensRevived += 1
+        if trials[destination.app]?.tried(isTaken: true, now: now.bootMilliseconds) == true {
+            context.outbox.emit(.notice(.tokensRevived(app: destination.app)))
+        }
+    }
+
+    /// Handles an update token that APNs reports dead. If its phone may still show the activity, the token is kept for
+    /// a minute: when most others die too, an APNs fault is likelier than thousands of users deleting the app.
+    private func handleDeadToken(_ destination: Destination) {
+        guard let entry = tokens.active[destination] else { return }
+        let record = entry.name.newest?.record
+        // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.
+        guard record?.instance == entry.instance,
+            now.age(ofStored: entry.followsSinceMilliseconds) < Self.activityMilliseconds,
+            let doubt = takeOut(destination, .dead)
+        else { return settler.removeToken(destination) }
+        guard doubt.tries == 0 else { return wait(for: destination, doubt) }
+        trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+    }
+
+    /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
+    package func tokensDoubted(app: UInt16, now: Moment) -> Int {
+        guard let trials = trials[app], let kept = tokens.quarantine.deadCounts[app] else { return 0 }
+        let goesOn = trials.areAllScoutsRefused && kept >= TokenTrials.deathsMin
+        return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
+    }
+
+    /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
+    /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
+    /// because the app's registration is more recent.
+    func disputeDeath(_ report: LaneReport, _ name: Name) -> Bool {
+        guard case .gone(_, _, let since?) = report.outcome else { return false }
+        if report.destination.kind == .token {
+            guard let token = tokens.active[report.destination], token.name === name,
+                token.registeredAtMilliseconds > since,
+                token.disputedSequence == 0 || report.sequence <= token.disputedSequence
+            else { return false }
+            if token.disputedSequence == 0 { token.disputedSequence = name.lastSequence }
+            return true
+        }
+        guard let token = registry.table.token(report.destination), report.destination.kind == .startToken,
+            token.registeredAtMilliseconds > since, !token.isDisputed
+        else { return false }
+        registry.dispute(report.destination)
+        return true
+    }
+
+    /// Reports a refusal, unless it only confirms an earlier one.
+    private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
+        let fault: TokenFault = TokenFault(status: status, reason: reason) ?? .dead
+        let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
+        let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.doubt?.fault
+        guard earlier != fault else { return }
+        let refused = Feedback.RefusedToken(
+            token: destination,
+            device: entry?.row.deviceName(app: destination.app) ?? registry.table.owner(of: destination),
+            activity: entry.map { $0.name.key.with(instance: $0.row.instance) }, reason: reason,
+            sinceMilliseconds: since)
+        context.outbox.emit(.notice(.feedback(fault == .dead ? .tokenDead(refused) : .tokenQuarantined(refused))))
+    }
+
+    /// False if the token's environment was corrected while the push was under way.
+    private func isFromCurrentHost(_ sent: Destination) -> Bool {
+        let current: Destination = tokens.active[sent]?.destination ?? registry.table.token(sent)?.destination ?? sent
+        return context.settings.isInOtherEnvironment(sent) == context.settings.isInOtherEnvironment(current)
+    }
+
+    /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
+    /// death.
+    func noteDeath(_ report: LaneReport, _ name: Name) {
+        if case .environmentUnavailable = report.outcome { return suspend(report.destination) }
+        guard case .gone(let status, let reason, let since) = report.outcome else { return }
+        guard report.destination.kind != .channel else { return keys.reportLostChannel(report.destination, of: name) }
+        let registeredAt =
+            report.destination.kind == .token
+            ? tokens.active[report.destination]?.registeredAtMilliseconds
+            : registry.table.token(report.destination)?.registeredAtMilliseconds
+        guard let registeredAt, isFromCurrentHost(report.destination) else { return }
+        // A registration that a fast clock has dated would outweigh every answer. Its time is not rewritten, because
+        // the present clock may be the wrong one, and the time also decides between rows in two shards.
+        if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
+        if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
+        if let fault = TokenFault(status: status, reason: reason) {
+            return putInQuarantine(report.destination, fault, reason)
+        }
+        context.outbox.counters.tokensGone += 1
+        if reason == "ExpiredToken" { context.outbox.counters.tokensExpired += 1 }
+        if reason == "Unregistered" { context.outbox.counters.tokensUnregistered += 1 }
+        if report.destination.kind == .token {
+            handleDeadToken(report.destination)
+        } else {
+            refused(report.destination, .dead)
+        }
+        context.outbox.emit(.notice(.tokenGone(app: report.destination.app, status: status, reason: reason)))
+    }
+
+    /// A device token stays in use, because only the next start or fallback can test it.
+    private func suspend(_ token: Destination) {
+        guard isFromCurrentHost(token), let doubt = takeOut(token, .environmentUnavailable) else { return }
+        wait(for: token, doubt)
+    }
+}

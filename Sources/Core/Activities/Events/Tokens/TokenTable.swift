@@ -1,0 +1,173 @@
+package import ActivityTypes
+package import Delivery
+package import Keys
+import Primitives
+import Rows
+
+/// The update tokens in use, by destination.
+///
+/// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a name whose shard has moved
+/// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any name.
+package struct TokenTable {
+    /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
+    struct Counts {
+        var byApp: [UInt16: Int] = [:]
+        var byProducer = Holdings()
+
+        fileprivate mutating func add(_ entry: TokenEntry, _ change: Int) {
+            byApp[entry.destination.app, default: 0] += change
+            byProducer.add(entry.producer, change)
+        }
+    }
+
+    /// A token as its own key, so that a map holds only a pointer for it.
+    private struct ByDestination: Hashable {
+        let token: TokenEntry
+
+        static func == (left: Self, right: Self) -> Bool { left.token === right.token }
+        func hash(into hasher: inout Hasher) { token.destination.hash(into: &hasher) }
+    }
+
+    private struct ByOwner: Hashable {
+        let token: TokenEntry
+
+        static func == (left: Self, right: Self) -> Bool { left.token === right.token }
+        func hash(into hasher: inout Hasher) { token.owner.hash(into: &hasher) }
+    }
+
+    /// Most producers whose notes are kept for their next tokens.
+    private static let sharedNotesMax = 1_024
+    /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
+    static let freedPerTurn = 4_000
+
+    /// The token of each device that was named. An owner has a name, so no other name finds a hidden token here.
+    private var owners = LargeMap<ByOwner, Void>()
+    private var byUser: TokensByUser = TokensByUser()
+    private(set) var counts = Counts()
+    /// Each shard's part of `counts`, so that a hand-over need not look at each token.
+    private var countsByShard: [UInt16: Counts] = [:]
+    private var entries = LargeMap<ByDestination, Void>()
+    private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
+    private var hiddenCount = 0
+    /// The followers of names that have left, until they are freed.
+    private var leaving: [[Follower]] = []
+
+    package var count: Int { entries.count - hiddenCount }
+    /// How many devices have a token, hidden ones included.
+    var ownerCount: Int { owners.count }
+    package var hasMoreToFree: Bool { !leaving.isEmpty }
+
+    package subscript(destination: Destination) -> TokenEntry? {
+        @inline(__always) get {
+            guard let entry = find(destination), hiddenCount == 0 || !entry.name.hasLeft else { return nil }
+            return entry
+        }
+    }
+
+    /// The same for a served name that may have the token. Most activities have one, which needs no hash.
+    subscript(destination: Destination, likelyOf name: Name) -> TokenEntry? {
+        guard let last = name.followers.lastToken, last.destination == destination else { return self[destination] }
+        return last as? TokenEntry
+    }
+
+    /// The latest token of a device.
+    package subscript(owner: TokenOwner) -> TokenEntry? { owners.key(like: owner) { $0.token.owner == owner }?.token }
+
+    /// The tokens of a device, or of all devices of the user if `pattern` names none, sorted by address.
+    package func tokens(matching pattern: DeviceName) -> [TokenEntry] {
+        let found = byUser.candidates(for: pattern).filter { token in
+            var device = token.row.deviceName(app: token.destination.app)
+            if !pattern.isNamed { device.device = [] }
+            return device == pattern && !token.name.hasLeft
+        }
+        return found.sorted { $0.destination.storage.lexicographicallyPrecedes($1.destination.storage) }
+    }
+
+    private func find(_ destination: Destination) -> TokenEntry? {
+        entries.key(like: destination) { $0.token.destination == destination }?.token
+    }
+
+    /// For a scan of all tokens, hidden ones included.
+    package var positionCount: Int { entries.count }
+
+    package func token(at position: Int) -> TokenEntry { entries.entry(at: position).key.token }
+
+    /// The tokens among so many entries in no order, and whether there are no others.
+    package func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
+        (entries.prefix(most).map(\.key.token).filter { !$0.name.hasLeft }, entries.count <= most)
+    }
+
+    /// Makes a token that lacks everything, and adds it here and to its name. `destination` must lie in its row.
+    mutating func add(_ destination: Destination, _ row: TokenRow, to name: Name) -> TokenEntry {
+        let destination: Destination = destination.with(row.environment)
+        let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
+        entry.setServed(false)
+        name.add(entry, to: row.instance)
+        if let hidden = find(destination) { drop(hidden) }
+        entries.updateValue((), forKey: ByDestination(token: entry))
+        if !row.device.isEmpty, !row.isReplaced {
+            let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+            if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
+            owners.updateValue((), forKey: ByOwner(token: entry))
+        }
+        byUser.add(entry, on: row.deviceName(app: destination.app))
+        count(entry, 1)
+        return entry
+    }
+
+    private mutating func notes(of producer: [UInt8]) -> TokenEntry.Notes {
+        if let known = sharedNotes[producer] { return known }
+        if sharedNotes.count == Self.sharedNotesMax { sharedNotes = [:] }
+        let made = TokenEntry.Notes(TokenEntry.Notes.Fields(producer: producer))
+        sharedNotes[producer] = made
+        return made
+    }
+
+    mutating func remove(_ destination: Destination) -> TokenEntry? {
+        guard let entry = self[destination] else { return nil }
+        drop(entry)
+        count(entry, -1)
+        return entry
+    }
+
+    private mutating func count(_ entry: TokenEntry, _ change: Int) {
+        counts.add(entry, change)
+        countsByShard[entry.name.shard, default: Counts()].add(entry, change)
+    }
+
+    /// Stops counting the tokens of a shard, whose names the caller lets go of.
+    mutating func uncount(shard: UInt16) {
+        guard let part = countsByShard.removeValue(forKey: shard) else { return }
+        counts.byProducer.remove(part.byProducer)
+        for (app, count) in part.byApp { counts.byApp[app]? -= count }
+    }
+
+    /// Takes a name's followers from it and hides its tokens.
+    mutating func letGo(of name: Name) {
+        hiddenCount += name.followers.tokenCount
+        leaving += name.leave()
+    }
+
+    /// Parts all tokens from their names, so that both can be freed with the table.
+    func dissolve() {
+        for entry in entries.all { entry.key.token.name.leave() }
+    }
+
+    /// Frees one turn's share of the hidden tokens.
+    mutating func freeSome() {
+        guard hasMoreToFree else { return }
+        for _ in 0..<Self.freedPerTurn {
+            guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
+            if leaving[last].isEmpty { leaving.removeLast() }
+            if let entry = follower as? TokenEntry { drop(entry) }
+        }
+    }
+
+    /// Does nothing with a hidden token that was dropped already, when its destination was added again.
+    private mutating func drop(_ entry: TokenEntry) {
+        guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
+        if entry.name.hasLeft { hiddenCount -= 1 }
+        owners.removeValue(forKey: ByOwner(token: entry))
+        byUser.remove(entry, on: entry.row.deviceName(app: entry.destination.app))
+    }
+}

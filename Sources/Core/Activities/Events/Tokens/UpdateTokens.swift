@@ -1,0 +1,183 @@
+package import ActivityTypes
+import CoreTypes
+package import Delivery
+import Devices
+package import Keys
+package import Primitives
+package import Rows
+
+/// The update tokens in use and in quarantine, and their rows.
+package final class UpdateTokens {
+    package private(set) var active = TokenTable()
+    package private(set) var quarantine = Quarantine()
+    /// Tokens that are still in use although their user has signed out.
+    package private(set) var signedOut: FIFO<TokenEntry> = FIFO()
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+
+    init(context: OwnerContext, registry: DeviceRegistry) {
+        self.context = context
+        self.registry = registry
+    }
+
+    private var now: Moment { context.now }
+
+    /// Registered update tokens.
+    package var tokenCount: Int { active.count }
+
+    /// Update tokens in quarantine, without those that APNs calls dead.
+    package var quarantinedCount: Int { quarantine.count - deadKeptCount }
+
+    /// Update tokens that are kept for a while although APNs calls them dead.
+    package var deadKeptCount: Int { quarantine.deadCounts.values.reduce(0, +) }
+
+    /// How many update tokens an app has, and how many of them APNs refuses, without those that it calls dead.
+    package func tokenCounts(app: UInt16) -> (all: Int, refused: Int) {
+        let refused = quarantine.refusedCounts[app] ?? 0
+        return (refused + (active.counts.byApp[app] ?? 0), refused)
+    }
+
+    func refusalOfAllTokens(of name: Name) -> String? {
+        guard name.tokenCount == 0 else { return nil }
+        for destination in quarantine.destinations(of: name) {
+            guard let token = quarantine[destination], token.row.instance == name.instance else { continue }
+            if let refusal = token.doubt.fault.refusal { return refusal }
+        }
+        return nil
+    }
+
+    /// Whether the registration replaces an existing token, so that the number of tokens does not grow.
+    package func replaces(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
+        if active[input.destination] != nil || quarantine[input.destination] != nil { return true }
+        guard let name, !input.device.isEmpty else { return false }
+        return active[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+    }
+
+    /// Whether the token could be a late first registration for the previous instance rather than the device's next
+    /// token. If so it does not replace the current token: both are sent to, and APNs reports which is dead.
+    package func mayBeLate(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
+        guard let name, input.instance == nil, instance > 1, !input.device.isEmpty,
+            knownInstance(input.destination, name) == nil
+        else { return false }
+        func hasToken(_ instance: UInt32) -> Bool {
+            active[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+        }
+        return hasToken(instance) && !hasToken(instance - 1)
+    }
+
+    package func knownInstance(_ destination: Destination, _ name: Name) -> UInt32? {
+        if let known = active[destination] { return known.name == name ? known.instance : nil }
+        guard let known = quarantine[destination], known.name == name else { return nil }
+        return known.row.instance
+    }
+
+    package func environment(of destination: Destination) -> Destination.Environment? {
+        active[destination]?.destination.environment ?? quarantine[destination]?.row.environment
+    }
+
+    package func hasRoom(for destination: Destination, _ name: Name?, _ instance: UInt32) -> Bool {
+        let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
+        guard others < context.settings.tokensMax else { return false }
+        guard let name else { return true }
+        return name.followers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
+    }
+
+    /// Adds a token with a new row, which the caller writes.
+    package func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
+        let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: name)
+        noteIfSignedOut(token, row)
+        return token
+    }
+
+    /// How a token leaves its activity.
+    package enum Departure { case silent, withEnd }
+
+    /// Nil unless the token's card was replaced, or a sign-out has followed its registration.
+    package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
+        if row.isReplaced { return .withEnd }
+        guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
+            row.registeredAtMilliseconds <= signOut.stopsUpTo
+        else { return nil }
+        return row.registeredAtMilliseconds <= signOut.endsUpTo ? .withEnd : .silent
+    }
+
+    package func noteIfSignedOut(_ token: TokenEntry, _ row: TokenRow) {
+        if departure(of: token, row) != nil { signedOut.append(token) }
+    }
+
+    package func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
+
+    /// How many update tokens a producer has registered since this node adopted their names, in use or in quarantine.
+    package func tokenCount(of producer: [UInt8]) -> Int {
+        active.counts.byProducer[producer] + quarantine.countsByProducer[producer]
+    }
+
+    package func tokenKey(_ destination: Destination) -> [UInt8] {
+        let app = Int(destination.app) < context.settings.apps.count ? context.settings.apps[Int(destination.app)] : ""
+        return TokenRow.key(destination, app: app)
+    }
+
+    /// Takes a token out of quarantine, as when it is registered again or put on trial. The caller rewrites or deletes
+    /// the token's row.
+    package func leaveQuarantine(_ destination: Destination) {
+        guard let token = quarantine.remove(destination) else { return }
+        context.buffer.write(token.name, .behind, tokenKey(destination), nil)
+    }
+
+    /// Forgets a token in quarantine and its row; nothing when it is not there.
+    package func removeQuarantined(_ destination: Destination) {
+        guard let name = quarantine[destination]?.name else { return }
+        leaveQuarantine(destination)
+        context.buffer.write(name, .token, tokenKey(destination), nil)
+    }
+
+    /// The update token that a device has registered for an activity that was started on it.
+    package func reportedToken(of device: DeviceName, instance: UInt32, _ name: Name) -> Destination? {
+        var owner = TokenOwner(name: name, instance: instance, user: device.user, device: device.device)
+        // An app may register its token without naming the user.
+        if active[owner] == nil { owner.user = [] }
+        return active[owner]?.destination
+    }
+
+    /// Forgets a token and its rows. Returns its key, which the caller must review; nil if the token is unknown.
+    @discardableResult package func remove(_ destination: Destination) -> Name? {
+        guard let entry = active.remove(destination) else { return nil }
+        if context.mutant != .tokenStaysStored { context.buffer.write(entry.name, .token, tokenKey(destination), nil) }
+        if entry.isBehind { context.buffer.write(entry.name, .behind, tokenKey(destination), nil) }
+        entry.name.remove(entry, now: now)
+        return entry.name
+    }
+
+    /// Adds a stored token, and assumes that it was served. A `behind` row resets this later.
+    func load(_ destination: Destination, _ row: TokenRow, to name: Name) {
+        let token = active.add(destination, row, to: name)
+        token.setServed(true)
+        noteIfSignedOut(token, row)
+    }
+
+    func addQuarantined(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
+        let token: Destination = destination.with(row.environment)
+        let isOther: Bool = context.settings.isInOtherEnvironment(token)
+        quarantine.add(token, of: name, row: row, doubt: doubt, isInOtherEnvironment: isOther)
+    }
+
+    /// Detaches the quarantined tokens from a forgotten key, and returns them for deletion.
+    package func unlistQuarantined(of name: Name) -> [Destination] { quarantine.unlist(name) }
+
+    /// Drops the tokens of a key whose shard has moved. Their rows stay.
+    package func unload(_ name: Name) {
+        active.letGo(of: name)
+        for destination in quarantine.unlist(name) { quarantine.remove(destination) }
+    }
+
+    /// The same for a forgotten key, whose tokens may have been registered for another since.
+    package func unload(forgotten name: Name, quarantined: [Destination]) {
+        active.letGo(of: name)
+        for destination in quarantined where quarantine[destination]?.name === name { quarantine.remove(destination) }
+    }
+
+    package func uncount(shard: UInt16) { active.uncount(shard: shard) }
+
+    package func freeSome() { active.freeSome() }
+}

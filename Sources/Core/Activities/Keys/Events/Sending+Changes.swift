@@ -1,0 +1,60 @@
+package import ActivityTypes
+
+/// The changes that other modules make to an event.
+extension Sending {
+    package func noteAccepted(inBatch number: UInt64) { firstBatch = number }
+
+    package func requireFreshTimestamp() { isTooOld = true }
+
+    package func noteDeferral(_ reason: String) { deferral = reason }
+
+    package func noteSentToOthers() { wentToOthers = true }
+
+    /// Whether the allowance has lowered its priority.
+    var isDemoted: Bool { record.flags.contains(.demoted) }
+
+    package func demote() {
+        var fields = record.fields
+        fields.priority = 5
+        fields.flags.insert(.demoted)
+        record.fields = fields
+    }
+
+    // MARK: Counts
+
+    package func enterLanes(_ count: Int) { inLanes += UInt32(count) }
+
+    package func leaveLane() { inLanes -= min(1, inLanes) }
+
+    /// Makes the outcome wait for destinations that the release did not count.
+    package func addDestinations(_ count: Int) { tally.offered += UInt32(count) }
+
+    package func removeDestination() { tally.offered -= min(1, tally.offered) }
+
+    /// Counts a destination that was unregistered before it had the event.
+    package func countRemoved() { tally.gone += 1 }
+
+    package func countFallback() { tally.fallbacks += 1 }
+
+    // MARK: Starts
+
+    package func noteFoundRunning() { foundRunning = true }
+
+    /// Settles a start that is not among its key's events, because it only added devices.
+    package func settleAddedStart() { isSettled = true }
+
+    package func narrowAudience(to audience: StartAudience) { record.fields.audience = audience.packed }
+
+    // MARK: Handoff
+
+    package func markRecalled() { isRecalled = true }
+
+    package func markPassedOn() { isPassedOn = true }
+
+    package func markStored() { isStored = true }
+}
+
+extension RecordFields.Flags {
+    /// The priority was lowered from 10 to 5.
+    fileprivate static let demoted: Self = Self(rawValue: 128)
+}

@@ -1,0 +1,261 @@
+package import ActivityTypes
+package import Delivery
+import LiveActivity
+package import Primitives
+
+/// One event on its way to a name's followers: its record, and what has become of it so far.
+///
+/// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
+package final class Sending {
+    /// Fields that only starts, scheduled and troubled events use, allocated on demand.
+    private final class Rare {
+        var startsMax: Int?
+        var dueAtMilliseconds = Int64.min
+        var deferral = ""
+        var refusal = ""
+        var tally = Tally()
+        var foundRunning = false
+        var isRecalled = false
+        var isPassedOn = false
+        var isSettledExpired = false
+    }
+
+    package internal(set) var record: Record
+    /// How many offers that count for the receipt are in lanes.
+    package internal(set) var inLanes: UInt32 = 0
+    /// Identifies the record's instance to the lanes.
+    var ticket: UInt64
+    /// The batch that makes the record's present version durable.
+    package internal(set) var batch: UInt64 = 0
+    /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
+    package internal(set) var firstBatch: UInt64 = 0
+    private var rare: Rare?
+    /// The name's `offerCount` when Admit released the record; nil while it waits for that. Followers that joined
+    /// later get it without its alert, and do not count for its receipt.
+    var release: UInt64?
+    /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
+    private(set) var mayHaveLeft: Bool
+    /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
+    var mayHaveArrived = false
+    /// Whether a former owner may have sent it without a trace in the rows.
+    var mayHaveLeftUnnoted = false
+    private var offered: UInt32 = 0
+    /// When it was accepted, in milliseconds since boot; nil if that was before the name was served here.
+    package let acceptedHereAt: Int64?
+    /// Whether the present version is too old for the lanes, although rule S2 may not say so on this thread yet.
+    package internal(set) var isTooOld = false
+    /// Whether it is the current state until the newest record is due.
+    package internal(set) var stands = false
+    /// Whether it has a row of its own beside the newest record's.
+    package internal(set) var isStored = false
+    private var accepted: UInt32 = 0
+
+    /// The request that published it, if that came to this run of the node.
+    package let origin: UInt64?
+    package let wantsReceipts: Bool
+    package internal(set) var isSettled = false
+    /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
+    var wentToOthers = false
+    /// How many followers have it under way and may get nothing newer meanwhile.
+    var heldFollowers: UInt32 = 0
+
+    /// An event that a producer has just published.
+    init(_ record: consuming Record, of event: PublishInput, ticket: UInt64, now: Moment) {
+        self.record = record
+        self.ticket = ticket
+        mayHaveLeft = false
+        acceptedHereAt = now.bootMilliseconds
+        origin = event.origin
+        wantsReceipts = event.wantsReceipts
+        dueAtMilliseconds = self.record.notBeforeMilliseconds ?? .min
+        if event.event == .start { madeRare().startsMax = event.startsMax }
+        if isPushToStart { markReleased(as: 0, to: 0) }
+    }
+
+    /// A record that was loaded from a row. A former owner may have sent it.
+    package init(loaded record: Record, ticket: UInt64) {
+        self.record = record
+        self.ticket = ticket
+        mayHaveLeft = true
+        acceptedHereAt = nil
+        origin = nil
+        wantsReceipts = true
+        if isPushToStart { markReleased(as: 0, to: 0) }
+    }
+
+    /// Numbers the event within its name. Unlike its version, this survives a fresh stamp.
+    package var born: UInt64 { record.born }
+    package var sequence: UInt64 { record.version.sequence }
+    package var isStart: Bool { record.event == .start }
+    /// Whether `CardLayer` sends and settles it. To its name it counts as released from the beginning.
+    package var isPushToStart: Bool { record.hasAudience }
+    package var isEnd: Bool { record.event == .end }
+    /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
+    package var isImportant: Bool { record.important || record.event != .update }
+    /// Whether a plain update may not conflate it away.
+    package var keepsPlace: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
+    /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
+    package var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
+    /// Whether followers that it has not reached lose something if another owner has to finish it.
+    var isFragile: Bool { !isStart && (record.layout.hasAlert || keepsPlace) }
+    /// Whether it leaves only after an intent is stored, so that a record without one was never sent. That lets a
+    /// later owner tell whether an event has expired unsent.
+    package var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }
+    package var isReleased: Bool { release != nil }
+    package var isDeferred: Bool { !deferral.isEmpty }
+    /// Whether it has yet to be handed to the lane of a follower that counts.
+    var isUnsent: Bool { !isReleased || waitingCount > 0 }
+    /// Whether the event is unreleased or has found no follower. Without one it stays unsettled until one joins.
+    package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
+    /// The stamp, if it was certainly never sent.
+    package var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
+
+    package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
+    package func isExpired(now: Moment) -> Bool {
+        isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
+    }
+
+    /// Whether the follower was there when the record was released.
+    package func counts(_ follower: Follower) -> Bool { release.map { follower.since < $0 } ?? false }
+
+    func markReleased(as number: UInt64, to count: Int) {
+        (release, mayHaveLeft) = (number, true)
+        tally.offered = UInt32(clamping: count)
+    }
+
+    /// Expires the record, so that it is sent neither now, nor to new tokens, nor by later owners.
+    package func expire() {
+        if !isRetired { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
+    }
+
+    /// Whether `expire` has kept the record from being sent.
+    package var isRetired: Bool { record.expiresAtMilliseconds ?? .max <= record.acceptedAtMilliseconds }
+
+    // MARK: What few events have
+
+    /// When it may be released, in milliseconds since 1970.
+    package internal(set) var dueAtMilliseconds: Int64 {
+        get { rare?.dueAtMilliseconds ?? .min }
+        set { (newValue == .min ? rare : madeRare())?.dueAtMilliseconds = newValue }
+    }
+
+    /// `PublishInput.startsMax` of a start; nil if the record was loaded from a row.
+    package var startsMax: Int? { rare?.startsMax }
+
+    /// Whether a device of a start has the activity already, so that reaching no other device is not a failure.
+    package internal(set) var foundRunning: Bool {
+        get { rare?.foundRunning ?? false }
+        set { (newValue ? madeRare() : rare)?.foundRunning = newValue }
+    }
+
+    /// Whether its lanes were asked to give it back for a hand-over.
+    package internal(set) var isRecalled: Bool {
+        get { rare?.isRecalled ?? false }
+        set { (newValue ? madeRare() : rare)?.isRecalled = newValue }
+    }
+
+    /// Whether it was recalled so that the next owner alerts the remaining tokens. This owner never offers it again.
+    package internal(set) var isPassedOn: Bool {
+        get { rare?.isPassedOn ?? false }
+        set { (newValue ? madeRare() : rare)?.isPassedOn = newValue }
+    }
+
+    /// Whether its outcome is `expired`, which must stay true if the clocks are set back.
+    var isSettledExpired: Bool {
+        get { rare?.isSettledExpired ?? false }
+        set { (newValue ? madeRare() : rare)?.isSettledExpired = newValue }
+    }
+
+    /// The reason for the latest deferral by a lane; empty if there was none.
+    var deferral: String {
+        get { rare?.deferral ?? "" }
+        set { (newValue.isEmpty ? rare : madeRare())?.deferral = newValue }
+    }
+
+    package private(set) var refusal: String {
+        get { rare?.refusal ?? "" }
+        set { (newValue.isEmpty ? rare : madeRare())?.refusal = newValue }
+    }
+
+    private func madeRare() -> Rare {
+        let made = rare ?? Rare()
+        rare = made
+        return made
+    }
+
+    // MARK: The outcome
+
+    /// Most events are accepted for all their followers, so the other counts are among the rare fields.
+    package internal(set) var tally: Tally {
+        get {
+            var tally = rare?.tally ?? Tally()
+            (tally.offered, tally.accepted) = (offered, accepted)
+            return tally
+        }
+        set {
+            var others = newValue
+            (offered, accepted, others.offered, others.accepted) = (newValue.offered, newValue.accepted, 0, 0)
+            (others == Tally() ? rare : madeRare())?.tally = others
+        }
+    }
+
+    /// How many followers count for the receipt and have neither answered nor an offer in a lane.
+    var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
+
+    /// Whether a request may have arrived without this node knowing: its answer is lost, to come, or not counted.
+    var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
+
+    /// Whether every follower that counts has an outcome, so that the event can be settled.
+    package var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
+
+    /// Whether all the followers that count have left, or were called dead by APNs, before they had it.
+    var areAllGone: Bool { isAnswered && tally.gone == tally.offered }
+
+    /// Whether they have all left, and APNs has called none of them dead.
+    package var isDeserted: Bool { areAllGone && refusal.isEmpty }
+
+    /// One outcome for many followers: accepted if APNs took the event for any; else unknown if it may have; else
+    /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
+    package var outcome: EventOutcome {
+        if tally.accepted > 0 { return .apnsAccepted }
+        if tally.unknown > 0 { return .unknown }
+        if tally.superseded > 0 { return .superseded }
+        if tally.expired > 0 { return .expired }
+        if foundRunning, refusal.isEmpty { return .superseded }
+        return .failed(reason: refusal.isEmpty ? Self.followersLeft : refusal)
+    }
+
+    /// The reason of an event that failed because all its followers were removed before they had it.
+    static let followersLeft = "followers-left"
+
+    /// Counts one follower's final outcome.
+    package func count(_ outcome: LaneReport.Outcome) {
+        switch outcome {
+        case .accepted: tally.accepted += 1
+        case .superseded, .stale, .overloaded: tally.superseded += 1
+        case .expired: tally.expired += 1
+        case .unknown: tally.unknown += 1
+        case .failed(_, let reason):
+            tally.failed += 1
+            refusal = reason
+        case .gone(_, let reason, _):
+            tally.gone += 1
+            if refusal.isEmpty { refusal = reason }
+        case .environmentUnavailable:
+            tally.gone += 1
+            if refusal.isEmpty { refusal = TokenFault.environmentUnavailable.name }
+        case .deferred: break
+        }
+    }
+
+    /// Gives up the followers that still wait for it. Offers that are in lanes go on.
+    package func giveUpWaiting(as outcome: EventOutcome) {
+        let count = waitingCount
+        if outcome == .expired { tally.expired += count } else { tally.superseded += count }
+    }
+
+    /// Whether an update that replaces this one inherits priority 10. Lanes apply the same rule to what they hold.
+    package func passesOnPriority(now: Moment) -> Bool {
+        record.priority == 10 && record.event == .update && isUnsent && isDue(now: now) && !isExpired(now: now)
+    }
+}

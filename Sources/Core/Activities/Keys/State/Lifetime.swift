@@ -1,0 +1,52 @@
+import ActivityTypes
+package import Primitives
+
+/// When a name was last used, which decides when it is forgotten.
+package struct Lifetime: Sendable {
+    /// The last event or registration in milliseconds: since boot if `wasUsedHere`, else since 1970, from stored rows.
+    private var usedAt = Int64.min
+    package private(set) var wasUsedHere = false
+    /// Whether an age check is scheduled in `Retention.aging`.
+    package var isWatched = false
+
+    /// How long ago the name had its last event or registration, here or elsewhere.
+    package func idleMilliseconds(now: Moment) -> Int64 {
+        wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
+    }
+
+    /// Records an event or a registration. A scheduled event counts from when it is due.
+    mutating func noteUse(now: Moment, notBefore: Int64?) {
+        let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
+        usedAt = max(wasUsedHere ? usedAt : .min, now.bootMilliseconds + wait)
+        wasUsedHere = true
+    }
+
+    /// Records a time of use that was loaded from a row.
+    mutating func noteUse(stored milliseconds: Int64) {
+        if !wasUsedHere { usedAt = max(usedAt, milliseconds) }
+    }
+}
+
+/// The requests to the coordinator to delete a name's channel.
+package struct ChannelDeletion: Sendable {
+    /// The least time between two requests, in milliseconds. Events are refused while one is under way, and the
+    /// coordinator may turn it down.
+    private static let intervalMilliseconds: Int64 = 3_600_000
+    /// How long a request may be under way.
+    private static let underWayMilliseconds: Int64 = 10_000
+
+    /// When the coordinator was last asked, in milliseconds since boot.
+    private var requestedAt: Int64?
+
+    /// Records a request. Returns false if it is too early for another one.
+    mutating func request(now: Moment) -> Bool {
+        if let last = requestedAt, now.bootMilliseconds - last < Self.intervalMilliseconds { return false }
+        requestedAt = now.bootMilliseconds
+        return true
+    }
+
+    /// Whether the coordinator may be about to delete the name's channel. A new instance would be deleted with it.
+    package func isUnderWay(now: Moment) -> Bool {
+        requestedAt.map { now.bootMilliseconds - $0 < Self.underWayMilliseconds } ?? false
+    }
+}

@@ -1,0 +1,110 @@
+package import ActivityTypes
+package import Codes
+import LiveActivity
+package import Primitives
+import Wire
+
+/// Which instance of a name an event or a token belongs to, and whether an event is a repeat.
+extension Name {
+    /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
+    /// milliseconds. A producer that lost its connection resends every unanswered event.
+    static let repetitionMilliseconds: Int64 = 60_000
+
+    /// Whether the newest instance has ended.
+    package var hasEnded: Bool { newest?.isEnd == true }
+
+    // MARK: Events
+
+    /// The instance that an event is for, as far as the newest record decides that.
+    package enum InstanceChoice {
+        /// The name has had no event yet.
+        case first(UInt32)
+        case running(UInt32)
+        /// The event begins the instance after the one that has ended.
+        case next(UInt32)
+        /// The event is a start of an activity that is running.
+        case startedAlready
+        case refused(Fault)
+    }
+
+    /// An end is final: only a start, an event with `begins`, or one that names the next instance may follow it. A late
+    /// update never does.
+    package func chooseInstance(for event: PublishInput) -> InstanceChoice {
+        guard let newest = newest?.record.instance else { return .first(event.instance ?? instance) }
+        if let asked = event.instance, asked != newest {
+            guard asked > newest else {
+                return .refused(Fault(.ended, "instance \(asked) has ended; the current one is \(newest)"))
+            }
+            guard hasEnded, asked == newest + 1 else {
+                return .refused(Fault(.badField, "instance \(newest) has not ended", at: "instance"))
+            }
+            return .next(asked)
+        }
+        // An end from a backup is not sent, and only its producer can tell whether devices still need it.
+        if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
+            return .running(newest)
+        }
+        if hasEnded {
+            return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended, endedDetail))
+        }
+        if event.event == .start, event.key.kind == .activity { return .startedAlready }
+        if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {
+            return .refused(Fault(.superseded, "revision \(revision) is lower than the stored revision \(highest)"))
+        }
+        return .running(newest)
+    }
+
+    /// The recent event with the same ID, unless the ID is free again: a new instance may reuse the event IDs of an
+    /// earlier one, such as "goal-1" in the next match.
+    package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
+        guard let known = recent.find(id: event.eventID, instance: event.instance) else { return nil }
+        if mayReuseIDs(event, now: now) { return nil }
+        if event.instance == nil, known.instance < instance, now.bootMilliseconds >= formerRepeatsUntil { return nil }
+        return known
+    }
+
+    /// Whether the event begins a new instance so long after the end that it cannot be a repeat.
+    package func mayReuseIDs(_ event: PublishInput, now: Moment) -> Bool {
+        event.mayBeginInstance && hasEnded && repetitionLeft(now: now) == 0
+    }
+
+    /// How much of `repetitionMilliseconds` is left after the end that is the newest record.
+    private func repetitionLeft(now: Moment) -> Int64 {
+        guard let newest else { return 0 }
+        if let at = newest.acceptedHereAt { return max(0, Self.repetitionMilliseconds - (now.bootMilliseconds - at)) }
+        let stored = newest.record.acceptedAtMilliseconds
+        return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
+    }
+
+    /// Prepares a name that has ended for the first event of its next instance.
+    package func closeInstance(nextTicket: UInt64, now: Moment) {
+        tickets.renew(nextTicket)
+        formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
+    }
+
+    // MARK: Tokens
+
+    /// Whether tokens may register for an instance: for the newest, after its end for the next, and for the one
+    /// before while its end is still kept.
+    package func takesTokens(of asked: UInt32) -> Bool {
+        guard let newest = newest?.record.instance else { return true }
+        if let beside, beside.isEnd, beside.record.instance == asked { return true }
+        return asked == newest || hasEnded && asked > newest && asked - 1 == newest
+    }
+
+    /// Before the first event, the name's instance is the highest that a token has registered for.
+    package func noteToken(of registered: UInt32) {
+        if newest == nil { instance = max(instance, registered) }
+    }
+
+    /// How many tokens follow the newest instance.
+    package var tokenCount: Int { followers.tokenCount(of: instance) }
+
+    /// The tokens that follow the newest instance.
+    package var tokens: [Follower] { followers.tokens(of: instance) }
+}
+
+extension PublishInput {
+    /// Whether the event begins a new instance if the name has ended, without giving its number.
+    fileprivate var mayBeginInstance: Bool { (begins || event == .start) && instance == nil }
+}

@@ -1,0 +1,47 @@
+package import ActivityTypes
+import Delivery
+import LiveActivity
+package import Primitives
+import Wire
+
+/// When a key was used, and when it ends by itself.
+extension Name {
+    private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
+
+    package func noteUse(now: Moment, notBefore: Int64?) { lifetime.noteUse(now: now, notBefore: notBefore) }
+
+    package func noteUse(stored milliseconds: Int64) { lifetime.noteUse(stored: milliseconds) }
+
+    package func markAgeWatched() { lifetime.isWatched = true }
+
+    /// Records a request to delete the key's channel. Returns false if it is too early for another one.
+    package func requestDeletion(now: Moment) -> Bool { deletion.request(now: now) }
+
+    /// Moves the automatic end; nil cancels it.
+    package func setIdleEnd(atSeconds seconds: Int64?) {
+        newest?.record.fields.lifecycle?.idleEndSeconds = seconds ?? 0
+    }
+
+    /// When the instance ends unless another event arrives, in milliseconds since 1970.
+    package var idleEndMilliseconds: Int64? {
+        guard let seconds = newest?.record.lifecycle?.idleEndSeconds, seconds > 0, !hasEnded else { return nil }
+        return seconds * 1000
+    }
+
+    /// The automatic end. It repeats the last state, unless that was never to be shown.
+    package func makeIdleEnd(now: Moment) -> PublishInput? {
+        guard let newest, let lifecycle = newest.record.lifecycle else { return nil }
+        let payload = DismissalPayload(
+            state: newest.isRetired || newest.isSettledExpired ? nil : Array(newest.record.payload),
+            nowSeconds: now.wallSeconds, afterSeconds: lifecycle.dismissAfterSeconds)
+        return PublishInput(
+            origin: 0, producer: newest.record.producer, app: account.app, key: key, eventID: Self.idleEndID,
+            event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
+    }
+
+    /// The refusal's detail for an event that comes after the end.
+    var endedDetail: String {
+        guard newest?.record.eventID == Self.idleEndID else { return "" }
+        return "instance \(instance) had no event within end_after_idle_s; publish a start, or an update with `begin`"
+    }
+}

@@ -1,0 +1,124 @@
+package import ActivityTypes
+import Delivery
+import Wire
+
+/// What has become of a name's events, and since when its devices have lacked the newest state.
+extension Name {
+    /// Whether an event can be settled. If all its followers have left, a token that came later may yet take it.
+    package func maySettle(_ sending: Sending) -> Bool {
+        guard sending.isAnswered else { return false }
+        guard sending.areAllGone, sending === newest || sending === beside
+        else { return true }
+        return !followers.hasTokensBehind(sending.record.instance)
+    }
+
+    /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
+    /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
+    /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
+    package func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
+        let mayHaveArrived = sending.mayHaveArrived || sending.mayHaveLeftUnnoted
+        // An outcome does not wait for the answers of tokens that came late.
+        if outcome == .expired || outcome == .superseded, mayHaveArrived || sending.wentToOthers { return .unknown }
+        guard mayHaveArrived, outcome.isFailure else { return outcome }
+        return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
+    }
+
+    /// Records an event's final outcome.
+    package func settle(_ sending: Sending, _ outcome: EventOutcome) {
+        sending.isSettled = true
+        sending.isSettledExpired = outcome == .expired
+        if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
+        recent.settle(sending.sequence, outcome)
+        unsettled.remove(sending)
+    }
+
+    /// Changes the remembered outcome of a version. Returns false if it is no longer remembered.
+    @discardableResult package func correctOutcome(of sequence: UInt64, _ outcome: EventOutcome) -> Bool {
+        recent.settle(sequence, outcome)
+    }
+
+    package func receipt(for sending: Sending, _ outcome: EventOutcome) -> Receipt {
+        Receipt(
+            producer: sending.record.producer, origin: sending.origin,
+            key: sending.record.instance == 1 ? key : key.with(instance: sending.record.instance),
+            eventID: sending.record.eventID, outcome: outcome, tally: sending.tally,
+            mayHaveArrived: sending.mayHaveArrivedAnywhere, firstBatch: sending.firstBatch, isDemoted: sending.isDemoted
+        )
+    }
+
+    /// The answer to `status`; nil if the event is not among the recent ones.
+    package func status(of eventID: [UInt8], instance: UInt32?) -> StatusAnswer? {
+        guard let known = recent.find(id: eventID, instance: instance) else { return nil }
+        let sending = (unsettled + [newest, beside].compactMap(\.self)).first { $0.sequence == known.sequence }
+        // The counts of an event that reached its channel only after it had failed are those of the failure.
+        let isRepaired = known.outcome == .apnsAccepted && sending?.tally.accepted == 0
+        let isDeferred = sending?.isDeferred == true && known.outcome == .accepted
+        return StatusAnswer(
+            eventID: eventID, key: key.with(instance: known.instance), sequence: known.sequence,
+            outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : sending?.tally) ?? Tally(),
+            isDemoted: sending?.isDemoted ?? false)
+    }
+
+    /// How many followers have no outcome for the last released event; all tokens if no event is on its way.
+    package var unservedCount: Int {
+        unsettled.last { $0.tally.offered > 0 }.map { Int($0.tally.outstanding) } ?? tokenCount
+    }
+
+    /// Why a lane has last put off an event that is still unsettled. Newer ones wait behind it, and nothing is
+    /// reported of them.
+    package var deferral: String? { unsettled.last(where: \.isDeferred)?.deferral }
+
+    /// Whether a lane has yet to report on any event.
+    package var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
+
+    /// Whether a lane may have any offer of the name, also one that counts for no receipt.
+    package var hasOffersUnderWay: Bool { awaitsReports || followers.all.contains { $0.underWay != nil } }
+
+    /// The recalled record that a lane has given back, and that is yet to be offered again.
+    package var owedBeforeHandOver: Sending? {
+        owed.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
+    }
+
+    // MARK: The unsent mark
+
+    /// Records that the devices lack the newest state. Returns false if they have lacked it at least as long already.
+    package func markUnsent(since milliseconds: Int64) -> Bool {
+        if let known = unsentSinceMilliseconds, known <= milliseconds { return false }
+        unsentSinceMilliseconds = milliseconds
+        return true
+    }
+
+    /// Moves the mark to the time when a scheduled event became due.
+    package func postponeUnsent(to milliseconds: Int64) { unsentSinceMilliseconds = milliseconds }
+
+    package func clearUnsent() { unsentSinceMilliseconds = nil }
+
+    /// Clears the mark that a new token has set, if that token has left again. No event's outcome would clear it.
+    func clearUnsentIfNobodyWaits() {
+        guard let newest, newest.isReleased, newest.isSettled || newest.isUnoffered,
+            !followers.hasTokensBehind(instance)
+        else { return }
+        unsentSinceMilliseconds = nil
+    }
+
+    /// What an event's outcome did to the unsent mark.
+    package enum UnsentChange {
+        case unchanged
+        case cleared
+        /// The mark was cleared for an older event, and is to be set again for the newest.
+        case newestIsPending(since: Int64)
+    }
+
+    /// Clears the unsent mark if the event that was just settled ends the devices' wait.
+    package func clearUnsent(after sending: Sending, _ outcome: EventOutcome) -> UnsentChange {
+        // APNs does not know the channel, so the devices lack the state until there is a channel again.
+        if isChannel, sending.tally.gone > 0, sending.tally.accepted == 0 { return .unchanged }
+        // A superseded event delivered nothing either, but nobody waits for a start that the app has forestalled.
+        guard outcome != .superseded || sending.foundRunning, let since = unsentSinceMilliseconds, let newest
+        else { return .unchanged }
+        // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
+        if outcome == .unknown, !newest.isSettled { return .unchanged }
+        unsentSinceMilliseconds = nil
+        return newest.isSettled ? .cleared : .newestIsPending(since: newest.acceptedHereAt ?? since)
+    }
+}

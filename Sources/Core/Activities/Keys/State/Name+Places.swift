@@ -1,0 +1,120 @@
+package import ActivityTypes
+import LiveActivity
+package import Primitives
+
+/// Which record keeps the place beside the newest.
+extension Name {
+    /// How long a settled end keeps its place for tokens that registered late, in milliseconds. This is a safety bound,
+    /// so that no name is blocked for ever.
+    private static let lateTokensMilliseconds: Int64 = 60_000
+
+    /// Whether a record waits for its release, for the outcome of its offers, or, as an end, for tokens that have no
+    /// other state to show.
+    package func isAwaited(_ sending: Sending) -> Bool {
+        !sending.isReleased || !sending.isSettled && sending.tally.outstanding > 0
+            || sending.isEnd && followers.hasTokensBehind(sending.record.instance)
+    }
+
+    /// The record that is the current state while the newest one waits for its `not_before_ms`.
+    package var standing: Sending? { beside?.stands == true ? beside : nil }
+
+    /// Ends the standing state, and returns its record.
+    package func endStanding() -> Sending? {
+        defer { beside?.stands = false }
+        return standing
+    }
+
+    /// The record that devices are to show now.
+    package var current: Sending? { standing ?? newest }
+
+    /// Whether the place is held by an end that may not yield it.
+    private func holdsEnd(now: Moment) -> Bool {
+        guard let beside, beside.isEnd else { return false }
+        return beside.isUnsent || beside.inLanes > 0 || isOwedToLateTokens(beside, now: now)
+            || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
+    }
+
+    /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
+    /// their lanes have it, so that one token cannot hold up every further instance.
+    private func isOwedToLateTokens(_ end: Sending, now: Moment) -> Bool {
+        guard followers.hasTokensBehind(end.record.instance) else { return false }
+        return end.heldFollowers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
+    }
+
+    /// Whether the record in the place has yet to be handed to a lane for some follower.
+    private func holdsUnsent(now: Moment) -> Bool {
+        guard let beside, !beside.isExpired(now: now) else { return false }
+        return beside.isUnsent
+    }
+
+    /// What becomes of the newest record when another event arrives.
+    package enum Fate {
+        case replaced
+        /// The record moves to the place beside the newest until its followers have it.
+        case kept
+        /// The record moves to the place beside the newest until the new event is due.
+        case stands
+    }
+
+    /// An important record and an end are kept. The older one keeps the place until lanes have it, but yields
+    /// to an end, which keeps it until all its tokens have it. An alert is kept too, unless one of those has the slot
+    /// or a newer alert arrives.
+    package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
+        guard let old = newest, !old.isExpired(now: now) else { return .replaced }
+        // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
+        guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
+        let stands = next.waits(now) && old.record.event == .update
+        guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
+        if old.yieldsPlace, !stands, next.replacesAlert(old, now) || beside?.isImportant == true { return .replaced }
+        if let beside, !beside.yieldsPlace {
+            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
+            guard takesPlace, !holdsEnd(now: now) else { return .replaced }
+        }
+        return stands ? .stands : .kept
+    }
+
+    /// Moves the newest record to the empty place beside it.
+    package func moveAside(stands: Bool) {
+        guard let old = newest else { return }
+        old.stands = stands
+        // One that lanes have already is of no use after a restart, unless it is the last state of its instance.
+        old.isStored = !old.isReleased || stands || old.isEnd
+        beside = old
+    }
+
+    /// Empties the place. Followers that its record held may get the newest now.
+    package func clearBeside(now: Moment) {
+        let held = heldCount > 0 ? beside : nil
+        beside = nil
+        guard let held else { return }
+        for follower in audience(of: held) { owe(follower, now: now) }
+    }
+
+    /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
+    /// place is taken. Nil if there is no such reason.
+    package func lackOfPlace(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
+        guard let beside, !beside.yieldsPlace, let newest else { return nil }
+        if beginsInstance {
+            return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
+        }
+        if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !beside.stands,
+            holdsEnd(now: now) || isAwaited(beside) && !beside.isExpired(now: now)
+        {
+            return "an event cannot be scheduled while two earlier ones are waiting to be sent"
+        }
+        return nil
+    }
+}
+
+extension PublishInput {
+    /// Whether it is an update that is protected from conflation by its alert alone.
+    var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
+
+    /// Whether its alert takes the place of an older one. Lanes still send what they have of that.
+    package func replacesAlert(_ older: Sending, _ now: Moment) -> Bool {
+        keepsAlert && !waits(now) && older.yieldsPlace
+    }
+
+    /// Whether it is not to be sent yet.
+    package func waits(_ now: Moment) -> Bool { (notBeforeMilliseconds ?? .min) > now.wallMilliseconds }
+}

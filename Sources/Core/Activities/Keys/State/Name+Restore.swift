@@ -1,0 +1,151 @@
+package import ActivityTypes
+package import CoreTypes
+import LiveActivity
+package import Primitives
+package import Wire
+
+/// What a name's rows say after a restart or take-over. An unsettled record simply waits for its release again.
+extension Name {
+    /// Loads the newest record, which was decoded from `row`.
+    package func restore(_ record: Record, recent: RecentEvents, from row: RowContent) {
+        restore(record, recent: recent)
+        stem.share(row)
+    }
+
+    /// Loads the newest record from an export.
+    package func restore(imported record: Record, recent: RecentEvents) {
+        restore(record, recent: recent)
+        lastSequence = recent.items.reduce(lastSequence) { max($0, $1.sequence) }
+    }
+
+    package func restore(intent born: UInt64) { intended = born }
+
+    private func restore(_ record: Record, recent: RecentEvents) {
+        newest = Sending(loaded: record, ticket: tickets.current)
+        self.recent = recent
+        instance = record.instance
+        lastSequence = record.version.sequence
+        timestamps.resume(after: record.stampSeconds)
+        lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
+    }
+
+    /// Loads the record beside the newest. Later versions and stamps will exceed its own.
+    package func restoreBeside(_ record: Record) {
+        guard newest != nil else { return }
+        lastSequence = max(lastSequence, record.version.sequence)
+        timestamps.resume(after: record.stampSeconds)
+        beside = Sending(loaded: record, ticket: tickets.current)
+        beside?.isStored = true
+    }
+
+    /// Loads an outcome. It may be all that is left of the highest version, that of an end beside the newest record;
+    /// a later version with the same sequence would pass for settled after the next restart.
+    package func restore(_ outcome: EventOutcome, ofSequence sequence: UInt64) {
+        recent.settle(sequence, outcome)
+        if sequence < Version.sequenceMax { lastSequence = max(lastSequence, sequence) }
+    }
+
+    /// Loads a start that has a row of its own.
+    package func restore(start: Sending, outcome: EventOutcome, mayHaveArrived: Bool) {
+        (start.isSettled, start.mayHaveArrived) = (outcome.isFinal, mayHaveArrived)
+        if !outcome.isFinal, recent.isPending(start.sequence) { unsettled.append(start) }
+        lastSequence = max(lastSequence, start.sequence)
+    }
+
+    /// Loads a start from an export. Returns whether it is among the recent events, whose rows have then changed.
+    package func restore(importedStart start: Sending, outcome: EventOutcome, replacing known: Sending?) -> Bool {
+        start.isSettled = outcome.isFinal
+        if newest === known { newest = start }
+        if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .min }
+        guard recent.settle(start.sequence, outcome) else { return false }
+        if !outcome.isFinal { unsettled.append(start) }
+        return true
+    }
+
+    /// Makes the newest record wait for its time again, if it has never left because it is not yet due.
+    package func resumeSchedule(now: Moment) {
+        guard let newest, let due = newest.record.notBeforeMilliseconds, due > now.wallMilliseconds,
+            recent.isPending(newest.sequence), !hasIntent(for: newest)
+        else { return }
+        newest.dueAtMilliseconds = due
+        if let beside { beside.stands = beside.record.event == .update }
+    }
+
+    /// Gives the newest instance a ticket of its own, because the other loaded record is of an earlier one.
+    package func resumeInstance(ticket: UInt64) {
+        tickets.renew(ticket)
+        newest?.ticket = ticket
+    }
+
+    /// The time of the previous instance's end is unknown, and producers resend events that got no response.
+    package func resumeRepetitions(now: Moment) {
+        if instance > 1 { formerRepeatsUntil = now.bootMilliseconds + Self.repetitionMilliseconds }
+    }
+
+    /// Removes the older of the loaded records, before any subscriber waits for it.
+    package func takeLoadedBeside() -> Sending? { beside.take() }
+
+    /// Whether the loaded record beside the newest is still of use. An older state must not follow a newer one, and
+    /// is useless without its alert, so it is kept only if neither record can have been sent. An end is of use without
+    /// its alert: on a channel it goes again unless a newer record may have left, and tokens of its own always get it.
+    package var needsLoadedBeside: Bool {
+        guard let beside, let newest else { return false }
+        if beside.stands { return true }
+        let isOpen = !isLoadedSettled(beside)
+        if beside.isEnd, isApart(beside) { return isOpen || followers.hasTokensBehind(beside.record.instance) }
+        return isOpen && beside.sequence < newest.sequence
+            && (beside.isEnd ? intended <= beside.born : !hasIntent(for: beside))
+    }
+
+    /// The loaded record beside the newest, if its alert may have begun to leave and it has no outcome.
+    package var loadedAlertBeside: Sending? {
+        guard let beside, beside.record.layout.hasAlert, !beside.isStart, hasIntent(for: beside) else { return nil }
+        return isLoadedSettled(beside) ? nil : beside
+    }
+
+    /// Settling deletes the row beside the newest, so there a record that is no longer among the recent events counts
+    /// as unsettled, unless it stands.
+    private func isLoadedSettled(_ sending: Sending) -> Bool {
+        recent.outcome(ofSequence: sending.sequence)?.isFinal ?? (sending === newest || sending.stands)
+    }
+
+    /// Takes up the loaded records that have no outcome. Other events without one become `unknown`, since they may
+    /// have been sent. Returns whether there were any of those.
+    package func resumeEvents(mutant: Mutant? = nil) -> Bool {
+        for case let sending? in [beside, newest] where !sending.isPushToStart {
+            if isLoadedSettled(sending) {
+                (sending.isSettled, sending.release) = (true, 0)
+                sending.isSettledExpired = recent.outcome(ofSequence: sending.sequence) == .expired
+            } else {
+                // An intent that was not taken back says that a former owner may have sent the record.
+                sending.mayHaveArrived = hasIntent(for: sending)
+                let isStillToCome = sending.dueAtMilliseconds > .min
+                sending.mayHaveLeftUnnoted =
+                    sending === newest && !sending.needsIntent && !isStillToCome && mutant != .formerSendsDenied
+                unsettled.append(sending)
+            }
+        }
+        let lost = recent.entries.filter { entry in
+            !entry.outcome.isFinal && !unsettled.contains { $0.sequence == entry.sequence }
+        }
+        for entry in lost where mutant != .lostEventsStayOpen { recent.settle(entry.sequence, .unknown) }
+        return !lost.isEmpty
+    }
+
+    /// Tells the followers how far they have come. They have every settled record, except tokens that a row says are
+    /// behind, and except that after `sendsAgain` nobody has anything. Returns how many tokens are behind.
+    package func resumeFollowers(sendsAgain: Bool, now: Moment) -> Int {
+        var behind = 0
+        for follower in followers.all {
+            catchUp(follower, hasSettled: !sendsAgain && !follower.isBehind)
+            owe(follower, now: now)
+            guard follower.isBehind else { continue }
+            if [beside, newest].contains(where: { $0.map(follower.follows) ?? false }) {
+                behind += 1
+            } else {
+                followers.setBehind(follower, false)
+            }
+        }
+        return behind
+    }
+}

@@ -1,0 +1,115 @@
+import ActivityTypes
+package import Delivery
+package import Primitives
+
+/// How subscribers join and leave a key.
+extension Name {
+    /// Marks the events that may have rung as sent to a follower, and with `hasSettled` the released ones as answered.
+    package func catchUp(_ follower: Follower, hasSettled: Bool) {
+        for case let sending? in [beside, newest] where follower.follows(sending) {
+            if sending.isReleased || hasIntent(for: sending) { follower.sent = sending.born }
+            guard sending.isReleased else { return }
+            if hasSettled { follower.has = sending.born }
+        }
+    }
+
+    /// Notes that a follower may have something to get.
+    package func owe(_ follower: Follower, now: Moment) {
+        guard !follower.isOwed, next(for: follower, now: now) != nil else { return }
+        follower.isOwed = true
+        owed.append(follower)
+    }
+
+    /// Takes a follower out of use. Events that it was still waiting for count it as gone.
+    func dismiss(_ follower: Follower, now: Moment) {
+        for case let sending? in [beside, newest] where sending.waitingCount > 0 && sending.counts(follower) {
+            if isWanted(sending, by: follower, now: now), !follower.hasUnderWay(sending) { sending.tally.gone += 1 }
+        }
+        follower.finishOffer(mayHaveArrived: true)
+        follower.has = .max
+        guard follower.isOwed else { return }
+        // Followers that have left must not fill the list while the name waits for its turn.
+        dismissedCount += 1
+        if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
+    }
+
+    // MARK: Tokens
+
+    package func add(_ token: TokenEntry, to instance: UInt32) {
+        catchUp(token, hasSettled: false)
+        followers.add(token, to: instance)
+    }
+
+    package func remove(_ token: TokenEntry, now: Moment) {
+        dismiss(token, now: now)
+        followers.remove(token)
+        clearUnsentIfNobodyWaits()
+    }
+
+    package func setBehind(_ token: Follower, _ isBehind: Bool) { followers.setBehind(token, isBehind) }
+
+    /// The finished instance whose tokens the caller must remove to make room for those of `next`, if any.
+    package func evictInstance(for next: UInt32) -> UInt32? {
+        followers.evictInstance(for: next, newest: instance, ending: beside?.record.instance)
+    }
+
+    /// Parts a key that this node no longer serves from its subscribers. Returns its tokens by instance.
+    @discardableResult package func leave() -> [[Follower]] {
+        defer { (hasLeft, followers) = (true, Followers()) }
+        return followers.tokensByInstance
+    }
+
+    // MARK: Channels
+
+    /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
+    /// `doubted` lists the channels that it has refused. The outcome hides a refusal if another channel accepted.
+    package func setChannels(
+        _ destinations: [Destination], isRevised: Bool, doubted: Set<Destination> = [], now: Moment
+    ) {
+        // An event that found no channel is released again, with its alert.
+        if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
+        let outcome = current.flatMap { recent.outcome(ofSequence: $0.sequence) }
+        let wasRefused = outcome?.isFailure == true
+        let kept = followers.channels.filter { channel in
+            let startsAfresh = isRevised && (wasRefused || outcome == .unknown || doubted.contains(channel.destination))
+            // An unsettled event goes on waiting for the channels that have not answered.
+            let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
+            return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)
+        }
+        for channel in followers.channels where !kept.contains(where: { $0 === channel }) {
+            // The answer to this offer will not correct the outcome any more.
+            if wasRefused, channel.underWay === current { current?.mayHaveArrived = true }
+            dismiss(channel, now: now)
+        }
+        // A refused record has not rung, unless an answer was lost or a former owner has sent it again.
+        let rings = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
+        followers.channels = destinations.map { destination in
+            if let known = kept.first(where: { $0.destination == destination }) { return known }
+            let channel = Follower(destination, instance: nil, since: offerCount)
+            catchUp(channel, hasSettled: false)
+            if rings { channel.sent = 0 }
+            owe(channel, now: now)
+            return channel
+        }
+    }
+
+    /// Sets the channels of an activity's instance. With `repeats`, one that has the state joins anew.
+    package func setChannels(_ wanted: [Follower], of instance: UInt32, repeats: Bool, now: Moment) {
+        let former: [Follower] = followers.channels.filter { $0.instance == instance }
+        let kept: [Follower] = wanted.map { fresh in
+            if let known = former.first(where: { $0.destination == fresh.destination }),
+                !repeats || current.map(known.lacks) ?? true
+            {
+                return known
+            }
+            catchUp(fresh, hasSettled: false)
+            owe(fresh, now: now)
+            return fresh
+        }
+        for channel in former where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }
+        followers.channels = followers.channels.filter { $0.instance != instance } + kept
+    }
+
+    /// Adds an activity's stored channels, before its subscribers are resumed.
+    package func restore(channels: [Follower]) { followers.channels += channels }
+}

@@ -1,0 +1,98 @@
+package import ActivityTypes
+package import Primitives
+import Wire
+
+/// How a name's records get their versions and stamps.
+extension Name {
+    /// Makes the event the newest record.
+    package func accept(
+        _ event: PublishInput, instance: UInt32, epoch: UInt64, rule: KeyTimestamps.Rule, priority: UInt8, now: Moment
+    ) -> Sending {
+        let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+        let sending = makeEvent(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let wasOwed = newest?.isReleased == true
+        self.instance = instance
+        newest = sending
+        unsettled.append(sending)
+        let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
+        recent.append(id: event.eventID, content: content, sequence: sending.sequence, instance: instance)
+        if wasOwed { takeOwed(nil, now: now) }
+        return sending
+    }
+
+    /// Gives a version to a start that only adds devices to the running instance. It does not become the newest record.
+    package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> Sending {
+        makeEvent(event, instance: instance, epoch: epoch, stamp: timestamps.last, priority: event.priority, now: now)
+    }
+
+    /// Gives an event the name's next version.
+    private func makeEvent(
+        _ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment
+    ) -> Sending {
+        let lastRevision = instance == self.instance ? newest?.record.revision : nil
+        let version = Version(epoch: epoch, sequence: nextSequence())
+        var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
+        if event.isUnstored { flags.insert(.unstored) }
+        if event.wantsFallback { flags.insert(.fallback) }
+        let fields = RecordFields(
+            version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
+            important: event.important, flags: flags, priority: priority,
+            revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
+            expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
+            eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
+            layout: event.layout,
+            payload: event.payload, lifecycle: event.storedLifecycle)
+        return Sending(Record(fields), of: event, ticket: tickets.current, now: now)
+    }
+
+    /// Gives a record a fresh stamp, which makes it a new version of the same event (rule S2).
+    package func restamp(_ sending: Sending, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
+        let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+        let version = Version(epoch: epoch, sequence: nextSequence())
+        recent.renumber(sending.sequence, to: version.sequence)
+        var fields = sending.record.fields
+        (fields.version, fields.stampSeconds) = (version, stamp)
+        sending.record.fields = fields
+        sending.isTooOld = false
+    }
+
+    package func nextSequence() -> UInt64 {
+        lastSequence += 1
+        return lastSequence
+    }
+
+    /// Gives an unsent newest record the timestamp of the unsent alert that it displaces, or timestamps would run
+    /// ahead of the clock. Returns the timestamp that this frees.
+    package func inheritTimestamp(ofAlert displaced: Int64) -> Int64? {
+        guard let newest, let unused = newest.unusedStamp else { return nil }
+        if beside?.isTooOld == true { newest.isTooOld = true }
+        newest.record.fields.stampSeconds = displaced
+        return unused
+    }
+
+    private var startRule: KeyTimestamps.Rule { .start(lowestUnsent: beside?.unusedStamp ?? newest?.unusedStamp) }
+
+    /// The timestamp of a start that leaves now.
+    package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
+
+    /// A start leaves with the state of the event `carried`. Events that must still show after it will get a higher
+    /// timestamp, and so will `omitted`, whose state did not fit into the start.
+    package func noteStart(carrying carried: UInt64, omitting omitted: Sending?, now: Moment) {
+        let stamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
+        for case let event? in [beside, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+            if event.born > carried || !event.isReleased || event === omitted { event.isTooOld = true }
+        }
+    }
+
+    /// The same for the starts of a former owner, the last of which left at this time.
+    package func resumeStarts(sentUpTo milliseconds: Int64) {
+        let stamp: Int64 = milliseconds / 1000 - 1
+        timestamps.resume(after: stamp)
+        for case let event? in [beside, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+            if recent.isPending(event.sequence) { event.isTooOld = true }
+        }
+    }
+
+    /// Whether the intent to send the record was written, so that its alert may have rung.
+    package func hasIntent(for sending: Sending) -> Bool { intended >= sending.born }
+}

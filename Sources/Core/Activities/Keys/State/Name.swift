@@ -1,0 +1,179 @@
+package import ActivityTypes
+import CoreTypes
+package import Delivery
+import LiveActivity
+import Rows
+package import Wire
+
+/// A channel or activity on its owner: its two records, its followers, and its events that have no outcome yet.
+///
+/// All instances of a name share this state: versions and stamps go on growing from one instance to the next, because
+/// on a channel they reach the same devices.
+///
+/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. Other modules
+/// can change it only through its methods.
+package final class Name {
+    /// Rarely used fields, allocated on demand to keep a name small.
+    private final class Rare {
+        var formerRepeatsUntil = Int64.min
+        var dismissedCount = 0
+        var deletion = ChannelDeletion()
+    }
+
+    /// App, kind and name. They lie in the newest record's row, once there is one.
+    package internal(set) var stem: KeyStem
+    /// The producer that created the name; empty if a restart found only tokens.
+    package internal(set) var creator: [UInt8] = []
+    package internal(set) var tickets: Tickets
+    private var rare: Rare?
+
+    /// The most recent event; nil while only tokens are registered.
+    package internal(set) var newest: Sending?
+    /// The one older record that is kept: the oldest important one that followers still wait for, the end of the
+    /// previous instance, or the state that stands until the newest one is due.
+    package internal(set) var beside: Sending?
+    /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
+    package internal(set) var unsettled = UnsettledEvents()
+    package internal(set) var recent = RecentEvents()
+    /// The name's index in `ShardKeys.names`.
+    var position: Int32 = 0
+    package internal(set) var lastSequence: UInt64 = 0
+    package internal(set) var timestamps: KeyTimestamps = KeyTimestamps()
+    /// Alerts of events up to this one may have been handed to a lane.
+    package internal(set) var intended: UInt64 = 0
+
+    package internal(set) var followers = Followers()
+    /// The followers that may have a `next`, so that a turn need not look at all of them.
+    package internal(set) var owed: [Follower] = []
+    /// How many offers and releases the name has numbered.
+    package internal(set) var offerCount: UInt64 = 0
+    /// When the newest record was last released, in milliseconds since 1970.
+    package internal(set) var releasedAtMilliseconds = Int64.min
+    /// The batch that the last offer waited for.
+    package private(set) var offeredBatch: UInt64 = 0
+
+    // The fields of odd sizes come last, in groups that fill whole words, so that a name fits into 224 bytes
+    // (`InstanceSizeTests`).
+
+    package internal(set) var lifetime = Lifetime()
+    package let shard: UInt16
+    package internal(set) var account: Account
+    /// True once its shard has moved away. `TokenTable` then hides its tokens.
+    package internal(set) var hasLeft = false
+
+    /// The turn that Admit was asked for, so that a fast producer does not ask again with every event.
+    var asked: Turn?
+
+    /// Since when the devices lack the newest state, in milliseconds since boot.
+    package internal(set) var unsentSinceMilliseconds: Int64?
+    /// False once the name is forgotten or its shard has moved away.
+    package private(set) var isUsed = true
+    var recordIsDirty = false
+    package internal(set) var settlementIsDirty = false
+    /// The newest instance.
+    package internal(set) var instance: UInt32 = 1
+
+    init(key: Key, shard: UInt16, account: Account, ticket: UInt64) {
+        self.shard = shard
+        self.account = account
+        stem = KeyStem(key)
+        tickets = Tickets(first: ticket)
+    }
+
+    /// The key of the first instance. It is made on demand, so scans of many names use `stem`.
+    package var key: Key { stem.key }
+
+    /// The name's index in `NameTable.slots`.
+    package var slot: Int { Tickets.slot(of: tickets.first) }
+
+    package var isChannel: Bool { account.scope != .activity }
+
+    /// A hash of `creator`, by which Admit shares turns among producers.
+    package var payer: UInt32 { creator.isEmpty ? 0 : StartTime.number(of: creator) }
+
+    /// A copy of the key of the name's rows.
+    package var rowKey: [UInt8] { Array(stem.bytes) }
+
+    /// A row whose key is the name; nil makes a tombstone.
+    func row(_ kind: StoredKind, _ value: [UInt8]?) -> RowContent {
+        RowContent(kind: kind.rawValue, joining: stem.bytes, value?[...])
+    }
+
+    /// Makes the newest record's row, and gives up the name's own copies of what that holds.
+    func moveIntoRow() -> RowContent? {
+        guard let row = newest?.record.moveIntoRow(.record, key: stem.bytes, recent: &recent) else { return nil }
+        stem.share(row)
+        return row
+    }
+
+    /// Makes the row of a record that is not the newest.
+    package func moveIntoBesideRow(_ event: Sending) -> RowContent {
+        var none: RecentEvents = RecentEvents()
+        return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
+    }
+
+    /// The key of the newest instance, for people and answers.
+    package var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
+
+    /// Whether the name is that of a channel which cannot be sent to now.
+    package var lacksChannel: Bool { isChannel && followers.channels.isEmpty }
+
+    /// The tickets by which lanes may know the name.
+    package var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
+
+    /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
+    /// for its intent, and the offer must not pass it.
+    @discardableResult package func queueOffer(after batch: UInt64) -> UInt64 {
+        offeredBatch = max(offeredBatch, batch)
+        return offeredBatch
+    }
+
+    /// Numbers a new offer.
+    @discardableResult package func numberOffer() -> UInt64 {
+        offerCount += 1
+        return offerCount
+    }
+
+    /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.
+    package func vacate() {
+        isUsed = false
+        (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
+        // Queues may hold a vacated name for hours, and it must not hold its last payload.
+        stem.unshare()
+        recent = RecentEvents()
+        unsentSinceMilliseconds = nil
+    }
+
+    // MARK: What few names have
+
+    /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
+    var formerRepeatsUntil: Int64 {
+        get { rare?.formerRepeatsUntil ?? .min }
+        set { madeRare().formerRepeatsUntil = newValue }
+    }
+
+    /// How many of the followers in `owed` have left.
+    var dismissedCount: Int {
+        get { rare?.dismissedCount ?? 0 }
+        set { (newValue == 0 ? rare : madeRare())?.dismissedCount = newValue }
+    }
+
+    package internal(set) var deletion: ChannelDeletion {
+        get { rare?.deletion ?? ChannelDeletion() }
+        set { madeRare().deletion = newValue }
+    }
+
+    private func madeRare() -> Rare {
+        let made = rare ?? Rare()
+        rare = made
+        return made
+    }
+}
+
+/// Names are compared by identity, so that tables of what only few names have can be keyed by them.
+extension Name: Hashable, Comparable {
+    package static func == (left: Name, right: Name) -> Bool { left === right }
+    /// The order in which the names were made here.
+    package static func < (left: Name, right: Name) -> Bool { left.tickets.first < right.tickets.first }
+    package func hash(into hasher: inout Hasher) { hasher.combine(tickets.first) }
+}

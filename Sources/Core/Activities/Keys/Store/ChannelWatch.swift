@@ -1,0 +1,94 @@
+import ActivityTypes
+package import Delivery
+package import Wire
+
+/// Tracks which channels APNs has lost and which were replaced recently. Every node sees all channels.
+package struct ChannelWatch: Sendable {
+    /// How long a replacement is reported, in milliseconds. Apps need time to subscribe to the new channel.
+    static let replacedMilliseconds: Int64 = 3_600_000
+    /// Most replaced channels that are remembered; the oldest is dropped first.
+    private static let replacedMax = 1_000
+
+    /// How often the coordinator is told of a channel that APNs does not know, in milliseconds.
+    private static let reminderMilliseconds: Int64 = 30_000
+
+    private struct Note: Sendable {
+        var app: UInt16
+        /// In milliseconds since boot.
+        var at: Int64
+    }
+
+    private var missing: [Key: Note] = [:]
+    private var replaced: [Key: Note] = [:]
+    /// Channels that APNs did not know when this node sent to them, until the coordinator has looked at them.
+    private var doubted: [Key: Set<Destination>] = [:]
+    private var remindAt = Int64.max
+
+    mutating func noteDoubted(_ channel: Destination, of key: Key, now: Int64) {
+        if doubted.isEmpty { remindAt = now + Self.reminderMilliseconds }
+        doubted[key, default: []].insert(channel)
+    }
+
+    package func doubtedChannels(of key: Key) -> Set<Destination> { doubted[key] ?? [] }
+
+    /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
+    /// change of coordinator, and after an `end` no later event would make another.
+    mutating func takeReminders(now: Int64) -> [Key] {
+        guard now >= remindAt else { return [] }
+        remindAt = doubted.isEmpty ? .max : now + Self.reminderMilliseconds
+        return doubted.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    }
+
+    mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
+        // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
+        let isSame = entry?.revision == former?.revision && entry?.state == former?.state
+        if !isSame || entry?.channelID != former?.channelID { doubted[key] = nil }
+        guard let entry else {
+            missing[key] = nil
+            replaced[key] = nil
+            return
+        }
+        if entry.state == .replacing || entry.state == .failed {
+            if missing[key] == nil { missing[key] = Note(app: entry.app, at: now) }
+        } else {
+            missing[key] = nil
+        }
+        guard let former else { return }
+        // The former channel is served again, so its followers no longer miss events.
+        if entry.replacements < former.replacements || !entry.alsoServed.isEmpty { replaced[key] = nil }
+        guard entry.replacements > former.replacements else { return }
+        replaced[key] = Note(app: entry.app, at: now)
+        guard replaced.count > Self.replacedMax else { return }
+        if let oldest = replaced.min(by: { $0.value.at < $1.value.at }) { replaced[oldest.key] = nil }
+    }
+
+    package func wasReplaced(_ key: Key, now: Int64) -> Bool {
+        guard let note = replaced[key] else { return false }
+        return now - note.at < Self.replacedMilliseconds
+    }
+
+    func troubles(now: Int64) -> [ChannelTroubles] {
+        var found: [UInt16: ChannelTroubles] = [:]
+        // Sort, so that the same examples are reported each time.
+        for (key, note) in missing.sorted(by: Self.isBefore) {
+            var troubles = found[note.app] ?? ChannelTroubles(app: note.app)
+            troubles.missing += 1
+            if troubles.firstMissing == nil {
+                (troubles.firstMissing, troubles.milliseconds) = (key, max(0, now - note.at))
+            }
+            found[note.app] = troubles
+        }
+        for (key, note) in replaced.sorted(by: Self.isBefore) where now - note.at < Self.replacedMilliseconds {
+            var troubles = found[note.app] ?? ChannelTroubles(app: note.app)
+            troubles.replaced += 1
+            troubles.lastReplaced = key
+            found[note.app] = troubles
+        }
+        return found.values.sorted { $0.app < $1.app }
+    }
+
+    private static func isBefore(_ one: (key: Key, value: Note), _ other: (key: Key, value: Note)) -> Bool {
+        guard one.value.at == other.value.at else { return one.value.at < other.value.at }
+        return one.key.nameBytes.lexicographicallyPrecedes(other.key.nameBytes)
+    }
+}

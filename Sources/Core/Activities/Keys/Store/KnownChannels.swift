@@ -1,0 +1,70 @@
+package import ActivityTypes
+package import Delivery
+import LiveActivity
+import Primitives
+package import Wire
+
+/// The channels of the whole cluster, as this node has them from the log.
+package struct KnownChannels {
+    package var watch = ChannelWatch()
+    /// How many there are, by the name of their app.
+    private(set) var countsByApp: [String: Int] = [:]
+    package private(set) var entries: [Key: ChannelEntry] = [:]
+    /// How many keys send their events to each APNs channel.
+    private var users: [Destination: Int] = [:]
+
+    package subscript(key: Key) -> ChannelEntry? { entries[key] }
+
+    /// `now` is in milliseconds since boot.
+    mutating func set(_ key: Key, to entry: ChannelEntry?, now: Int64) {
+        watch.note(key, from: entries[key], to: entry, now: now)
+        if entries[key] != nil { countsByApp[key.app, default: 0] -= 1 }
+        if entry != nil { countsByApp[key.app, default: 0] += 1 }
+        count(entries[key], by: -1)
+        count(entry, by: 1)
+        entries[key] = entry
+    }
+
+    /// Whether the events of some key go to this APNs channel.
+    package func serves(_ channel: Destination) -> Bool { users[channel] != nil }
+
+    private mutating func count(_ entry: ChannelEntry?, by change: Int) {
+        guard let entry, entry.state == .live, let own = entry.channelID else { return }
+        for id in [own] + entry.alsoServed {
+            let channel = Destination(kind: .channel, app: entry.app, address: id)
+            let count = users[channel, default: 0] + change
+            users[channel] = count > 0 ? count : nil
+        }
+    }
+
+    /// Goes on reporting the channel of an adopted name if APNs did not know it for the current state. The former
+    /// owner's report may have been lost, and after an `end` no later event would make another.
+    mutating func resumeDoubt(of name: Name, now: Moment) {
+        guard name.isChannel, let current = name.current, !current.isExpired(now: now),
+            name.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
+        else { return }
+        for channel in name.followers.channels {
+            watch.noteDoubted(channel.destination, of: name.key, now: now.bootMilliseconds)
+        }
+    }
+
+    /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
+    /// meanwhile.
+    package func isAwaited(by name: Name) -> Bool {
+        guard name.lacksChannel else { return false }
+        return entries[name.key].map { $0.state != .deleting } ?? false
+    }
+
+    /// The name's channel, and those that it had before and that devices may follow; none unless it is live.
+    package func destinations(of key: Key, app: UInt16) -> [Destination] {
+        guard let entry = entries[key], entry.state == .live, let id = entry.channelID else { return [] }
+        return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }
+    }
+
+    /// The budgets that the events of a channel or an activity are charged to.
+    package func account(of key: Key, app: UInt16) -> Account {
+        guard key.kind == .channel else { return Account(app: app, scope: .activity) }
+        let policy = entries[key]?.policy ?? .none
+        return Account(app: app, scope: policy == .none ? .channelUnstored : .channelStored)
+    }
+}

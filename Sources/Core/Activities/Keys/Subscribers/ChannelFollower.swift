@@ -1,0 +1,29 @@
+package import Delivery
+package import Wire
+
+/// A channel that subscribes to one instance of an activity (`ActivityChannels`).
+package final class ChannelFollower: Follower {
+    /// The channel's name in the catalog.
+    package let key: Key
+    package let account: Account
+
+    package init(_ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64) {
+        self.key = key
+        self.account = account
+        super.init(destination, instance: instance, since: since)
+    }
+}
+
+extension Name {
+    /// The budgets that the name's events are charged to. An activity with a channel is paced like that channel.
+    package var budgetAccount: Account {
+        guard !isChannel, !followers.channels.isEmpty else { return account }
+        return (followers.channels.first { $0.instance == instance } as? ChannelFollower)?.account ?? account
+    }
+
+    /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
+    package func channelCharge(of turn: Turn) -> ChannelCharge {
+        guard turn.releases else { return followers.channels.contains(where: \.isOwed) ? .broadcast : .free }
+        return waiting?.keepsPlace == true ? .broadcast : .routineBroadcast
+    }
+}

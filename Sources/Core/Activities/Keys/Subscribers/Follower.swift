@@ -1,0 +1,123 @@
+import ActivityTypes
+package import Delivery
+
+/// One destination of a name, and how far it has come: a channel or an update token.
+/// Events are named by `Sending.born`, which grows within a name.
+///
+/// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
+package class Follower {
+    /// The latest offer that the follower's lane has not finished. Followers that have come equally far share it.
+    package final class Flight {
+        let sending: Sending
+        let number: UInt64
+        /// What `sent` returns to if the offer certainly did not arrive.
+        let sentBefore: UInt64
+
+        init(sending: Sending, number: UInt64, sentBefore: UInt64) {
+            (self.sending, self.number, self.sentBefore) = (sending, number, sentBefore)
+        }
+    }
+
+    /// That of a `TokenEntry` must lie in the token's row, and moves when the row is written again.
+    package internal(set) var destination: Destination
+    /// Whether it is a token that named its instance before a start of that could leave. This is not stored.
+    package internal(set) var forestallsStart = false
+    /// The name's `offerCount` when it joined.
+    package let since: UInt64
+    /// The follower needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
+    package internal(set) var has: UInt64 = 0
+    /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
+    package internal(set) var sent: UInt64 = 0
+    private var flight: Flight?
+    /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
+    package internal(set) var registrant: UInt32 = 0
+    /// The follower's index among the tokens of its instance.
+    var position: Int32 = 0
+    /// The instance whose records it gets; nil for the channel of a channel's name, which gets those of every instance.
+    package let instance: UInt32?
+    /// Whether `flight` counts in `Sending.heldFollowers`.
+    private var holds = false
+    /// Whether it is in `Name.owed`.
+    var isOwed = false
+    /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
+    /// settled record means that all other followers have it.
+    package internal(set) var isBehind = false
+
+    init(_ destination: Destination, instance: UInt32?, since: UInt64) {
+        self.destination = destination
+        self.instance = instance
+        self.since = since
+    }
+
+    /// Whether it was taken out of use by `Name.dismiss`.
+    var hasLeft: Bool { has == .max }
+
+    /// Whether the record is meant for this follower at all.
+    package func follows(_ sending: Sending) -> Bool {
+        !sending.isStart && (instance == nil || instance == sending.record.instance)
+    }
+
+    /// Whether it has not had the record, and would not go back to an older state by getting it.
+    package func lacks(_ sending: Sending) -> Bool { has < sending.born && sent <= sending.born && follows(sending) }
+
+    package func skip(upTo event: UInt64) { has = event }
+
+    package func markSent(upTo event: UInt64) { sent = event }
+
+    /// Nothing that the subscriber lacks has arrived, so it gets those events with their alerts.
+    package func allowAlerts() { sent = 0 }
+
+    package func markForestallingStart() { forestallsStart = true }
+
+    // MARK: Offers
+
+    /// The record of the latest offer, while its lane has that.
+    package var underWay: Sending? { flight?.sending }
+
+    package func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
+
+    /// Whether a newer offer would replace this record in the follower's lane.
+    func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && holds }
+
+    /// Whether no earlier offer can have delivered this record or a newer one.
+    package func isNew(to sending: Sending) -> Bool {
+        guard let flight, flight.sending === sending else { return sent < sending.born }
+        return flight.sentBefore < sending.born
+    }
+
+    /// Whether a report is about the latest offer.
+    func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
+
+    /// `shared` is the flight of the previous follower of the same offer.
+    package func noteOffer(of sending: Sending, number: UInt64, sharing shared: inout Flight?) {
+        giveWay()
+        if shared?.sentBefore != sent { shared = Flight(sending: sending, number: number, sentBefore: sent) }
+        flight = shared
+        holds = true
+        sending.heldFollowers += 1
+        sent = sending.born
+    }
+
+    /// Lets newer records be offered although the lane still has this one.
+    package func giveWay() {
+        guard holds else { return }
+        holds = false
+        flight?.sending.heldFollowers -= 1
+    }
+
+    /// The lane is done with the latest offer.
+    func finishOffer(mayHaveArrived: Bool) {
+        giveWay()
+        if !mayHaveArrived, let before = flight?.sentBefore { sent = before }
+        flight = nil
+    }
+}
+
+extension [Follower] {
+    /// The followers in an order for sending. If a stamp grows old before the last of them is reached, those that were
+    /// left out come first with the next event.
+    package var furthestBehindFirst: [Follower] {
+        guard contains(where: { $0.sent != self[0].sent }) else { return self }
+        return Dictionary(grouping: self, by: \.sent).sorted { $0.key < $1.key }.flatMap(\.value)
+    }
+}

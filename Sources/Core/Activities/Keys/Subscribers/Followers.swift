@@ -1,0 +1,101 @@
+package import Delivery
+
+/// Where a name's events go: to its channels, or to the update tokens of an instance.
+package struct Followers {
+    /// The update tokens of one instance.
+    private struct Group {
+        var instance: UInt32
+        var tokens: [Follower] = []
+        /// How many of them are behind.
+        var behindCount = 0
+        /// Whether its tokens are being forgotten.
+        var isLeaving = false
+    }
+
+    /// Most instances of a name whose tokens are kept.
+    private static let groupsMax = 8
+
+    /// The name's channel, and after it those that it had before and that devices may still follow. Empty while the
+    /// channel is not in use. An activity has the channels that were created for its instances.
+    package var channels: [Follower] = []
+    private var groups: [Group] = []
+
+    /// The channels and tokens that get the records of an instance.
+    func of(_ instance: UInt32) -> [Follower] {
+        guard let first = channels.first else { return tokens(of: instance) }
+        return first.instance == nil ? channels : channels.filter { $0.instance == instance } + tokens(of: instance)
+    }
+
+    package func count(of instance: UInt32) -> Int {
+        channels.count { $0.instance ?? instance == instance } + tokenCount(of: instance)
+    }
+
+    package func tokens(of instance: UInt32) -> [Follower] { group(of: instance).map { groups[$0].tokens } ?? [] }
+
+    package var all: [Follower] {
+        groups.count == 1 && channels.isEmpty ? groups[0].tokens : channels + groups.flatMap(\.tokens)
+    }
+
+    package func channel(_ destination: Destination) -> Follower? { channels.first { $0.destination == destination } }
+
+    // MARK: Tokens
+
+    private func group(of instance: UInt32) -> Int? { groups.indices.first { groups[$0].instance == instance } }
+
+    /// How many tokens all instances have together.
+    package var tokenCount: Int { groups.reduce(0) { $0 + $1.tokens.count } }
+
+    package func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
+
+    /// None of these lists is empty.
+    package var tokensByInstance: [[Follower]] { groups.map(\.tokens) }
+
+    /// An arbitrary token, for a caller that removes all of them one by one.
+    package var lastToken: Follower? { groups.last?.tokens.last }
+
+    /// Whether an instance can take another token.
+    package func hasRoom(in instance: UInt32, tokensMax: Int) -> Bool {
+        guard let group = group(of: instance) else { return groups.count < Self.groupsMax }
+        return groups[group].tokens.count < tokensMax
+    }
+
+    mutating func add(_ token: Follower, to instance: UInt32) {
+        let group = group(of: instance) ?? groups.count
+        if group == groups.count { groups.append(Group(instance: instance)) }
+        token.position = Int32(truncatingIfNeeded: groups[group].tokens.count)
+        groups[group].tokens.append(token)
+    }
+
+    mutating func remove(_ token: Follower) {
+        guard let group = token.instance.flatMap(group(of:)) else { return }
+        setBehind(token, false)
+        let last = groups[group].tokens.removeLast()
+        if last !== token {
+            groups[group].tokens[Int(token.position)] = last
+            last.position = token.position
+        }
+        if groups[group].tokens.isEmpty { groups.remove(at: group) }
+    }
+
+    mutating func setBehind(_ token: Follower, _ isBehind: Bool) {
+        guard token.isBehind != isBehind, let group = token.instance.flatMap(group(of:)) else { return }
+        token.isBehind = isBehind
+        groups[group].behindCount += isBehind ? 1 : -1
+    }
+
+    /// Whether tokens of an instance have had no state since they registered.
+    package func hasTokensBehind(_ instance: UInt32) -> Bool {
+        group(of: instance).map { groups[$0].behindCount > 0 } ?? false
+    }
+
+    /// If there is no room for the tokens of `instance`, marks the oldest finished instance as leaving and returns it.
+    /// The caller removes its tokens. The instance `ending` is spared, because its end is still to be delivered.
+    mutating func evictInstance(for instance: UInt32, newest: UInt32, ending: UInt32?) -> UInt32? {
+        guard groups.count >= Self.groupsMax, tokenCount(of: instance) == 0, !groups.contains(where: \.isLeaving)
+        else { return nil }
+        let finished = groups.map(\.instance).filter { $0 < min(newest, instance) && $0 != ending }
+        guard let oldest = finished.min(), let group = group(of: oldest) else { return nil }
+        groups[group].isLeaving = true
+        return oldest
+    }
+}

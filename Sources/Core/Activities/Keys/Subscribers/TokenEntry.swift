@@ -1,0 +1,138 @@
+import CoreTypes
+package import Delivery
+package import Primitives
+package import Rows
+package import Wire
+
+/// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
+/// and its time.
+package final class TokenEntry: Follower {
+    /// What the row does not say. The tokens of a producer share one, and a token copies it to make a change.
+    package final class Notes {
+        package struct Fields {
+            let producer: [UInt8]
+            /// Set once the token has been registered again.
+            var followsSinceMilliseconds: Int64?
+            var disputedSequence: UInt64 = 0
+            var doubt: TokenDoubt?
+
+            package init(
+                producer: [UInt8], followsSinceMilliseconds: Int64? = nil, disputedSequence: UInt64 = 0,
+                doubt: TokenDoubt? = nil
+            ) {
+                self.producer = producer
+                self.followsSinceMilliseconds = followsSinceMilliseconds
+                self.disputedSequence = disputedSequence
+                self.doubt = doubt
+            }
+
+            var arePlain: Bool { followsSinceMilliseconds == nil && disputedSequence == 0 && doubt == nil }
+        }
+
+        let fields: Fields
+        /// The shared notes that these are a changed copy of.
+        let original: Notes?
+
+        package init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
+    }
+
+    /// A name and its tokens hold each other until `TokenTable` parts them.
+    package let name: Name
+    private var notes: Notes
+
+    /// `destination` must lie in the token's row (`Destination.moved(into:)`).
+    package init(_ destination: Destination, instance: UInt32, of name: Name, notes: Notes) {
+        self.name = name
+        self.notes = notes
+        super.init(destination, instance: instance, since: name.offerCount)
+    }
+
+    /// The row as the shard's table has it.
+    package var stored: RowContent {
+        RowContent(kind: StoredKind.token.rawValue, bytes: destination.storage, keyCount: destination.place.upperBound)
+    }
+
+    /// The row's fields. Each call decodes them.
+    package var row: TokenRow {
+        guard var row = TokenRow(stored) else { preconditionFailure("a token is made of a row that can be read") }
+        row.producer = producer
+        return row
+    }
+
+    /// When the token was last registered, and when first.
+    package var registeredAtMilliseconds: Int64 { row.registeredAtMilliseconds }
+    package var followsSinceMilliseconds: Int64 { notes.fields.followsSinceMilliseconds ?? registeredAtMilliseconds }
+
+    /// The producer that registered the token; empty after a take-over.
+    package var producer: [UInt8] { notes.fields.producer }
+
+    package var owner: TokenOwner {
+        let row = row
+        return TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+    }
+
+    /// Whether APNs has accepted a push for the token.
+    package var wasServed: Bool { registrant == 0 }
+
+    package func setServed(_ wasServed: Bool) { registrant = wasServed ? 0 : StartTime.number(of: producer) }
+
+    /// Renews the registration, which overrides APNs reports that the token was dead at an earlier time.
+    package func renew(now: Moment, environment: Destination.Environment? = nil) {
+        var row = row
+        note { ($0.followsSinceMilliseconds, $0.disputedSequence) = (followsSinceMilliseconds, 0) }
+        row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, now.wallMilliseconds)
+        row.environment = environment ?? row.environment
+        destination = destination.moved(into: row.stored(key: stored.key)).with(row.environment)
+    }
+
+    package func markReplaced() {
+        var row = row
+        row.isReplaced = true
+        destination = destination.moved(into: row.stored(key: stored.key))
+    }
+
+    /// Reads the user and the device in place, for a pass over a whole audience.
+    package var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
+        let bytes: [UInt8] = destination.storage
+        let activity: Range<Int> = bytes.field(at: destination.place.upperBound + 1)
+        let user = bytes.field(at: activity.upperBound + MemoryLayout<UInt32>.size + MemoryLayout<Int64>.size)
+        return (bytes[user], bytes[bytes.field(at: user.upperBound)])
+    }
+
+    // MARK: What few tokens have
+
+    /// The newest version when APNs first called the token dead as of a time before its registration; 0: it has not.
+    package var disputedSequence: UInt64 {
+        get { notes.fields.disputedSequence }
+        set { note { $0.disputedSequence = newValue } }
+    }
+
+    /// The earlier refusal, while the token is on trial.
+    package var doubt: TokenDoubt? {
+        get { notes.fields.doubt }
+        set { note { $0.doubt = newValue } }
+    }
+
+    private func note(_ change: (inout Notes.Fields) -> Void) {
+        var fields = notes.fields
+        change(&fields)
+        let shared = notes.original ?? notes
+        // All tokens of an app may be on trial at once, so those that pass give the memory back.
+        notes = fields.arePlain ? shared : Notes(fields, original: shared)
+    }
+}
+
+/// The device that a token of an instance belongs to: a new token of the same device replaces it.
+package struct TokenOwner: Hashable {
+    package var name: Name
+    package var instance: UInt32
+    package var user: [UInt8]
+    package var device: [UInt8]
+
+    package init(name: Name, instance: UInt32, user: [UInt8], device: [UInt8]) {
+        self.name = name
+        self.instance = instance
+        self.user = user
+        self.device = device
+    }
+}

@@ -1,0 +1,44 @@
+import ActivityTypes
+import Cards
+import Codes
+import CoreTypes
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// Recognizes an event that its producer has sent before.
+final class Deduplication {
+    private let context: OwnerContext
+    private let cards: CardLayer
+
+    init(context: OwnerContext, cards: CardLayer) {
+        self.context = context
+        self.cards = cards
+    }
+
+    private var now: Moment { context.now }
+
+    /// Promise 8: a repeated event ID is acknowledged and nothing is sent again. The same ID with a different
+    /// payload is refused, because acknowledging it would silently drop a new state.
+    func repeated(_ event: PublishInput, _ name: Name) -> Result<Acknowledgement, Fault>? {
+        guard context.mutant != .repeatsForgotten else { return nil }
+        let start = event.event == .start ? cards.earlierStart(withIDOf: event, name) : nil
+        guard let known = start?.entry ?? name.earlierEvent(withIDOf: event, now: now) else { return nil }
+        // Events that were migrated from 0.1 have no payload hash.
+        guard known.content == 0 || known.content == RecentEvents.content(of: event.payload, event.layout) else {
+            return .failure(Fault(.reusedID))
+        }
+        if let start, let targets = event.targets ?? event.audience.map(StartTargets.init),
+            !targets.isSame(as: start.targets)
+        {
+            return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
+        }
+        let (epoch, copies) = (context.shards[name.shard].epoch, context.shards[name.shard].copies)
+        return .success(
+            Acknowledgement(
+                eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
+                instance: known.instance, copies: copies, isRepeated: true, outcome: known.outcome))
+    }
+}

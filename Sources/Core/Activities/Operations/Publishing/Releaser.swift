@@ -1,0 +1,50 @@
+import ActivityTypes
+package import Cards
+package import Events
+import Keys
+package import Rows
+
+/// Gives keys and cards the turns that the budgets allow.
+package final class Releaser {
+    /// A reused buffer for the tickets that Admit releases.
+    private var released: [UInt64] = []
+
+    private let context: OwnerContext
+    private let events: EventLayer
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.events = events
+        self.cards = cards
+    }
+
+    /// Admit also pauses when too many effects wait for replication. Events keep conflating meanwhile.
+    package var mayRelease: Bool {
+        context.maySend && !context.lanesAreFull && !context.buffer.storeIsFailing
+            && context.buffer.backlog < context.settings.pendingOffersMax + context.settings.pendingRepliesMax
+    }
+
+    package func releaseDue() {
+        guard mayRelease else { return }
+        cards.takeTurns()
+        var due = released
+        released = []
+        events.scheduler.takeDue(into: &due)
+        for ticket in due {
+            if let name = events.keys.names[ticket: ticket] { takeTurn(name) } else { cards.release(ticket) }
+        }
+        due.removeAll(keepingCapacity: true)
+        released = due
+    }
+
+    private func takeTurn(_ name: Name) {
+        guard let event = events.dispatcher.takeTurn(name) else { return }
+        defer { events.settler.review(name) }
+        if event.isEnd, event === name.newest { cards.noteEnd(of: name) }
+        guard !event.isSettled else { return }
+        let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !name.hasIntent(for: event)
+        events.dispatcher.release(event, of: name, awaitsStart: cards.hasScheduledStart(name))
+        if owesFallbacks { cards.beginFallbacks(of: event, name) }
+    }
+}

@@ -1,0 +1,49 @@
+import ActivityTypes
+package import Cards
+import Delivery
+import Keys
+
+/// Rows of a forgotten name, or of an earlier instance of a name, that are still to be deleted.
+package struct Remains {
+    /// Which update tokens go.
+    enum Tokens {
+        case none
+        case instance(UInt32)
+        case all
+    }
+
+    let shard: UInt16
+    /// Nil if only starts are deleted.
+    var name: Name?
+    var tokens = Tokens.none
+    var quarantined: [Destination] = []
+    var cards: CardRemains?
+    /// The reply to send once all rows are deleted.
+    var answer: (origin: UInt64, reply: Reply)?
+
+    var count: Int { (cards?.count ?? 0) + quarantined.count + tokenCount }
+
+    private var tokenCount: Int {
+        switch tokens {
+        case .none: 0
+        case .instance(let instance): name?.followers.tokenCount(of: instance) ?? 0
+        case .all: name?.followers.tokenCount ?? 0
+        }
+    }
+
+    var lastToken: Destination? {
+        switch tokens {
+        case .none: nil
+        // Once the name is forgotten or has moved away, its tokens are no longer for this deletion to remove.
+        case .instance(let instance):
+            name?.isUsed == true ? name?.followers.tokens(of: instance).last?.destination : nil
+        case .all: name?.followers.lastToken?.destination
+        }
+    }
+}
+
+extension Remains {
+    init(of name: Name) { self.init(shard: name.shard, name: name) }
+
+    package init(_ cards: CardRemains) { self.init(shard: cards.shard, cards: cards) }
+}

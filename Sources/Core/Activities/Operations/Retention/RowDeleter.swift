@@ -1,0 +1,82 @@
+import Cards
+import Events
+import Primitives
+import Rows
+
+/// Deletes the tokens and starts of forgotten keys and instances, at the pace that `Deletions` sets.
+package final class RowDeleter {
+    private var deletions = Deletions()
+
+    private let context: OwnerContext
+    private let tokens: UpdateTokens
+    private let settler: Settler
+    private let cards: CardLayer
+
+    init(context: OwnerContext, tokens: UpdateTokens, settler: Settler, cards: CardLayer) {
+        self.context = context
+        self.tokens = tokens
+        self.settler = settler
+        self.cards = cards
+    }
+
+    private var now: Moment { context.now }
+
+    /// When the next piece is due, in milliseconds since boot.
+    package var remainsDeadline: Int64? { context.buffer.storeIsFailing ? nil : deletions.nextDeadline }
+
+    package func isDeleting(in shard: UInt16) -> Bool { deletions.hasAny(of: shard) }
+
+    /// Deletes the rows now, if they are few, or in turns to come.
+    package func scheduleDeletion(_ rest: Remains) {
+        guard deletions.allowsAtOnce(rest.count) else {
+            return deletions.append(rest)
+        }
+        var rest = rest
+        var left = Int.max
+        delete(&rest, &left)
+    }
+
+    /// Deletes the next piece when it is due.
+    package func deleteRemains() {
+        deletions.endTurn()
+        guard let due = remainsDeadline, due <= now.bootMilliseconds else { return }
+        var left = deletions.beginPiece(now: now.bootMilliseconds)
+        while left > 0, var rest = deletions.takeFirst() {
+            if !delete(&rest, &left) { deletions.putBack(rest) }
+        }
+    }
+
+    /// Deletes up to `left` rows. Returns whether that was all.
+    @discardableResult private func delete(_ rest: inout Remains, _ left: inout Int) -> Bool {
+        if var rows = rest.cards.take() {
+            cards.delete(&rows, atMost: &left)
+            rest.cards = rows
+        }
+        while left > 0, let destination = rest.quarantined.popLast() {
+            left -= 1
+            if tokens.quarantine[destination]?.name == rest.name { tokens.removeQuarantined(destination) }
+        }
+        while left > 0, let destination = rest.lastToken {
+            left -= 1
+            settler.removeToken(destination)
+        }
+        guard left > 0 else { return false }
+        if let answer = rest.answer { context.buffer.answerAfterWrites(rest.shard, answer.origin, answer.reply) }
+        return true
+    }
+
+    /// Abandons pending deletions in relinquished shards. The next owner deletes the leftover starts, and the leftover
+    /// tokens age out.
+    package func letGoOfRemains() {
+        for rest in deletions.takeAll() {
+            guard !context.shards.owns(rest.shard) else {
+                deletions.append(rest)
+                continue
+            }
+            if let rows = rest.cards { cards.abandon(rows) }
+            if let answer = rest.answer { context.outbox.refuseMoved(answer.origin) }
+            guard let name = rest.name, case .all = rest.tokens else { continue }
+            tokens.unload(forgotten: name, quarantined: rest.quarantined)
+        }
+    }
+}

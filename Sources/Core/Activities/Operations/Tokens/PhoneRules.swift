@@ -1,0 +1,109 @@
+import ActivityTypes
+import Cards
+import Codes
+import Delivery
+import Devices
+import Events
+import Keys
+import Primitives
+import Rows
+import Wire
+
+/// Keeps a phone that registers directly from harming other users: it cannot take or remove their tokens, and its user
+/// gets only a small part of the limits that all phones share.
+final class PhoneRules {
+    /// Most activities without an event that one user's phones may have created on this node.
+    private static let activitiesPerUserMax: Int = 200
+    /// Under a low `limits.keys`, a user gets at most this fraction of what all phones may create.
+    private static let sharesOfKeys: Int = 20
+
+    /// The activities that the phones of each user have created, by the hash of the user. Lists may be outdated.
+    private var created: LargeMap<Int, [Key]> = LargeMap()
+    /// The position in `created` that is checked next for outdated entries.
+    private var sweepAt: Int = 0
+
+    private let keys: KeyStore
+    private let registry: DeviceRegistry
+    private let tokens: UpdateTokens
+    private let cards: CardLayer
+
+    init(keys: KeyStore, registry: DeviceRegistry, tokens: UpdateTokens, cards: CardLayer) {
+        self.keys = keys
+        self.registry = registry
+        self.tokens = tokens
+        self.cards = cards
+    }
+
+    /// The refusal of a request that names an update token or a start of another user or device.
+    func refusal(ofOthers input: RegisterInput) -> Fault? {
+        guard input.producer.isOfPhones, namesOtherStart(input) || namesOtherToken(input) else { return nil }
+        return Fault(.phoneNotAllowed, "another device has this card", at: "token")
+    }
+
+    /// Whether a phone names a token that the backend registered without user and device. Nothing shows that it is
+    /// this phone's, so it stays as it is.
+    func namesUnownedToken(_ input: RegisterInput) -> Bool {
+        input.producer.isOfPhones && row(of: input).map { $0.user.isEmpty && $0.device.isEmpty } == true
+    }
+
+    /// The refusal of a new token at a limit of its user. `name` is nil if the registration would create the activity.
+    func refusal(toAdd input: RegisterInput, to name: Name?) -> Fault? {
+        guard input.producer.isOfPhones else { return nil }
+        guard let name else {
+            let most: Int = max(1, min(Self.activitiesPerUserMax, input.namesMax / Self.sharesOfKeys))
+            guard prune(Self.account(of: input)) >= most else { return nil }
+            return Fault(.phoneLimit, "the user has tokens for \(most) activities that have had no event yet")
+        }
+        let most: Int = DeviceTable.devicesPerUserMax
+        guard !input.user.isEmpty, name.tokenCount >= most else { return nil }
+        let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.name == name }
+        guard own.count >= most, !own.contains(where: { $0.owner.device == input.device }) else { return nil }
+        return Fault(.phoneLimit, "the user has tokens of \(most) devices for this activity")
+    }
+
+    /// Call it when a registration has created its activity.
+    func noteCreation(by input: RegisterInput) {
+        guard input.producer.isOfPhones else { return }
+        created.change(Self.account(of: input), from: []) { $0.append(input.key.base) }
+        // Checking two lists for each one that may be new keeps the table in proportion to the activities.
+        for _ in 0..<2 where !created.isEmpty {
+            sweepAt = sweepAt > 0 ? min(sweepAt, created.count) - 1 : created.count - 1
+            prune(created.entry(at: sweepAt).key)
+        }
+    }
+
+    /// Drops the activities that are gone or have had an event, and returns how many are left.
+    @discardableResult private func prune(_ account: Int) -> Int {
+        let count: Int? = created.change(account) { list in
+            list.removeAll { keys.names[$0].map { $0.newest != nil } ?? true }
+            return list.count
+        }
+        if count == 0 { created.removeValue(forKey: account) }
+        return count ?? 0
+    }
+
+    /// A report without a user would count for the start of a signed-in user's device with the same ID.
+    private func namesOtherStart(_ input: RegisterInput) -> Bool {
+        guard input.user.isEmpty, let name = keys.names[input.key],
+            let started = cards.queries.startedDevice(meantBy: input.deviceName, in: name)
+        else { return false }
+        return !started.user.isEmpty && registry.table.slot(of: started) != nil
+    }
+
+    private func namesOtherToken(_ input: RegisterInput) -> Bool {
+        guard let row = row(of: input) else { return false }
+        guard !row.user.isEmpty || !row.device.isEmpty else { return !row.activity.elementsEqual(input.key.nameBytes) }
+        return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
+    }
+
+    private func row(of input: RegisterInput) -> TokenRow? {
+        tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
+    }
+
+    /// The user, or the device if it has none.
+    private static func owner(of input: RegisterInput) -> DeviceName {
+        DeviceName(app: input.destination.app, user: input.user, device: input.user.isEmpty ? input.device : [])
+    }
+
+    private static func account(of input: RegisterInput) -> Int { owner(of: input).hashValue }
+}

@@ -1,0 +1,297 @@
+package import ActivityTypes
+package import Cards
+import Codes
+import CoreTypes
+import Delivery
+package import Devices
+package import Events
+import Keys
+import Primitives
+package import Rows
+package import Wire
+
+/// Checks and answers requests to register update tokens.
+package final class Registrar {
+    private struct Refusal: Error {
+        let fault: Fault
+        /// Whether waiting does not help.
+        let isLimit: Bool
+
+        init(_ code: Code, _ detail: String, at place: String = "") {
+            (fault, isLimit) = (Fault(code, detail, at: place), false)
+        }
+
+        init(_ fault: Fault) { (self.fault, isLimit) = (fault, false) }
+
+        init(limit: Fault) { (fault, isLimit) = (limit, true) }
+    }
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+    private let retention: Retention
+    private let signOuts: SignOutEnforcer
+    private let phones: PhoneRules
+
+    package init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
+        signOuts: SignOutEnforcer
+    ) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+        self.retention = retention
+        self.signOuts = signOuts
+        phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+    }
+
+    private var now: Moment { context.now }
+
+    /// Whether the token follows a name that another producer may use and the caller may not. Each activity on a phone
+    /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
+    /// token could take the phone over.
+    private func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
+        let held = events.tokens.quarantine[destination]
+        guard let name = events.tokens.active[destination]?.name ?? held?.name else { return false }
+        return context.isOfOtherProducer(
+            name, registrant: events.tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
+    }
+
+    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
+        if let fault = phones.refusal(ofOthers: input) { throw Refusal(fault) }
+        // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
+        guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
+        throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
+    }
+
+    package func register(_ input: RegisterInput) {
+        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
+        do throws(Refusal) {
+            context.buffer.answerAfterWrites(shard, input.origin, try admit(input))
+        } catch {
+            guard !error.isLimit else { return context.outbox.refuseWithoutRetry(input.origin, error.fault) }
+            context.outbox.refuse(input.origin, error.fault.code, error.fault.detail, at: error.fault.place)
+        }
+    }
+
+    package func register(_ batch: [RegisterInput], for key: Key, origin: UInt64) {
+        guard batch.count <= DeviceInput.updatesMax, batch.allSatisfy({ $0.key == key }) else {
+            return context.outbox.refuse(
+                origin, .badField, "send at most \(DeviceInput.updatesMax) tokens of one activity")
+        }
+        guard let shard = context.writableShard(of: key, origin) else { return }
+        var refused: [DeviceRefusal] = []
+        var created = 0
+        for (index, input) in batch.enumerated() {
+            do throws(Refusal) {
+                if case .registered(true, _, _) = try admit(input) { created += 1 }
+            } catch {
+                refused.append(DeviceRefusal(index: index, fault: error.fault))
+            }
+        }
+        let answer = DeviceAnswer.updated(accepted: batch.count - refused.count, created: created, refused: refused)
+        context.buffer.answerAfterWrites(shard, origin, .devices(answer))
+    }
+
+    private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {
+        let input: RegisterInput = try withStorableEnvironment(input)
+        let key = input.key.base
+        let destination = input.destination
+        guard key.kind == .activity, destination.kind == .token, Int(destination.app) < context.settings.apps.count,
+            (1...TokenRow.addressBytesMax).contains(destination.address.count),
+            input.deviceName.isShort
+        else { throw Refusal(.badField, "not a valid update token of an activity") }
+        guard let instance = instance(for: input, events.keys.names[key]) else {
+            throw instanceRefusal(input, events.keys.names[key])
+        }
+        if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
+        if signOuts.hasWork, let known = events.tokens.active[destination] { signOuts.stopIfSignedOut(known) }
+        if input.producer.isOfPhones { try checkPhone(input, instance: instance, events.keys.names[key]) }
+        let isUnowned: Bool = phones.namesUnownedToken(input)
+        if let known = events.tokens.active[destination], known.name == events.keys.names[key],
+            known.instance == instance
+        {
+            registerAgain(known, as: input, isOwn: !isUnowned)
+            return registered(false, known.name, instance)
+        }
+        if isUnowned || events.signOutEnds.isReplacing(destination), let name = events.keys.names[key] {
+            return registered(false, name, instance)
+        }
+        let role = cards.succession.role(of: input, in: events.keys.names[key], instance: instance)
+        let mayBeLate = events.tokens.mayBeLate(input, events.keys.names[key], instance)
+        try checkLimits(input, instance: instance, events.keys.names[key], mayBeLate: mayBeLate)
+        guard !belongsToOtherProducer(destination, for: input.producer) else {
+            throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
+        }
+        if let name = events.keys.names[key] { retention.evictOldestInstance(name, for: instance) }
+        guard
+            events.tokens.hasRoom(for: destination, events.keys.names[key], instance)
+                || role == .successor && events.tokens.replaces(input, events.keys.names[key], instance)
+        else { throw roomRefusal(input, instance) }
+        let known: Name? = events.keys.names[key]
+        guard let name = known ?? events.keys.makeName(key, app: destination.app) else {
+            throw Refusal(limit: context.outbox.keyLimit)
+        }
+        if known == nil { phones.noteCreation(by: input) }
+        add(input, to: name, instance: instance, mayBeLate: mayBeLate, role: role)
+        return registered(true, name, instance)
+    }
+
+    /// The limits of the caller and of memory.
+    private func checkLimits(_ input: RegisterInput, instance: UInt32, _ name: Name?, mayBeLate: Bool) throws(Refusal) {
+        if let fault = phones.refusal(toAdd: input, to: name) { throw Refusal(fault) }
+        if name == nil, let fault = events.keys.refusalToBegin(input.producer, input.namesMax) {
+            guard input.producer.isOfPhones else { throw Refusal(fault) }
+            let detail: String = "phones have created \(input.namesMax) activities on a node, half of `limits.keys`"
+            throw Refusal(.producerLimit, detail, at: fault.place)
+        }
+        if let fault = context.memoryRoom.refusal, name == nil || !events.tokens.replaces(input, name, instance) {
+            throw Refusal(fault)
+        }
+        guard
+            !context.shards.hasReached(input.tokensMax, events.tokens.tokenCount(of: input.producer))
+                || !mayBeLate && events.tokens.replaces(input, name, instance)
+        else {
+            let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
+            throw Refusal(.producerLimit, detail, at: "update_tokens")
+        }
+    }
+
+    private func withStorableEnvironment(_ input: RegisterInput) throws(Refusal) -> RegisterInput {
+        guard !context.featureLevel.supports(.tokenEnvironments) else { return input }
+        var input: RegisterInput = input
+        let environments: AppEnvironments = context.settings.environments(ofApp: input.destination.app)
+        if let fault = environments.upgradeRefusal(for: input.destination.environment.take()) {
+            throw Refusal(fault.code, fault.detail, at: fault.place)
+        }
+        return input
+    }
+
+    private func add(
+        _ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
+    ) {
+        let destination = input.destination
+        let environment: Destination.Environment? =
+            destination.environment ?? events.tokens.environment(of: destination)
+        events.signOutEnds.cancel(for: destination)
+        events.tokens.leaveQuarantine(destination)
+        cards.noteCreator(name, input.producer)
+        if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.name) }
+        events.settler.removeToken(destination)
+        let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
+        if role == .successor, let old = cards.succession.confirm(input, in: name) {
+            old.markReplaced()
+            context.buffer.recall(from: old, of: name)
+            events.tokens.remove(old.destination)
+            events.signOutEnds.begin(for: old)
+        }
+        if !mayBeLate, role != .outdated { replaceToken(of: owner) }
+        name.noteToken(of: instance)
+        var row = TokenRow(
+            activity: name.rowKey, instance: instance,
+            registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
+            user: input.user, device: input.device)
+        row.producer = input.producer
+        row.environment = environment
+        row.isReplaced = role == .outdated
+        let token = events.tokens.addToken(destination, name, row)
+        guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
+        retention.noteUse(name)
+        cards.reports.noteToken(token, of: instance, input)
+        context.buffer.write(name.shard, token.stored)
+        events.settler.welcome(token)
+        events.settler.settleWhatIsOver(name)
+    }
+
+    /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
+    /// push-to-start token, and the phone drops them.
+    private func confusion(in input: RegisterInput) -> String? {
+        let token: Destination = input.destination
+        // What another user has registered says nothing about this one's token, and must not lock it out.
+        func isKnown(as kind: Destination.Kind) -> Bool {
+            guard let holder = registry.table.owner(of: Destination(kind: kind, app: token.app, address: token.address))
+            else { return false }
+            guard input.user.isEmpty else {
+                return holder.user == input.user || holder.user.isEmpty && holder.device == input.device
+            }
+            return holder.device == input.device || input.device.isEmpty && events.tokens.active[token] == nil
+        }
+        guard registry.table.count > 0 else { return nil }
+        let kind = isKnown(as: .startToken) ? "push-to-start" : isKnown(as: .ordinaryToken) ? "notification" : nil
+        return kind.map { "this is the device's \($0) token; register the token from activity.pushTokenUpdates" }
+    }
+
+    /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
+    /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
+    private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
+        let name = known.name
+        let former: Destination = known.destination
+        known.renew(now: now, environment: isOwn ? input.destination.environment : nil)
+        let changesHost: Bool =
+            context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
+        retention.noteUse(name)
+        let last = known.instance == name.instance ? name.newest : name.beside
+        let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
+        var row = known.row
+        // A token from before the sign-in gets its user, so that a sign-out finds it.
+        let gainsUser = isOwn && row.user.isEmpty && !input.user.isEmpty
+        guard lacksEnd || gainsUser || changesHost else { return context.buffer.write(name.shard, known.stored) }
+        if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
+        events.tokens.remove(known.destination)
+        let token = events.tokens.addToken(known.destination, name, row)
+        cards.reports.noteToken(token, of: row.instance, input)
+        context.buffer.write(name.shard, token.stored)
+        events.settler.welcome(token)
+    }
+
+    private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
+        if events.keys.names[input.key]?.followers.tokenCount(of: instance) ?? 0
+            >= context.settings.tokensPerActivityMax
+        {
+            let limit = "\(context.settings.tokensPerActivityMax) tokens"
+            return Refusal(limit: .limit(of: "activity \(input.key.name)", limit, setting: "tokens_per_activity"))
+        }
+        guard events.tokens.active.count + events.tokens.quarantine.count < context.settings.tokensMax else {
+            let limit = "\(context.settings.tokensMax) update tokens"
+            return Refusal(limit: .limit(of: "this node", limit, setting: "update_tokens"))
+        }
+        return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
+    }
+
+    private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
+        .registered(isNew: isNew, instance: instance, tokens: name.followers.tokenCount(of: instance))
+    }
+
+    /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
+    /// on a phone has its own token, and a late repeat must not replace the device's current one.
+    private func instance(for input: RegisterInput, _ name: Name?) -> UInt32? {
+        guard let name else { return input.instance ?? 1 }
+        guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, name) else {
+            return name.instance
+        }
+        return name.takesTokens(of: asked) ? asked : nil
+    }
+
+    private func instanceRefusal(_ input: RegisterInput, _ name: Name?) -> Refusal {
+        // A future instance is not called `ended`, because the app would end the activity that it has just started.
+        if let newest = name?.instance, input.instance ?? 0 > newest {
+            let detail = "the current instance is \(newest); register again after the first event of the next one"
+            return Refusal(.badField, detail, at: "instance")
+        }
+        let detail = "the token's instance has ended and gets no more pushes; the app must end that activity itself"
+        return Refusal(.ended, detail)
+    }
+
+    /// A new token of a device makes the one before invalid (Docs/APNs.md 4.5), also one in quarantine.
+    private func replaceToken(of owner: TokenOwner) {
+        guard !owner.device.isEmpty else { return }
+        if let old = events.tokens.active[owner] {
+            context.outbox.counters.tokensReplaced += 1
+            // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
+            events.tokens.remove(old.destination)
+        }
+        for old in events.tokens.quarantine.destinations(of: owner) { events.tokens.removeQuarantined(old) }
+    }
+}

@@ -1,0 +1,70 @@
+package import Cards
+import Delivery
+package import Devices
+package import Events
+package import Keys
+import Primitives
+package import Rows
+
+/// Applies the registry's sign-outs to this node's update tokens: when a sign-out arrives, and when a token is loaded
+/// or leaves quarantine.
+package final class SignOutEnforcer {
+    private static let stepsAtOnce: Int = 1_000
+
+    /// Tokens of shards that are still being loaded.
+    private var parked: [UInt16: [TokenEntry]] = [:]
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+    }
+
+    package var hasWork: Bool { registry.signOuts.hasNews || !events.tokens.signedOut.isEmpty }
+
+    /// Call it before the turn releases events.
+    package func endTurn() {
+        for shard in parked.isEmpty ? [] : parked.keys.sorted()
+        where context.shards.serves(shard) || !context.shards.owns(shard) {
+            for token in parked.removeValue(forKey: shard) ?? [] { events.tokens.noteIfSignedOut(token, token.row) }
+        }
+        for _ in 0..<Self.stepsAtOnce {
+            if let token = events.tokens.takeSignedOut() {
+                stopIfSignedOut(token)
+            } else if let pattern = registry.takeNewSignOut() {
+                for token in events.tokens.active.tokens(matching: pattern) {
+                    events.tokens.noteIfSignedOut(token, token.row)
+                }
+            } else {
+                break
+            }
+        }
+        events.signOutEnds.offerDue()
+    }
+
+    func stopIfSignedOut(_ token: TokenEntry) {
+        guard let departure = events.tokens.departure(of: token, token.row), token.name.isUsed,
+            events.tokens.active[token.destination] === token
+        else { return }
+        guard context.shards.serves(token.name.shard) else {
+            return parked[token.name.shard, default: []].append(token)
+        }
+        stop(token, ends: departure == .withEnd)
+    }
+
+    package func stop(_ token: TokenEntry, ends sendsEnd: Bool) {
+        context.buffer.recall(from: token, of: token.name)
+        events.tokens.remove(token.destination)
+        if sendsEnd {
+            events.signOutEnds.begin(for: token)
+            if !token.row.isReplaced { cards.reports.noteSignOutEnd(of: token.owner) }
+        }
+        events.settler.review(token.name)
+    }
+}

@@ -1,0 +1,98 @@
+package import ActivityTypes
+package import Cards
+import Codes
+import Delivery
+package import Devices
+package import Events
+import Keys
+package import Rows
+
+/// Serves requests to unregister update tokens, with what the app says of their cards.
+package final class TokenRemover {
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+    private let phones: PhoneRules
+
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+        phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+    }
+
+    package func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {
+        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
+        if let fault = phones.refusal(ofOthers: input) { return context.outbox.refuseWithoutRetry(input.origin, fault) }
+        guard !phones.namesUnownedToken(input) else {
+            // APNs reports the token as dead if the card is really gone.
+            return context.buffer.answerAfterWrites(
+                shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))
+        }
+        let hasToken = !input.destination.place.isEmpty
+        guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
+            return context.outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
+        }
+        guard !cards.succession.isOfOldCard(input, end, in: events.keys.names[input.key]) else {
+            return context.buffer.answerAfterWrites(shard, input.origin, removeToken(input, nil))
+        }
+        context.buffer.answerAfterWrites(
+            shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
+    }
+
+    /// Removes the tokens that a device, or each device of a user, has for one instance.
+    private func removeDevices(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
+        guard let name = events.keys.names[input.key] else {
+            return .unregistered(wasKnown: false, instance: 0, tokens: 0)
+        }
+        let instance = input.instance ?? name.instance
+        var found: [Destination] = events.tokens.active.tokens(matching: input.deviceName)
+            .filter { $0.name == name && $0.instance == instance }.map(\.destination)
+        // An app may register its token without naming the user.
+        let withoutUser = TokenOwner(name: name, instance: instance, user: [], device: input.device)
+        if found.isEmpty, let token = events.tokens.active[withoutUser] { found = [token.destination] }
+        let devices = registry.table.devices(matching: input.deviceName)
+        for device in devices {
+            let owner = TokenOwner(name: name, instance: instance, user: device.user, device: device.device)
+            found += events.tokens.quarantine.destinations(of: owner)
+        }
+        var single = input
+        single.instance = instance
+        for destination in found {
+            single.destination = destination
+            _ = removeToken(single, end)
+        }
+        // A card on a channel has no token.
+        for device in devices where found.isEmpty || input.device.isEmpty {
+            // The activity's report shows its records, so they must not reveal devices that the caller may not list.
+            guard
+                !input.device.isEmpty || cards.queries.starts(of: name).start(on: device) != nil
+                    || context.mayManage(device, producer: input.producer)
+            else { continue }
+            single.device = device.device
+            if let end { cards.noteEnd(end, single, nil) }
+        }
+        let count = name.followers.tokenCount(of: instance)
+        return .unregistered(wasKnown: !found.isEmpty, instance: instance, tokens: count)
+    }
+
+    private func removeToken(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
+        // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
+        // that activity.
+        let name = events.keys.names[input.key]
+        let known = events.tokens.active[input.destination].flatMap { $0.name == name ? $0 : nil }
+        let isQuarantined = events.tokens.quarantine[input.destination].map { $0.name == name } ?? false
+        let owner = known?.owner ?? (isQuarantined ? events.tokens.quarantine[input.destination]?.owner : nil)
+        if let known {
+            context.buffer.recall(from: known, of: known.name)
+            events.settler.removeToken(input.destination)
+        }
+        if isQuarantined { events.tokens.removeQuarantined(input.destination) }
+        if let end { cards.noteEnd(end, input, owner) }
+        return .unregistered(
+            wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
+            tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
+    }
+}

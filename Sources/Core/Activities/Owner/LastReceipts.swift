@@ -1,0 +1,26 @@
+import ActivityTypes
+
+/// The receipts of events whose shards leave in this turn. A node may lose all its names at once, and a receipt for
+/// each would make the turn long and flood the callers, so only some are kept.
+struct LastReceipts {
+    private let room: Int
+    private var followed: [Receipt] = []
+    private var unfollowed: [Receipt] = []
+    private var count = 0
+
+    init(room: Int) { self.room = max(0, room) }
+
+    /// The receipts that fit. Events with followers come first, because the others may stay open for long.
+    var kept: some Collection<Receipt> { (followed + unfollowed).prefix(room) }
+    var lostCount: Int { max(0, count - room) }
+
+    /// Makes the receipt only if it may be kept.
+    mutating func add(_ receipt: @autoclosure () -> Receipt, isFollowed: Bool) {
+        count += 1
+        if isFollowed {
+            if followed.count < room { followed.append(receipt()) }
+        } else if count <= room {
+            unfollowed.append(receipt())
+        }
+    }
+}

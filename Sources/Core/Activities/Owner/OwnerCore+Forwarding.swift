@@ -1,0 +1,89 @@
+package import ActivityTypes
+import Cards
+package import CoreTypes
+package import Delivery
+import Devices
+import Events
+import Keys
+import Primitives
+import Rows
+package import Wire
+
+/// What the node may read and set in the lower layers. Each member is documented in the part that it forwards to.
+extension OwnerCore {
+    // MARK: OwnerContext
+
+    package var settings: OwnerSettings { _read { yield context.settings } }
+    package var maySend: Bool {
+        get { context.maySend }
+        set { context.maySend = newValue }
+    }
+    package var knowsDevices: Bool {
+        get { context.knowsDevices }
+        set { context.knowsDevices = newValue }
+    }
+    package var devicesKnownUntil: Int64 {
+        get { context.devicesKnownUntil }
+        set { context.devicesKnownUntil = newValue }
+    }
+    package var featureLevel: FeatureLevel {
+        get { context.featureLevel }
+        set { context.featureLevel = newValue }
+    }
+    package var memoryRoom: MemoryRoom {
+        get { context.memoryRoom }
+        set { context.memoryRoom = newValue }
+    }
+    package var lanesAreFull: Bool {
+        get { context.lanesAreFull }
+        set { context.lanesAreFull = newValue }
+    }
+    package var retiresBefore: Int64 {
+        get { context.retiresBefore }
+        set { context.retiresBefore = newValue }
+    }
+    package var appIndex: [String: UInt16] { _read { yield context.appIndex } }
+
+    // MARK: OwnerOutbox
+
+    package var counters: OwnerCounters { _read { yield context.outbox.counters } }
+    package var effects: [OwnerEffect] { _read { yield context.outbox.effects } }
+    package func takeEffects(into taken: inout [OwnerEffect]) { context.outbox.takeEffects(into: &taken) }
+    package func refuseMoved(_ origin: UInt64) { context.outbox.refuseMoved(origin) }
+
+    // MARK: OwnedShards
+
+    package var membersCount: Int {
+        get { context.shards.membersCount }
+        set { context.shards.membersCount = newValue }
+    }
+    package func setShardSeed(_ seed: (UInt64, UInt64)) { context.shards.setShardSeed(seed) }
+    package func shard(of key: Key) -> UInt16 { context.shards.shard(of: key) }
+    package func owns(_ shard: UInt16) -> Bool { context.shards.owns(shard) }
+    package var shardCount: Int { context.shards.shardCount }
+    package func serves(_ shard: UInt16) -> Bool { context.shards.serves(shard) }
+    package func renew(_ shard: UInt16, epoch: UInt64, copies: Int) {
+        context.shards.renew(shard, epoch: epoch, copies: copies)
+    }
+    package func releases(_ shard: UInt16) -> Bool { context.shards.releases(shard) }
+    package func nameCount(of shard: UInt16) -> Int { owns(shard) ? events.keys.names(in: shard).count : 0 }
+
+    // MARK: WriteBuffer
+
+    package var heldBackCount: Int { context.buffer.heldBackCount }
+    package var backlog: Int { context.buffer.backlog }
+    package var batchNumber: UInt64 { context.buffer.batchNumber }
+    package func raiseBatchNumber(to least: UInt64) { context.buffer.raiseBatchNumber(to: least) }
+    package func heldEffects(of shard: UInt16) -> [OwnerEffect] { context.buffer.heldEffects(of: shard) }
+    package func prepareToStop() { events.writer.prepareToStop() }
+
+    // MARK: Keys, devices and cards
+
+    package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
+    package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
+    package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
+    package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
+
+    /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.
+    package func noteBudgetExhausted(apps: Set<UInt16>) { events.scheduler.exhaustedApps = apps }
+}

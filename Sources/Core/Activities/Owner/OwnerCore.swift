@@ -1,0 +1,213 @@
+package import ActivityTypes
+import Cards
+import CoreTypes
+package import Delivery
+import Devices
+import Events
+import Keys
+import Operations
+package import Primitives
+import Rows
+package import Transfer
+package import Wire
+
+/// The part of a node that serves the shards it owns: gives events their versions and stamps, decides with the budgets
+/// when they leave, follows what becomes of them, and keeps tokens. Pure: time comes in, effects go out. Runs on the
+/// core thread.
+///
+/// One turn is any number of `handle`, `adopt` and `relinquish` calls and one `endTurn`, which closes the turn's batch
+/// of rows; `takeEffects` then says what is to be done. A take-over works like a restart of one shard: `adopt` loads
+/// its rows, and the same rules decide what is sent again.
+///
+/// This type only routes inputs and orders the steps of a turn. Each part changes its own state, and knows only parts
+/// that `init` makes before it.
+package final class OwnerCore {
+    package let loader: ShardLoader
+    package let handoff: ShardHandoff
+    package let status: OwnerStatus
+    package let inspector: KeyInspector
+    package let lookup: PhoneLookup
+
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let events: EventLayer
+    let cards: CardLayer
+    private let devices: DeviceRequests
+    private let retention: Retention
+    private let signOuts: SignOutEnforcer
+    private let publisher: Publisher
+    private let releaser: Releaser
+    private let registrar: Registrar
+    private let remover: TokenRemover
+    private let channels: ChannelUpdater
+    private let queries: KeyQueries
+    private let eraser: UserEraser
+    private let transfers: Transfers
+    private var replicaExport: ReplicaExport
+
+    /// Makes a core that owns nothing. `shardSeed` is the cluster's.
+    package init(
+        settings: OwnerSettings, admission: AdmissionSettings = AdmissionSettings(),
+        shardSeed: (UInt64, UInt64) = (0, 0)
+    ) {
+        context = OwnerContext(settings: settings, shardSeed: shardSeed)
+        registry = DeviceRegistry(context: context)
+        devices = DeviceRequests(context: context, registry: registry)
+        events = EventLayer(context: context, registry: registry, admission: admission)
+        cards = CardLayer(context: context, registry: registry, events: events)
+        retention = Retention(context: context, registry: registry, events: events, cards: cards)
+        signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
+        publisher = Publisher(context: context, events: events, cards: cards, retention: retention)
+        releaser = Releaser(context: context, events: events, cards: cards)
+        registrar = Registrar(
+            context: context, registry: registry, events: events, cards: cards, retention: retention, signOuts: signOuts
+        )
+        remover = TokenRemover(context: context, registry: registry, events: events, cards: cards)
+        channels = ChannelUpdater(context: context, events: events, cards: cards, retention: retention)
+        status = OwnerStatus(context: context, registry: registry, events: events, cards: cards)
+        inspector = KeyInspector(context: context, registry: registry, events: events, cards: cards)
+        queries = KeyQueries(context: context, keys: events.keys, cards: cards, inspector: inspector)
+        lookup = PhoneLookup(
+            context: context, registry: registry, tokens: events.tokens, cards: cards, inspector: inspector)
+        eraser = UserEraser(
+            context: context, registry: registry, events: events, cards: cards, retention: retention, signOuts: signOuts
+        )
+        transfers = Transfers(context: context, registry: registry, events: events, cards: cards, retention: retention)
+        handoff = ShardHandoff(context: context, events: events, cards: cards, retention: retention)
+        loader = ShardLoader(
+            context: context, registry: registry, events: events, cards: cards, retention: retention, handoff: handoff)
+        let served: Exporter = Exporter(context: context, registry: registry, events: events, cards: cards)
+        replicaExport = ReplicaExport(context: context, registry: registry, served: served)
+    }
+
+    private var now: Moment { context.now }
+
+    /// Grows whenever this node learns of an erasure.
+    package var erasureRevision: Int { registry.erasures.revision }
+
+    /// Takes one input.
+    package func handle(_ input: OwnerInput, now: Moment) {
+        context.now = now
+        if let origin = callerOfStuckShard(input) { return context.buffer.refuseStuck(origin) }
+        switch input {
+        case .publish(let event): publisher.publish(event)
+        case .publishToBoth(let channel, let activity):
+            publisher.publish(channel, and: activity)
+        case .get(let origin, let key, let instance): queries.get(origin, key, instance)
+        case .status(let origin, let eventID, let key, let instance): queries.status(origin, eventID, key, instance)
+        case .register(let registration): registrar.register(registration)
+        case .registerAll(let origin, let key, let batch): registrar.register(batch, for: key, origin: origin)
+        case .unregister(let registration, let end): remover.unregister(registration, end)
+        case .registerDevice(let registration): cards.recall(from: devices.submit(.register(registration)))
+        case .unregisterDevice(let registration): cards.recall(from: devices.submit(.unregister(registration)))
+        case .devices(let request): cards.recall(from: devices.submit(.devices(request)))
+        case .deviceTokenRefused(let destination, let fault): registry.hearRefusal(of: destination, fault)
+        case .deviceTokenUsed(let destination): registry.noteUse(of: destination)
+        case .showActivity(let origin, let key): queries.showActivity(origin, key)
+        case .forget(let origin, let key): retention.forget(origin, key.base)
+        case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
+        case .transfer(let request): transfers.serve(request)
+        case .committed(let shard, let batch):
+            context.buffer.committed(shard, upTo: batch)
+            transfers.respond()
+        case .storeFailed(let batch): context.buffer.storeFailed(batch)
+        case .storeRecovered: context.buffer.storeRecovered()
+        case .report(let batch):
+            for report in batch {
+                switch report.offer.subject {
+                case .event: if let ofDevice = events.reports.settle(report) { cards.settle(ofDevice) }
+                case .dismissal: events.signOutEnds.settle(report)
+                }
+            }
+        case .tick: break
+        }
+    }
+
+    /// Installs new rights, and retries the withheld events.
+    package func use(_ rights: any CallerRights, now: Moment) {
+        context.now = now
+        context.setRights(rights)
+        events.scheduler.retryWithheld()
+    }
+
+    /// Applies registry changes on a node that does not own the registry. With `isWhole` they replace the whole table.
+    package func observe(registry rows: [RowContent], isWhole: Bool = false) {
+        cards.recall(from: registry.observe(rows, isWhole: isWhole, findsLost: cards.isSending))
+    }
+
+    /// Responds to an export request for a shard that nobody can serve.
+    package func export(at cursor: ExportCursor, of replicas: some UnservedReplicas, origin: UInt64, now: Moment) {
+        context.now = now
+        transfers.respond(to: origin, with: replicaExport.page(at: cursor, of: replicas), at: cursor)
+    }
+
+    /// Ends a turn: releases what is due and closes the batch. Call it after the inputs of every turn, and when
+    /// `nextDeadline` passes.
+    package func endTurn(now: Moment) {
+        context.now = now
+        context.buffer.watchForStuckShards(now: now)
+        cards.recall(from: devices.endTurn())
+        handoff.endTurn()
+        events.rejections.tryTokens()
+        registry.renewUsedTokens()
+        signOuts.endTurn()
+        if !context.buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
+        cards.followRegistry()
+        if releaser.mayRelease { publisher.endIdleInstances() }
+        releaser.releaseDue()
+        if releaser.mayRelease { events.settler.settleExpired() }
+        retention.forgetUnused()
+        retention.withdrawForgotten()
+        cards.endTurn(mayRelease: releaser.mayRelease)
+        events.keys.repeatLostChannels()
+        retention.deleter.deleteRemains()
+        registry.endTurn()
+        events.tokens.freeSome()
+        events.writer.flush()
+        context.buffer.closeBatch()
+        replicaExport.expire(now: now.bootMilliseconds)
+        transfers.endTurn()
+    }
+
+    /// When a turn is due even if nothing happens, in milliseconds since boot.
+    package var nextDeadline: Int64? {
+        if devices.hasWork || signOuts.hasWork { return now.bootMilliseconds }
+        guard !registry.hasMoreToFree, !events.tokens.active.hasMoreToFree, !events.handoff.hasRecalled,
+            !cards.isBehindRegistry
+        else { return now.bootMilliseconds + 1 }
+        let mayRelease: Bool = releaser.mayRelease
+        let next: Int64 = min(
+            mayRelease
+                ? min(events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now)) : .max,
+            retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
+            cards.deadline(mayRelease: mayRelease),
+            context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
+        return next == .max ? nil : next
+    }
+
+    /// The caller of a request about a stuck shard. Its answer would stay in the gate long after the caller has left.
+    private func callerOfStuckShard(_ input: OwnerInput) -> UInt64? {
+        guard context.buffer.hasStuckShards, let (origin, first, second) = subject(of: input) else { return nil }
+        return context.buffer.isStuck(first) || context.buffer.isStuck(second ?? first) ? origin : nil
+    }
+
+    /// The caller of a request, and the one or two shards that it is about.
+    package func subject(of input: OwnerInput) -> (origin: UInt64, first: UInt16, second: UInt16?)? {
+        switch input {
+        case .publish(let event): (event.origin, context.shards.shard(of: event.key), nil)
+        case .publishToBoth(let channel, let activity):
+            (channel.origin, context.shards.shard(of: channel.key), context.shards.shard(of: activity.key))
+        case .register(let input), .unregister(let input, _): (input.origin, context.shards.shard(of: input.key), nil)
+        case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
+        case .registerAll(let origin, let key, _): (origin, context.shards.shard(of: key), nil)
+        case .transfer(let input): (input.origin, input.shard, nil)
+        case .devices(let input): (input.origin, Shard.registry, nil)
+        case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
+            (origin, context.shards.shard(of: key), nil)
+        case .status(let origin, _, let key, _): key.map { (origin, context.shards.shard(of: $0), nil) }
+        case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
+            .report, .tick:
+            nil
+        }
+    }
+}

@@ -1,0 +1,78 @@
+import ActivityTypes
+import Cards
+import Delivery
+import Devices
+import Events
+import Operations
+import Primitives
+import Rows
+import Transfer
+import Wire
+
+/// Builds pages of an export from replicas. A shard that the owner has not loaded gets layers of its own, whose
+/// effects are discarded, so nothing is written or sent. The memory for that is the reserve for a failover.
+struct ReplicaExport {
+    private static let loadsPerPage: Int = 64
+    private static let keptMilliseconds: Int64 = 60_000
+
+    /// The shard in which the last page ended.
+    private var loaded: (shard: UInt16, epoch: UInt64, exporter: Exporter, until: Int64)?
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let served: Exporter
+
+    init(context: OwnerContext, registry: DeviceRegistry, served: Exporter) {
+        self.context = context
+        self.registry = registry
+        self.served = served
+    }
+
+    /// `served` supplies the loaded shards, and the channels and the registry, which every node has.
+    mutating func page(at cursor: ExportCursor, of replicas: some UnservedReplicas) -> ExportPage {
+        var (page, visits, loads) = (ExportPage(next: cursor), 0, 0)
+        while page.next.phase != .finished, loads < Self.loadsPerPage {
+            let shard: UInt16 = page.next.shard
+            let isLoaded: Bool = context.shards.serves(shard)
+            guard let epoch = replicas.claim(&page.next, isLoaded: isLoaded) else { break }
+            let needsLoad: Bool = page.next.phase == .shards && !isLoaded
+            if let exporter = needsLoad ? load(shard, epoch: epoch, from: replicas) : served {
+                loads += 1
+                guard exporter.writePart(to: &page, epoch: epoch, &visits) else { return page }
+            }
+            loaded = nil
+            page.next.advance(isLocal: replicas.isComplete)
+        }
+        return page
+    }
+
+    /// Frees the shard of an export that was abandoned.
+    mutating func expire(now: Int64) {
+        if loaded?.until ?? .max < now { loaded = nil }
+    }
+
+    /// Returns nil for an empty shard.
+    private mutating func load(_ shard: UInt16, epoch: UInt64, from replicas: some UnservedReplicas) -> Exporter? {
+        let kept: Exporter? = loaded.flatMap { $0.shard == shard && $0.epoch == epoch ? $0.exporter : nil }
+        guard let exporter = kept ?? load(Adoption(shard: shard, epoch: epoch, rows: replicas.rows(of: shard))) else {
+            return nil
+        }
+        loaded = (shard, epoch, exporter, context.now.bootMilliseconds + Self.keptMilliseconds)
+        return exporter
+    }
+
+    private func load(_ adoption: Adoption) -> Exporter? {
+        guard !adoption.rows.isEmpty else { return nil }
+        let scratch: OwnerContext = OwnerContext(settings: context.settings, shardSeed: context.shards.shardSeed)
+        scratch.maySend = false
+        let empty: DeviceRegistry = DeviceRegistry(context: scratch)
+        let events: EventLayer = EventLayer(context: scratch, registry: empty, admission: AdmissionSettings())
+        let cards: CardLayer = CardLayer(context: scratch, registry: empty, events: events)
+        let retention: Retention = Retention(context: scratch, registry: empty, events: events, cards: cards)
+        let loader: ShardLoader = ShardLoader(
+            context: scratch, registry: empty, events: events, cards: cards, retention: retention,
+            handoff: ShardHandoff(context: scratch, events: events, cards: cards, retention: retention))
+        _ = loader.adopt([adoption], now: context.now)
+        return Exporter(context: scratch, registry: registry, events: events, cards: cards)
+    }
+}

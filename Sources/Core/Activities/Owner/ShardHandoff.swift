@@ -1,0 +1,123 @@
+import ActivityTypes
+import Cards
+import CoreTypes
+import Delivery
+import Events
+import Keys
+import LiveActivity
+import Operations
+import Primitives
+import Rows
+
+/// Pauses shards, saves their unsent records and alerts for the next owner, and drops them from memory.
+package final class ShardHandoff {
+    /// How many `LastReceipts` were given in this turn.
+    private var lastReceiptsCount = 0
+
+    private let context: OwnerContext
+    private let events: EventLayer
+    private let cards: CardLayer
+    private let retention: Retention
+
+    init(context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention) {
+        self.context = context
+        self.events = events
+        self.cards = cards
+        self.retention = retention
+    }
+
+    /// Stops serving these shards: their names, tokens and starts are dropped from memory, waiting callers are told to
+    /// retry, and nothing more is sent for them. The registry's tokens remain readable.
+    package func relinquish(_ numbers: [UInt16]) {
+        var tickets: [UInt64] = []
+        var gone: Set<UInt16> = []
+        var receipts = LastReceipts(room: context.settings.lastReceiptsPerTurn - lastReceiptsCount)
+        for number in numbers where context.shards.owns(number) {
+            gone.insert(number)
+            context.shards.close(number)
+            let dropped: [Name] = events.keys.unlistAll(in: number)
+            context.unread.letGo(of: number)
+            for effect in context.buffer.takeHeldEffects(of: number) {
+                if case .receipt(let held) = effect,
+                    context.shards.isAcknowledged(held.origin, held.firstBatch, in: number)
+                {
+                    receipts.add(held, isFollowed: true)
+                } else {
+                    context.buffer.drop(effect)
+                }
+            }
+            for name in dropped { letGo(name, &tickets, &receipts) }
+            events.tokens.uncount(shard: number)
+        }
+        guard !gone.isEmpty else { return }
+        tell(receipts)
+        context.buffer.dropWrites(of: gone)
+        events.writer.dropUnserved()
+        cards.unload(shards: gone)
+        retention.deleter.letGoOfRemains()
+        if !tickets.isEmpty { context.outbox.emit(.withdraw(tickets: tickets)) }
+    }
+
+    private func letGo(_ name: Name, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
+        for sending in cards.unsettledEvents(of: name) where sending.wantsReceipts {
+            guard context.shards.isAcknowledged(sending.origin, sending.firstBatch, in: name.shard) else { continue }
+            let isFollowed = sending.isStart || !name.audience(of: sending).isEmpty
+            receipts.add(name.receipt(for: sending, .accepted), isFollowed: isFollowed)
+        }
+        tickets += name.ticketsInLanes
+        events.tokens.unload(name)
+        cards.unload(name)
+        events.vacate(name)
+    }
+
+    /// Gives this owner's last receipts, because the next owner does not know where receipts go. Only an acceptance by
+    /// APNs is sure to stay true; any other outcome is left to the next owner.
+    private func tell(_ receipts: LastReceipts) {
+        for var receipt in receipts.kept {
+            receipt.outcome = receipt.tally.accepted > 0 ? .apnsAccepted : .accepted
+            context.outbox.emit(.receipt(receipt))
+            lastReceiptsCount += 1
+        }
+        context.outbox.counters.receiptsLost += UInt64(receipts.lostCount)
+    }
+
+    /// Stops releasing the shard's records until `relinquish`. Records that are already in lanes are still sent, except
+    /// those that are put back for the next owner. Returns whether any is yet to come back from its lanes for that.
+    @discardableResult package func pause(_ shard: UInt16) -> Bool {
+        guard context.shards.owns(shard) else { return false }
+        context.shards.pause(shard)
+        events.writer.hurrySettlements()
+        let awaitsStarts: Bool = cards.pause(shard)
+        return events.handoff.recallRecords(of: shard) || awaitsStarts
+    }
+
+    /// Whether nothing of the shard waits for copies, for an answer of APNs, or to be written or deleted, and no
+    /// start, recalled record or fallback alert is unfinished.
+    package func isQuiet(_ shard: UInt16) -> Bool {
+        guard context.shards.owns(shard) else { return true }
+        guard context.buffer.heldCount(of: shard) == 0, !retention.deleter.isDeleting(in: shard), cards.isQuiet(shard)
+        else {
+            return false
+        }
+        guard context.shards[shard].putBack <= context.shards[shard].committed else { return false }
+        return events.keys.names(in: shard).allSatisfy {
+            !$0.awaitsReports && !$0.settlementIsDirty && $0.owedBeforeHandOver == nil
+        }
+    }
+
+    /// Whether an alert or important event of the shard is on its way, which a handoff now could cut short.
+    package func isSendingFragile(in shard: UInt16) -> Bool { events.handoff.isSendingFragile(in: shard) }
+
+    /// Whether a lane has yet to give back a record or a start.
+    package func awaitsRecalled(in shard: UInt16) -> Bool {
+        context.shards.owns(shard) && cards.isStarting(in: shard) || events.handoff.awaitsRecalled(in: shard)
+    }
+
+    /// Recalls the alerts of a paused shard that is about to be given up. Returns whether anything is to be written.
+    package func passOnAlerts(of shard: UInt16) -> Bool { events.handoff.passOnAlerts(of: shard) }
+
+    func endTurn() {
+        lastReceiptsCount = 0
+        events.handoff.putRecalledBack()
+    }
+}

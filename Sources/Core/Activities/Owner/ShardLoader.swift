@@ -1,0 +1,214 @@
+package import ActivityTypes
+import Cards
+import Codes
+import CoreTypes
+import Delivery
+import Devices
+import Events
+import Keys
+import LiveActivity
+import Operations
+package import Primitives
+import Rows
+package import Wire
+
+/// Rebuilds the owner's state from a shard's rows after a restart or take-over, or when an app is added.
+package final class ShardLoader {
+    private struct Staged {
+        var events: StagedRows = StagedRows()
+        var cards: StagedCards = StagedCards()
+    }
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+    private let retention: Retention
+    private let handoff: ShardHandoff
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
+        handoff: ShardHandoff
+    ) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+        self.retention = retention
+        self.handoff = handoff
+    }
+
+    private var now: Moment { context.now }
+
+    /// How many rows of the served shards were left out, because a newer version has written them.
+    package var rowsTooNew: Int { context.unread.newerCount }
+
+    /// Notes whether the cluster has a channel whose app is not configured here.
+    package func noteUnconfiguredChannel(_ key: Key, exists: Bool) { context.unread.noteChannel(key, exists: exists) }
+
+    /// Starts serving these shards by loading their rows, as a restart does. May be called any number of times within a
+    /// turn; a shard that is already served is relinquished first. Unusable rows are skipped, counted and reported as
+    /// notices.
+    package func adopt(_ adoptions: [Adoption], now: Moment) -> RecoverySummary {
+        context.now = now
+        handoff.relinquish(adoptions.map(\.shard).filter(context.shards.serves))
+        var staged = Staged()
+        var summary = RecoverySummary()
+        for adoption in adoptions where open(adoption) {
+            summary.shards += 1
+            for fault in restoreRows(of: adoption, &staged) {
+                summary.rowsUnreadable += 1
+                if fault.code == .rowTooNew { context.unread.countNewerRow(of: adoption.shard) }
+                context.outbox.emit(.notice(.rowLeftOut(shard: adoption.shard, fault)))
+            }
+        }
+        resume(staged, adoptions, &summary)
+        for adoption in adoptions where context.shards.owns(adoption.shard) {
+            retention.forgetDeletedChannels(of: adoption.shard)
+        }
+        return summary
+    }
+
+    /// Prepares a shard for `readAhead(tokens:of:)`. Its requests are refused until `adopt` has had its other rows.
+    package func beginAdopting(_ adoption: Adoption, now: Moment) {
+        context.now = now
+        handoff.relinquish([adoption.shard])
+        if open(adoption) { context.shards.beginReadAhead(of: adoption.shard) }
+    }
+
+    /// Loads update tokens before the shard's other rows. Returns the rows that are left for `adopt`.
+    package func readAhead(tokens rows: ArraySlice<RowContent>, of shard: UInt16) -> [RowContent] {
+        events.tokenLoader.readAhead(tokens: rows, of: shard)
+    }
+
+    /// Loads one row of a shard's table. Returns a fault if the row is unusable; only that row is skipped.
+    private func restore(_ shard: UInt16, _ stored: RowContent, _ staged: inout Staged) -> Fault? {
+        guard let kind = StoredKind(rawValue: stored.kind) else { return Fault(.rowUnknown, "kind \(stored.kind)") }
+        var key: [UInt8] { stored.key }
+        var value: [UInt8] { stored.value ?? [] }
+        switch kind {
+        case .record: return restoreRecord(shard, stored) ? nil : Fault.unreadable(kind, value)
+        case .beside, .intent, .settlement, .token, .behind:
+            return staged.events.add(stored, kind, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
+        case .start, .startTimes, .startPlan, .activityChannel:
+            return staged.cards.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
+                ? nil : .unreadable(kind, value)
+        case .deviceToken, .deviceProfile, .signOut, .erasure:
+            guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
+            if context.mutant == .registryForgotten { return nil }
+            return registry.observe(stored)
+        case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState:
+            return Fault(.rowUnknown, "kind \(kind)")
+        }
+    }
+
+    /// Returns false if the row is unusable.
+    private func restoreRecord(_ shard: UInt16, _ row: RowContent) -> Bool {
+        guard let (record, recent) = Record.decode(row), let name = events.keys.name(for: row.key, in: shard) else {
+            return false
+        }
+        name.restore(record, recent: recent, from: row)
+        cards.noteCreator(name, record.producer)
+        return true
+    }
+
+    /// Joins what the staged rows say with the records, and decides what is sent again and how. Names of apps
+    /// before `firstApp` are left alone, because they are served already.
+    private func resume(
+        _ rows: Staged, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
+    ) {
+        events.recovery.apply(rows.events)
+        events.monitor.noteFutureStamps(adoptions)
+        events.tokenLoader.restoreTokens(rows.events, &summary)
+        if adoptions.contains(where: { $0.shard == Shard.registry }) {
+            registry.finishLoading()
+            registry.beginSearchForUnused()
+        }
+        let orphans: [CardRemains] = cards.load(rows.cards, &summary)
+        for adoption in adoptions where context.shards.owns(adoption.shard) {
+            for name in events.keys.names(in: adoption.shard) where Int(name.account.app) >= firstApp {
+                summary.tokens += name.followers.tokenCount
+                cards.resume(name, isPartial: adoption.isPartial)
+                events.recovery.resume(name, adoption, rows.events.unrung[adoption.shard] ?? [:], &summary)
+                events.monitor.resumeMiss(name)
+                events.keys.resumeChannelDoubt(of: name)
+                retention.watchAge(name)
+                name.resumeRepetitions(now: now)
+            }
+        }
+        let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
+        guard isWhole else { return }
+        events.tokenLoader.removeObsoleteBehindRows(rows.events)
+        for rest in orphans { retention.deleter.scheduleDeletion(Remains(rest)) }
+    }
+
+    private func open(_ adoption: Adoption) -> Bool {
+        if adoption.shard == Shard.registry, !context.shards.owns(Shard.registry) { registry.prepare(for: adoption) }
+        return context.shards.open(adoption)
+    }
+
+    // MARK: Added apps
+
+    // Apps are added and changed while the node runs. Nodes learn of an app one after the other, so this one may
+    // already hold rows that others have written for it.
+
+    /// Takes what `new` says of apps. The apps known so far must come first in it, in their order.
+    package func useApps(of new: OwnerSettings, now: Moment) {
+        precondition(new.apps.starts(with: context.settings.apps), "apps keep their numbers")
+        context.now = now
+        let changed = context.settings.appsWithOtherChecksum(in: new)
+        for app in new.apps.dropFirst(context.settings.apps.count) { context.unread.dropChannels(of: app) }
+        context.setApps(of: new)
+        events.rejections.retryQuarantined(of: changed)
+    }
+
+    /// The apps that have rows or channels here and are not configured, sorted by name.
+    package func appsWithoutSettings(now: Moment) -> [UnknownApp] {
+        // Rows of a configured app are left out too when they are spoilt.
+        context.unread.apps(now: now).filter { context.appIndex[$0.name] == nil }.sorted { $0.name < $1.name }
+    }
+
+    /// Completes earlier take-overs for the apps from `firstApp` on. Their rows are still as they were then, because
+    /// the owner has refused every request for these apps.
+    package func adoptUnread(firstApp: Int, now: Moment) {
+        context.now = now
+        for row in context.unread.takeDevices() { _ = registry.observe(row) }
+        let adoptions = context.unread.takeAdoptions()
+        guard !adoptions.isEmpty else { return }
+        var staged = Staged()
+        var summary = RecoverySummary()
+        for adoption in adoptions { summary.rowsUnreadable += restoreRows(of: adoption, &staged).count }
+        resume(staged, adoptions, &summary, firstApp: firstApp)
+    }
+
+    /// Takes the rows of a shard. Those that cannot be used are kept in `unread`, and their faults returned.
+    private func restoreRows(of adoption: Adoption, _ staged: inout Staged) -> [Fault] {
+        var faults: [Fault] = []
+        var refused: Set<Int> = []
+        for (place, row) in adoption.rows.enumerated() {
+            guard let fault = restore(adoption.shard, row, &staged) else { continue }
+            faults.append(fault)
+            if StoredKind(rawValue: row.kind)?.isOfRegistry != true { refused.insert(place) }
+        }
+        guard !refused.isEmpty else { return faults }
+        var rest = adoption
+        rest.rows = []
+        for (place, row) in adoption.rows.enumerated()
+        where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value ?? []) {
+            rest.rows.append(row)
+        }
+        context.unread.keep(rest, now: now)
+        return faults
+    }
+
+    /// Some rows only add to a record, and `restore` takes them without looking at their app.
+    private func isStagedForUnknownApp(_ kind: UInt8, _ key: [UInt8], _ value: [UInt8]) -> Bool {
+        let name: [UInt8]?
+        switch StoredKind(rawValue: kind) {
+        case .beside?, .intent?, .settlement?: name = key
+        case let other: name = other.flatMap { StagedCards.activity(of: $0, key, value) }
+        }
+        guard let name, let app = Key(nameBytes: name)?.app else { return false }
+        return context.appIndex[app] == nil
+    }
+}

@@ -1,0 +1,34 @@
+/// Counts how much of a shared resource each producer uses, by producer name.
+package struct Holdings: Sendable {
+    private var counts: [[UInt8]: Int] = [:]
+
+    package init() {}
+
+    /// Anonymous producers (with an empty name) are not counted.
+    package subscript(producer: [UInt8]) -> Int { producer.isEmpty ? 0 : counts[producer] ?? 0 }
+
+    /// The producer's name in memory that all its holdings can share.
+    package func shared(_ producer: [UInt8]) -> [UInt8] {
+        counts.index(forKey: producer).map { counts.keys[$0] } ?? producer
+    }
+
+    package mutating func add(_ producer: [UInt8]) {
+        if !producer.isEmpty { counts[producer, default: 0] += 1 }
+    }
+
+    /// `change` may be below zero.
+    package mutating func add(_ producer: [UInt8], _ change: Int) {
+        guard change != 0, !producer.isEmpty else { return }
+        let count = counts[producer, default: 0] + change
+        counts[producer] = count > 0 ? count : nil
+    }
+
+    package mutating func remove(_ part: Holdings) {
+        for (producer, count) in part.counts { add(producer, -count) }
+    }
+
+    package mutating func remove(_ producer: [UInt8]) {
+        guard let count = counts[producer] else { return }
+        counts[producer] = count > 1 ? count - 1 : nil
+    }
+}

@@ -1,0 +1,40 @@
+import ActivityTypes
+import Wire
+
+/// The stored form of the link between an instance of an activity and the channel that was created for it.
+package struct ActivityChannelRow: Hashable {
+    /// `Key.nameBytes`.
+    package var activity: [UInt8] = []
+    /// 0 once the activity is forgotten.
+    package var instance: UInt32 = 0
+    /// In milliseconds since 1970.
+    package var createdAt: Int64 = 0
+    package var deleteAt: Int64?
+
+    package init(activity: [UInt8] = [], instance: UInt32 = 0, createdAt: Int64 = 0, deleteAt: Int64? = nil) {
+        self.activity = activity
+        self.instance = instance
+        self.createdAt = createdAt
+        self.deleteAt = deleteAt
+    }
+
+    package var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(1)
+        coder.bytes(&activity, limit: 400)
+        coder.field(&instance)
+        coder.time(&createdAt)
+        coder.optional(&deleteAt, blank: 0) { $1.time(&$0) }
+    }
+}
+
+extension ActivityChannelRow {
+    package init?(_ bytes: [UInt8]) {
+        self.init()
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+}

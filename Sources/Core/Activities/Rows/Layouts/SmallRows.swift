@@ -1,0 +1,75 @@
+package import ActivityTypes
+import Wire
+
+/// The stored forms of an alert's intent and of outcomes: small rows beside the record, so that neither rewrites a
+/// payload.
+package enum SmallRows {
+    /// Version of both layouts.
+    static let layoutVersion: UInt8 = 1
+
+    package typealias Settled = (sequence: UInt64, outcome: EventOutcome)
+
+    /// An intent: alerts of events up to `born` may have been handed to APNs.
+    package static func encodeIntent(born: UInt64) -> [UInt8] {
+        var born = born
+        return Coder.encode { codeIntent(&born, &$0) }
+    }
+
+    /// Decodes an intent; nil if the bytes are invalid.
+    package static func decodeIntent(_ bytes: [UInt8]) -> UInt64? {
+        var born: UInt64 = 0
+        return Coder.decode(bytes) { codeIntent(&born, &$0) } ? born : nil
+    }
+
+    private static func codeIntent(_ born: inout UInt64, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.field(&born)
+    }
+
+    /// The final outcomes among the recent events, by sequence. Those that the row of `record` has are left out, unless
+    /// they are all that is stored of a higher sequence than the record's.
+    package static func encodeSettlement(_ recent: RecentEvents, beyond record: Record? = nil) -> [UInt8] {
+        let items = recent.outcomes(
+            missingFrom: record?.recent ?? RecentEvents(), orAbove: record?.version.sequence ?? 0)
+        return Coder.encode { coder in
+            _ = codeHead(count: items.count, &coder)
+            for item in items {
+                var stored = StoredOutcome(sequence: item.sequence, kind: item.code, reason: recent.reason(of: item))
+                stored.code(&coder)
+            }
+        }
+    }
+
+    /// Decodes outcomes; nil if the bytes are invalid.
+    package static func decodeSettlement(_ bytes: [UInt8]) -> [Settled]? {
+        var settled: [Settled] = []
+        let isValid = Coder.decode(bytes) { coder in
+            for _ in 0..<codeHead(count: 0, &coder) {
+                var stored = StoredOutcome()
+                stored.code(&coder)
+                guard let outcome = EventOutcome(code: stored.kind, reason: stored.reason ?? []) else {
+                    return coder.refuse()
+                }
+                settled.append((stored.sequence, outcome))
+            }
+        }
+        return isValid ? settled : nil
+    }
+
+    private static func codeHead(count: Int, _ coder: inout Coder) -> Int {
+        coder.version(layoutVersion)
+        return coder.coded(count: count, limit: RecentEvents.countMax, smallest: 11, prefix: .oneByte)
+    }
+
+    private struct StoredOutcome {
+        var sequence: UInt64 = 0
+        var kind: UInt8 = 0
+        var reason: [UInt8]?
+
+        @inline(__always) mutating func code(_ coder: inout Coder) {
+            coder.field(&sequence)
+            coder.field(&kind)
+            coder.bytes(orNil: &reason, limit: RecentEvents.reasonBytesMax)
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package import ActivityTypes
+import Wire
+
+/// The details of a token's refusal. They are stored in a row of their own, beside the token's.
+package struct TokenDoubt: Hashable, Sendable {
+    /// First byte of the stored form. The row shares the kind `behind`, where the single byte 1 marks a token that is
+    /// behind.
+    static let layoutVersion: UInt8 = 2
+
+    package var fault: TokenFault
+    /// The app's value in `OwnerSettings.appChecksums` when APNs refused the token.
+    package var appChecksum: UInt32
+    /// The time of the last refusal, or of the first for a dead token, in milliseconds since 1970.
+    package var sinceMilliseconds: Int64
+    /// How many retries have failed.
+    package var tries: UInt8 = 0
+    /// Whether APNs had accepted a push for the token before.
+    package var wasServed = false
+
+    package init(fault: TokenFault, appChecksum: UInt32, sinceMilliseconds: Int64) {
+        self.fault = fault
+        self.appChecksum = appChecksum
+        self.sinceMilliseconds = sinceMilliseconds
+    }
+
+    package var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    /// Decodes the stored form; nil if the bytes are invalid.
+    package init?(bytes: [UInt8]) {
+        self.init(fault: .dead, appChecksum: 0, sinceMilliseconds: 0)
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.choice(&fault)
+        coder.field(&appChecksum)
+        coder.time(&sinceMilliseconds)
+        coder.field(&tries)
+        coder.field(&wasServed)
+    }
+}

@@ -1,0 +1,104 @@
+package import ActivityTypes
+import CoreTypes
+package import Delivery
+package import Wire
+
+/// The stored form of a registered token.
+package struct TokenRow: Hashable {
+    /// Version of the layout.
+    static let layoutVersion: UInt8 = 2
+    /// Longest token in characters.
+    package static let addressBytesMax = 512
+
+    /// `Key.nameBytes` of the activity.
+    package var activity: [UInt8]
+    package var instance: UInt32
+    package var registeredAtMilliseconds: Int64
+    package var user: [UInt8]
+    package var device: [UInt8]
+    /// Why it is in quarantine; nil when it is in use.
+    package var fault: TokenFault?
+    package var environment: Destination.Environment?
+    /// Whether the card was renewed, so that the token only awaits its end.
+    package var isReplaced: Bool = false
+    /// The producer that registered the token on this node; not stored.
+    package var producer: [UInt8] = []
+
+    /// The row's key: kind, app, token.
+    package static func key(_ destination: Destination, app: String) -> [UInt8] {
+        var (kind, app, address) = (destination.kind, app, destination.address)
+        return Coder.encode { codeKey(&kind, &app, &address, &$0) }
+    }
+
+    /// Decodes a row's key; nil if it is invalid or its app is no longer configured.
+    package static func destination(key: [UInt8], apps: [String: UInt16]) -> Destination? {
+        var (kind, app, address) = (Destination.Kind.token, "", [UInt8]())
+        guard Coder.decode(key, { codeKey(&kind, &app, &address, &$0) }), let index = apps[app] else { return nil }
+        return Destination(kind: kind, app: index, address: address)
+    }
+
+    /// The app that a row's key names, whether it is configured or not; nil if the key is invalid.
+    static func app(key: [UInt8]) -> String? {
+        var (kind, app, address) = (Destination.Kind.token, "", [UInt8]())
+        return Coder.decode(key) { codeKey(&kind, &app, &address, &$0) } ? app : nil
+    }
+
+    private static func codeKey(
+        _ kind: inout Destination.Kind, _ app: inout String, _ address: inout [UInt8], _ coder: inout Coder
+    ) {
+        coder.choice(&kind)
+        coder.require(kind == .token)
+        coder.lenientText(&app, limit: Key.appBytesMax)
+        coder.bytes(&address, limit: addressBytesMax)
+    }
+
+    package func deviceName(app: UInt16) -> DeviceName { DeviceName(app: app, user: user, device: device) }
+
+    /// The row's value.
+    package var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    /// The whole row.
+    package func stored(key: [UInt8]) -> RowContent {
+        RowContent(kind: StoredKind.token.rawValue, key: key, value: bytes)
+    }
+
+    /// Decodes the row's value; nil if it is invalid.
+    package init?(_ row: RowContent) {
+        self.init(activity: [], instance: 0, registeredAtMilliseconds: 0)
+        guard Coder.decode(part: row.bytes[row.keyCount...], { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.bytes(&activity, limit: 400)
+        coder.field(&instance)
+        coder.time(&registeredAtMilliseconds)
+        coder.bytes(&user, limit: 255)
+        coder.bytes(&device, limit: DeviceName.bytesMax)
+        coder.fault(&fault, environment: &environment)
+        guard coder.isReading ? coder.remaining > 0 : isReplaced else { return }
+        coder.field(&isReplaced)
+        coder.require(isReplaced)
+    }
+
+    package init(
+        activity: [UInt8], instance: UInt32, registeredAtMilliseconds: Int64, user: [UInt8] = [], device: [UInt8] = []
+    ) {
+        self.activity = activity
+        self.instance = instance
+        self.registeredAtMilliseconds = registeredAtMilliseconds
+        self.user = user
+        self.device = device
+    }
+}
+
+extension Destination {
+    /// The same token with its address in its row, whose key ends with it.
+    package func moved(into row: RowContent) -> Destination {
+        Destination(kind: kind, app: app, address: row.keyCount - place.count..<row.keyCount, in: row.bytes)
+            .with(environment)
+    }
+}

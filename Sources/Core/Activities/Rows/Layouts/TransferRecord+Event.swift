@@ -1,0 +1,18 @@
+package import ActivityTypes
+import Wire
+
+/// An event as an export has it.
+extension TransferRecord.Event {
+    package init(_ record: Record, _ outcome: EventOutcome) {
+        self.init()
+        (id, instance, version) = (record.eventID, record.instance, record.version.sequence)
+        (timestamp, revision, acceptedAt) = (record.stampSeconds, record.revision, record.acceptedAtMilliseconds)
+        (notBefore, expiresAt) = (record.notBeforeMilliseconds, record.expiresAtMilliseconds)
+        (producer, priority, important) = (record.producer, record.priority, record.important)
+        (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))
+        (self.outcome, reason, payload) = (outcome.name, outcome.reason, Array(record.payload))
+        (fallback, lifecycle) = (record.flags.contains(.fallback), record.lifecycle)
+        guard let options = StartAudience(packed: record.audience) else { return }
+        (user, device, fallback) = (options.user, options.device, options.fallback)
+    }
+}

@@ -1,0 +1,51 @@
+package import ActivityTypes
+import Wire
+
+/// Says that a token has certainly not had an alert, although the name's intent says that it may have.
+///
+/// The row has the kind `behind`. A version that does not know this form reads it as the plain mark: it sends the
+/// state quietly and then deletes the row. It never rings for an event with an intent, so the row stays true.
+package struct UnrungRow: Hashable, Sendable {
+    /// First byte of the stored form. The plain mark has 1, and a `TokenDoubt` 2.
+    static let layoutVersion: UInt8 = 3
+
+    private var born: UInt64 = 0
+    /// A forgotten name numbers its events anew, so `born` alone could be that of another event.
+    private var acceptedAtMilliseconds: Int64 = 0
+    /// Whether APNs had accepted a push for the token before.
+    package private(set) var wasServed = false
+    /// The epoch of the writer if the alert is beside the newest record, and otherwise 0.
+    private var epoch: UInt64 = 0
+
+    package init(_ record: Record, wasServed: Bool, besideIn epoch: UInt64 = 0) {
+        self.epoch = epoch
+        (born, acceptedAtMilliseconds) = (record.born, record.acceptedAtMilliseconds)
+        self.wasServed = wasServed
+    }
+
+    package func isAbout(_ record: Record) -> Bool {
+        born == record.born && acceptedAtMilliseconds == record.acceptedAtMilliseconds
+    }
+
+    /// Whether the token has certainly been sent no newer state either. Only the very next owner can know that: one in
+    /// between may have sent the newest record and crashed before it had changed any row.
+    package func holdsForBeside(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
+
+    package var bytes: [UInt8] {
+        var copy = self
+        return Coder.encode { copy.code(&$0) }
+    }
+
+    /// Decodes the stored form; nil if the bytes are invalid.
+    package init?(bytes: [UInt8]) {
+        guard Coder.decode(bytes, { code(&$0) }) else { return nil }
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.version(Self.layoutVersion)
+        coder.field(&born)
+        coder.time(&acceptedAtMilliseconds)
+        coder.field(&wasServed)
+        coder.field(&epoch)
+    }
+}

@@ -1,0 +1,77 @@
+package import ActivityTypes
+package import CoreTypes
+package import Primitives
+package import Wire
+
+/// What every part of an owner works with: the settings, the time, the node's condition, and where rows and effects go.
+package final class OwnerContext {
+    package let shards: OwnedShards
+    package let buffer: WriteBuffer
+    package let outbox: OwnerOutbox
+    package let unread: UnreadRows = UnreadRows()
+
+    /// The settings at startup, with the apps as last reloaded.
+    package private(set) var settings: OwnerSettings
+    /// Whether names may be released to lanes: false while the node has no lease. The lanes themselves hold back
+    /// records that were released earlier.
+    package var maySend = true
+    /// Whether this node has received the device registry. Starts wait until it has.
+    package var knowsDevices = true
+    /// The time before which all registrations of devices have reached this node, in milliseconds since 1970. A later
+    /// start that finds no token waits for it to advance.
+    package var devicesKnownUntil = Int64.max
+    /// Whether released records still wait for room in the lanes' mailboxes. Further events then wait here and
+    /// conflate.
+    package var lanesAreFull = false
+    /// What every member understands. Rows and messages of a higher level are not written.
+    package var featureLevel: FeatureLevel = .newest
+    package var memoryRoom: MemoryRoom = .unlimited
+    /// The time of the input that is being handled.
+    package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
+    /// `settings.mutant`, which is read on the way of every event.
+    package let mutant: Mutant?
+    package private(set) var appIndex: [String: UInt16]
+    /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
+    package private(set) var rights: (any CallerRights)?
+    package private(set) var rightsSince: Int64 = .min
+    /// Records accepted before this time (milliseconds since 1970) come from a backup. They are not sent again, because
+    /// devices may show newer ones.
+    package var retiresBefore = Int64.min
+
+    package init(settings: OwnerSettings, shardSeed: (UInt64, UInt64)) {
+        shards = OwnedShards(seed: shardSeed)
+        outbox = OwnerOutbox(settings: settings)
+        buffer = WriteBuffer(settings: settings, outbox: outbox, shards: shards)
+        self.settings = settings
+        mutant = settings.mutant
+        appIndex = Dictionary(
+            zip(settings.apps, (0..<settings.apps.count).map { UInt16(truncatingIfNeeded: $0) }),
+            uniquingKeysWith: { first, _ in first })
+    }
+
+    /// Takes the settings of apps from `new`, and numbers the added apps.
+    package func setApps(of new: OwnerSettings) {
+        for number in settings.apps.count..<new.apps.count {
+            appIndex[new.apps[number]] = UInt16(truncatingIfNeeded: number)
+        }
+        settings.apps = new.apps
+        settings.cardPolicies = new.cardPolicies
+        settings.startsPerProducerMax = new.startsPerProducerMax
+        settings.lifecycles = new.lifecycles
+        settings.appChecksums = new.appChecksums
+        settings.appEnvironments = new.appEnvironments
+        settings.channelScopes = new.channelScopes
+        settings.exclusiveApps = new.exclusiveApps
+        settings.endedChannelMilliseconds = new.endedChannelMilliseconds
+    }
+
+    package func setRights(_ new: any CallerRights) { (rights, rightsSince) = (new, now.bootMilliseconds) }
+
+    /// Refuses the request and returns nil if this node cannot change the activity now.
+    package func writableShard(of key: Key, _ origin: UInt64) -> UInt16? {
+        let shard = shards.shard(of: key)
+        guard buffer.storeIsFailing || !shards.serves(shard) else { return shard }
+        if buffer.storeIsFailing { outbox.refuseNotStored(origin) } else { outbox.refuseMoved(origin) }
+        return nil
+    }
+}

@@ -1,0 +1,76 @@
+package import ActivityTypes
+package import Codes
+import Wire
+
+/// Collects an owner's effects in order, with its counters, and words its refusals.
+package final class OwnerOutbox {
+    /// Counts since the start.
+    package var counters = OwnerCounters()
+    /// What the caller has not taken yet.
+    package private(set) var effects: [OwnerEffect] = []
+
+    /// Only those that no reload changes are read.
+    private let settings: OwnerSettings
+
+    init(settings: OwnerSettings) {
+        self.settings = settings
+    }
+
+    /// Appends what is to be done, in order, and forgets it.
+    package func takeEffects(into taken: inout [OwnerEffect]) {
+        guard !taken.isEmpty else { return swap(&taken, &effects) }
+        taken += effects
+        effects.removeAll(keepingCapacity: true)
+    }
+
+    package func refuse(_ origin: UInt64, _ code: Code, _ detail: String = "", at place: String = "") {
+        // The limits of a producer that are checked here count what is stored, so waiting does not help.
+        let retry: Int64? = code.retryable && code != .producerLimit ? retryTime(after: code) : nil
+        refuse(origin, Fault(code, detail, at: place), retry: retry)
+    }
+
+    /// For faults that waiting does not cure, such as a limit where only a deletion makes room. A lack of memory
+    /// always has a retry time.
+    package func refuseWithoutRetry(_ origin: UInt64, _ fault: Fault) {
+        refuse(origin, fault, retry: fault.code == .memoryLimit ? retryTime(after: fault.code) : nil)
+    }
+
+    private func refuse(_ origin: UInt64, _ fault: Fault, retry: Int64?) {
+        counters.refused += 1
+        if fault.code == .overloaded { counters.overloaded += 1 }
+        emit(.reply(origin: origin, .refused(fault, retryMilliseconds: retry)))
+    }
+
+    private func retryTime(after code: Code) -> Int64 {
+        switch code {
+        case .shardMoves: settings.moveRetryMilliseconds
+        case .memoryLimit, .phoneLimit: ProducerProtocol.capacityRetryMilliseconds
+        default: settings.overloadRetryMilliseconds
+        }
+    }
+
+    package var keyLimit: Fault {
+        .limit(of: "this node", "\(settings.keysMax) channels and activities", setting: "keys")
+    }
+
+    package func refuseAtKeyLimit(_ origin: UInt64) { refuseWithoutRetry(origin, keyLimit) }
+
+    package func refuseNotStored(_ origin: UInt64) {
+        refuse(origin, .notStored, "disk writes are failing")
+    }
+
+    package func refuseMoved(_ origin: UInt64) {
+        refuse(origin, .shardMoves)
+    }
+
+    package func emit(_ effect: consuming OwnerEffect) { effects.append(effect) }
+
+    /// Lets `fill` append effects without an array in between.
+    func emitAll(_ fill: (inout [OwnerEffect]) -> Void) { fill(&effects) }
+}
+
+extension Fault {
+    package static func limit(of subject: String, _ limit: String, setting: String) -> Fault {
+        Fault(.overloaded, "\(subject) has reached its limit of \(limit); raise limits.\(setting)")
+    }
+}

@@ -1,0 +1,199 @@
+import ActivityTypes
+import Wire
+
+/// Effects that wait until rows of their shard are committed: a queue for each shard, so that one without quorum holds
+/// up no other. All queues share one pool; nothing is allocated for an effect once the pool has grown.
+struct Gate: Sendable {
+    /// The shard that an effect has to wait for after the first one.
+    struct Second: Sendable {
+        var shard: UInt16
+        var batch: UInt64
+        /// Which adoption of the shard is meant.
+        var adoption: UInt64
+    }
+
+    private struct Item: Sendable {
+        var batch: UInt64
+        var next: Int32
+        /// Nil in an unused place.
+        var effect: OwnerEffect?
+        var second: Second?
+    }
+
+    private struct Queue: Sendable {
+        var first: Int32 = -1
+        var last: Int32 = -1
+        var count = 0
+        /// The shard's index in `waiting`; -1 while the queue is empty.
+        var position = -1
+        /// How many looks in a row have found effects waiting, with no commit in between.
+        var looks = 0
+
+        var isStuck: Bool { looks == Gate.looksMax }
+    }
+
+    /// A shard is stuck after five to six seconds, when the gateway has given up the first of its callers. The gate
+    /// counts looks instead of time, so that a pause of the process counts as one second at most.
+    private static let looksMax = 6
+    private static let lookMilliseconds: Int64 = 1_000
+
+    private var items: [Item] = []
+    private var unused: Int32 = -1
+    private var queues = [Queue](repeating: Queue(), count: Int(Shard.registry) + 1)
+    /// Shards whose queue is not empty.
+    private var waiting: [UInt16] = []
+    /// Effects in all queues.
+    private(set) var count = 0
+    /// Those of them that wait for stuck shards.
+    private(set) var stuckCount = 0
+    /// When the next look is due, in milliseconds since boot.
+    private var lookAt = Int64.min
+
+    /// Effects that wait for one shard.
+    func count(of shard: UInt16) -> Int { queues[Int(shard)].count }
+
+    /// The effects that wait for one shard, in order.
+    func effects(of shard: UInt16) -> [OwnerEffect] {
+        sequence(first: queues[Int(shard)].first) { items[Int($0)].next }.prefix(count(of: shard))
+            .compactMap { items[Int($0)].effect }
+    }
+
+    /// Whether effects wait for the shard and it has committed nothing for a long time.
+    func isStuck(_ shard: UInt16) -> Bool { queues[Int(shard)].isStuck }
+
+    /// Looks for stuck shards when that is due. It needs no deadline, because a node's other parts cause enough turns.
+    mutating func watch(now: Int64) {
+        guard now >= lookAt else { return }
+        lookAt = now + Self.lookMilliseconds
+        for shard in waiting where !isStuck(shard) {
+            queues[Int(shard)].looks += 1
+            if isStuck(shard) { stuckCount += count(of: shard) }
+        }
+    }
+
+    private mutating func resetLooks(_ number: Int) {
+        if queues[number].isStuck { stuckCount -= queues[number].count }
+        queues[number].looks = 0
+    }
+
+    private mutating func changeCount(_ number: Int, by change: Int) {
+        queues[number].count += change
+        count += change
+        if queues[number].isStuck { stuckCount += change }
+    }
+
+    /// Holds an effect back. Batches never go down along a queue, so an effect may wait for a later batch than it
+    /// needs.
+    mutating func hold(_ effect: consuming OwnerEffect, _ shard: UInt16, until batch: UInt64, second: Second? = nil) {
+        let number = Int(shard)
+        let last = queues[number].last
+        let batch = last < 0 ? batch : max(batch, items[Int(last)].batch)
+        let place = take(Item(batch: batch, next: -1, effect: effect, second: second))
+        if last < 0 {
+            queues[number].first = place
+            queues[number].position = waiting.count
+            waiting.append(shard)
+        } else {
+            items[Int(last)].next = place
+        }
+        queues[number].last = place
+        changeCount(number, by: 1)
+    }
+
+    private mutating func take(_ item: consuming Item) -> Int32 {
+        guard unused >= 0 else {
+            items.append(item)
+            return Int32(truncatingIfNeeded: items.count - 1)
+        }
+        let place = unused
+        unused = items[Int(place)].next
+        items[Int(place)] = item
+        return place
+    }
+
+    private mutating func release(_ place: Int32, _ number: Int) {
+        items[Int(place)].effect = nil
+        items[Int(place)].second = nil
+        items[Int(place)].next = unused
+        unused = place
+        changeCount(number, by: -1)
+        // Free the memory of a burst once the pool is empty.
+        guard count == 0, items.count > 4096 else { return }
+        items = []
+        unused = -1
+    }
+
+    /// Emits the effects that wait for the shard's batches up to `batch`. Those that also wait for a second shard go to
+    /// `seconds`.
+    mutating func open(
+        _ shard: UInt16, upTo batch: UInt64, into effects: inout [OwnerEffect],
+        seconds: inout [(effect: OwnerEffect, second: Second)]
+    ) {
+        let number = Int(shard)
+        resetLooks(number)
+        while queues[number].first >= 0 {
+            let place = queues[number].first
+            guard items[Int(place)].batch <= batch else { return }
+            let next = items[Int(place)].next
+            if let effect = items[Int(place)].effect.take() {
+                if let second = items[Int(place)].second {
+                    seconds.append((effect, second))
+                } else {
+                    effects.append(effect)
+                }
+            }
+            release(place, number)
+            queues[number].first = next
+        }
+        closeQueue(number)
+    }
+
+    /// Takes everything out of a shard's queue.
+    mutating func takeAll(_ shard: UInt16) -> [OwnerEffect] {
+        var taken: [OwnerEffect] = []
+        var seconds: [(effect: OwnerEffect, second: Second)] = []
+        open(shard, upTo: .max, into: &taken, seconds: &seconds)
+        return taken + seconds.map(\.effect)
+    }
+
+    /// Removes and returns the effects that wait for `batch` or a later one and satisfy `isChosen`.
+    mutating func take(from batch: UInt64, where isChosen: (OwnerEffect) -> Bool) -> [OwnerEffect] {
+        var taken: [OwnerEffect] = []
+        for shard in waiting {
+            let number = Int(shard)
+            var former: Int32 = -1
+            var place = queues[number].first
+            while place >= 0 {
+                let next = items[Int(place)].next
+                if items[Int(place)].batch >= batch, let effect = items[Int(place)].effect, isChosen(effect) {
+                    taken.append(effect)
+                    unlink(place, after: former, number)
+                } else {
+                    former = place
+                }
+                place = next
+            }
+        }
+        for shard in waiting where queues[Int(shard)].first < 0 { closeQueue(Int(shard)) }
+        return taken
+    }
+
+    private mutating func unlink(_ place: Int32, after former: Int32, _ number: Int) {
+        let next = items[Int(place)].next
+        if former < 0 { queues[number].first = next } else { items[Int(former)].next = next }
+        if next < 0 { queues[number].last = former }
+        release(place, number)
+    }
+
+    private mutating func closeQueue(_ number: Int) {
+        resetLooks(number)
+        queues[number].last = -1
+        let position = queues[number].position
+        guard position >= 0 else { return }
+        queues[number].position = -1
+        let last = waiting.removeLast()
+        guard Int(last) != number else { return }
+        waiting[position] = last
+        queues[Int(last)].position = position
+    }
+}

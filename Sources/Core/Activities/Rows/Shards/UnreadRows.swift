@@ -1,0 +1,126 @@
+package import ActivityTypes
+import CoreTypes
+package import Primitives
+package import Wire
+
+/// The rows that this node cannot use, kept for when their app is added. They are counted by app as they come, so that
+/// a look at the node's health decodes none.
+package final class UnreadRows {
+    /// What one shard has of one app.
+    private struct Share {
+        var names = 0
+        var tokens = 0
+        /// When each event without an outcome counts as unsent, in milliseconds since 1970.
+        var unsent: [Range<Int64>] = []
+    }
+
+    /// How long an event counts as unsent, in milliseconds. The limit lets a cluster become healthy again after an app
+    /// was removed on purpose.
+    static let unsentMilliseconds: Int64 = 3_600_000
+
+    private var adoptions: [UInt16: Adoption] = [:]
+    private var shares: [UInt16: [String: Share]] = [:]
+    /// How many rows of each shard were left out because their form is newer.
+    private var newerCounts: [UInt16: Int] = [:]
+    /// The rows of the registry by their tombstones, and how many tokens each app has.
+    private var devices: [RowContent: RowContent] = [:]
+    private var deviceCounts: [String: Int] = [:]
+    /// The keys of the channels' rows, by app.
+    private var channels: [String: Set<[UInt8]>] = [:]
+
+    var isEmpty: Bool { adoptions.isEmpty && devices.isEmpty }
+    package var newerCount: Int { newerCounts.values.reduce(0, +) }
+
+    /// The apps that the rows name, in no order.
+    package func apps(now: Moment) -> [UnknownApp] {
+        var found: [String: UnknownApp] = [:]
+        for shares in shares.values {
+            for (name, share) in shares {
+                var app = found[name] ?? UnknownApp(name: name)
+                app.names += share.names
+                app.tokens += share.tokens
+                app.unsent += share.unsent.count { $0.contains(now.wallMilliseconds) }
+                found[name] = app
+            }
+        }
+        for (name, count) in deviceCounts where count > 0 {
+            found[name, default: UnknownApp(name: name)].tokens += count
+        }
+        for (name, rows) in channels where !rows.isEmpty {
+            found[name, default: UnknownApp(name: name)].channels = rows.count
+        }
+        return Array(found.values)
+    }
+
+    // MARK: Rows of shards
+
+    /// Keeps the rows of a shard that were left out.
+    package func keep(_ unread: Adoption, now: Moment) {
+        adoptions[unread.shard] = unread
+        var settlements: [[UInt8]: [UInt8]] = [:]
+        for row in unread.rows where row.kind == StoredKind.settlement.rawValue { settlements[row.key] = row.value }
+        var shares: [String: Share] = [:]
+        for row in unread.rows {
+            if row.kind == StoredKind.token.rawValue, let app = TokenRow.app(key: row.key) {
+                shares[app, default: Share()].tokens += 1
+            } else if row.kind == StoredKind.record.rawValue, let app = Key(nameBytes: row.key)?.app {
+                shares[app, default: Share()].names += 1
+                if let time = Self.timeUnsent(row, settlements[row.key], now: now) {
+                    shares[app]?.unsent.append(time)
+                }
+            }
+        }
+        self.shares[unread.shard] = shares
+    }
+
+    package func countNewerRow(of shard: UInt16) { newerCounts[shard, default: 0] += 1 }
+
+    package func letGo(of shard: UInt16) { (adoptions[shard], shares[shard], newerCounts[shard]) = (nil, nil, nil) }
+
+    /// Removes and returns the rows of all shards, in the order of their numbers.
+    package func takeAdoptions() -> [Adoption] {
+        defer { (adoptions, shares) = ([:], [:]) }
+        return adoptions.values.sorted { $0.shard < $1.shard }
+    }
+
+    /// When a stored record counts as unsent; nil if it has an outcome or that time has passed.
+    private static func timeUnsent(_ row: RowContent, _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
+        guard let (record, stored) = Record.decode(row) else { return nil }
+        var recent = stored
+        for (sequence, outcome) in settlement.flatMap(SmallRows.decodeSettlement) ?? [] {
+            recent.settle(sequence, outcome)
+        }
+        let due = max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min)
+        let end = min(due + Self.unsentMilliseconds, record.expiresAtMilliseconds ?? .max)
+        guard recent.isPending(record.version.sequence), end > max(due, now.wallMilliseconds) else { return nil }
+        return due..<end
+    }
+
+    // MARK: Devices and channels
+
+    /// Keeps a row of the registry, or drops it for a tombstone. A token counts for `tokenApp`.
+    package func keepDevice(_ row: RowContent, tokenApp: String?) {
+        let before = devices.count
+        devices[row.tombstone] = row.hasValue ? row : nil
+        if let app = tokenApp { deviceCounts[app, default: 0] += devices.count - before }
+    }
+
+    package func dropDevices() { (devices, deviceCounts) = ([:], [:]) }
+
+    /// Removes and returns the rows of the registry, in the order of their keys.
+    package func takeDevices() -> [RowContent] {
+        defer { dropDevices() }
+        return devices.values.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    }
+
+    /// Notes whether the cluster has a channel whose app is not configured here.
+    package func noteChannel(_ key: Key, exists: Bool) {
+        if exists {
+            channels[key.app, default: []].insert(Array(key.nameBytes))
+        } else {
+            channels[key.app]?.remove(Array(key.nameBytes))
+        }
+    }
+
+    package func dropChannels(of app: String) { channels[app] = nil }
+}

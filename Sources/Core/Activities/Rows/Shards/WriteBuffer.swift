@@ -1,0 +1,168 @@
+package import ActivityTypes
+import Codes
+package import CoreTypes
+package import Primitives
+package import Wire
+
+/// Collects writes into batches, and holds effects back until their batch is committed.
+package final class WriteBuffer {
+    /// The number of the batch that the current turn writes.
+    package private(set) var batchNumber: UInt64 = 1
+    private var writes: [ShardWrite] = []
+    private var gate = Gate()
+    /// True while disk writes fail. Events are refused meanwhile.
+    package private(set) var storeIsFailing = false
+
+    private let stuckEffectsMax: Int
+    private let mutant: Mutant?
+    private let outbox: OwnerOutbox
+    private let shards: OwnedShards
+
+    init(settings: OwnerSettings, outbox: OwnerOutbox, shards: OwnedShards) {
+        (stuckEffectsMax, mutant) = (settings.stuckEffectsMax, settings.mutant)
+        self.outbox = outbox
+        self.shards = shards
+    }
+
+    /// Effects that wait for disk and copies.
+    package var heldBackCount: Int { gate.count }
+
+    /// The held effects that count against the limits of the whole node and the producers' credit. What waits for stuck
+    /// shards is left out, because refusing or slowing others would not make it less.
+    package var backlog: Int { gate.count - min(gate.stuckCount, stuckEffectsMax) }
+
+    package var hasWrites: Bool { !writes.isEmpty }
+
+    package var hasStuckShards: Bool { gate.stuckCount > 0 }
+
+    /// The code is the one with which the gateway gives a request up, because the same holds: an earlier attempt may
+    /// have been accepted.
+    package func refuseStuck(_ origin: UInt64) {
+        guard !storeIsFailing else { return outbox.refuseNotStored(origin) }
+        outbox.refuse(origin, .noAnswer, "too few replicas of the shard are confirming writes; run `carillon status`")
+    }
+
+    /// Answers once everything written of the shard so far is committed.
+    package func answerAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
+        afterWrites(shard, .reply(origin: origin, reply))
+    }
+
+    package func isCommitted(_ batch: UInt64, in shard: UInt16) -> Bool { batch <= shards[shard].committed }
+
+    package func raiseBatchNumber(to least: UInt64) { batchNumber = max(batchNumber, least) }
+
+    /// The effects that wait for a commit of the shard.
+    package func heldEffects(of shard: UInt16) -> [OwnerEffect] { Array(gate.effects(of: shard)) }
+
+    package func write(_ shard: UInt16, _ kind: StoredKind, _ key: [UInt8], _ value: [UInt8]?) {
+        write(shard, RowContent(kind: kind.rawValue, key: key, value: value))
+    }
+
+    package func write(_ shard: UInt16, _ row: RowContent) {
+        shards.noteWrite(to: shard, batch: batchNumber)
+        writes.append(ShardWrite(shard: shard, row))
+    }
+
+    /// Emits an effect once all of the shard's writes so far are committed.
+    package func afterWrites(_ shard: UInt16, _ effect: OwnerEffect) {
+        if shards.isCommitted(shard) || isLetOutEarly(effect) {
+            outbox.emit(effect)
+        } else {
+            gate.hold(effect, shard, until: shards[shard].written)
+        }
+    }
+
+    /// The same for everything written of two shards.
+    package func afterWrites(_ first: UInt16, and second: UInt16, _ effect: OwnerEffect) {
+        if shards.isCommitted(second) || first == second { return afterWrites(first, effect) }
+        if shards.isCommitted(first) { return afterWrites(second, effect) }
+        guard !isLetOutEarly(effect) else { return outbox.emit(effect) }
+        let (batch, adoption) = (shards[second].written, shards[second].adoption)
+        gate.hold(
+            effect, first, until: shards[first].written,
+            second: Gate.Second(shard: second, batch: batch, adoption: adoption))
+    }
+
+    /// Emits an effect once the shard's rows up to `batch` are committed.
+    package func after(_ shard: UInt16, _ batch: UInt64, _ effect: OwnerEffect) {
+        // There is no need to wait beyond the last batch that has rows of this shard.
+        let batch = min(batch, shards[shard].written)
+        if batch <= shards[shard].committed || isLetOutEarly(effect) {
+            outbox.emit(effect)
+        } else {
+            outbox.counters.pinned += 1
+            gate.hold(effect, shard, until: batch)
+        }
+    }
+
+    private func isLetOutEarly(_ effect: OwnerEffect) -> Bool {
+        guard let mutant else { return false }
+        switch effect {
+        case .reply: return mutant == .ackBeforeCommit
+        case .offer: return mutant == .sendBeforeCommit
+        default: return false
+        }
+    }
+
+    package func closeBatch() {
+        guard hasWrites else { return }
+        for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
+        outbox.emit(.write(writes, batch: batchNumber))
+        (batchNumber, writes) = (batchNumber + 1, [])
+    }
+
+    package func committed(_ shard: UInt16, upTo batch: UInt64) {
+        guard shards.owns(shard), batch > shards[shard].committed else { return }
+        shards.noteCommit(of: shard, upTo: batch)
+        var seconds: [(effect: OwnerEffect, second: Gate.Second)] = []
+        outbox.emitAll { gate.open(shard, upTo: batch, into: &$0, seconds: &seconds) }
+        for item in seconds { holdFurther(item.effect, item.second) }
+    }
+
+    /// Continues an effect whose first shard has committed. The second may still be uncommitted, or may have moved
+    /// away.
+    private func holdFurther(_ effect: OwnerEffect, _ second: Gate.Second) {
+        guard shards.owns(second.shard), shards[second.shard].adoption == second.adoption else {
+            return drop(effect)
+        }
+        if second.batch <= shards[second.shard].committed {
+            outbox.emit(effect)
+        } else {
+            gate.hold(effect, second.shard, until: second.batch)
+        }
+    }
+
+    /// Drops an effect that waited for a relinquished shard. A waiting caller is told to retry, and this node's lanes
+    /// still hear what is withdrawn; other effects are left to the next owner.
+    package func drop(_ effect: OwnerEffect) {
+        if case .reply(let origin, _) = effect { outbox.refuseMoved(origin) }
+        if case .withdraw = effect { outbox.emit(effect) }
+    }
+
+    /// Refuses events until the disk recovers, including those that wait for this batch or a later one. Other effects
+    /// keep waiting, because the rows will be written again.
+    package func storeFailed(_ batch: UInt64) {
+        outbox.counters.storeFailures += 1
+        storeIsFailing = true
+        outbox.emit(.notice(.storeFailed(batch: batch)))
+        let refused = gate.take(from: batch) { effect in
+            switch effect {
+            case .reply(_, .acknowledged), .reply(_, .acknowledgedBoth): true
+            default: false
+            }
+        }
+        for case .reply(let origin, _) in refused { outbox.refuseNotStored(origin) }
+    }
+
+    package func storeRecovered() { storeIsFailing = false }
+
+    package func watchForStuckShards(now: Moment) { gate.watch(now: now.bootMilliseconds) }
+
+    package func isStuck(_ shard: UInt16) -> Bool { gate.isStuck(shard) }
+
+    package func heldCount(of shard: UInt16) -> Int { gate.count(of: shard) }
+
+    package func takeHeldEffects(of shard: UInt16) -> [OwnerEffect] { gate.takeAll(shard) }
+
+    package func dropWrites(of relinquished: Set<UInt16>) { writes.removeAll { relinquished.contains($0.shard) } }
+}

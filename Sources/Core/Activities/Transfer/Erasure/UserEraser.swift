@@ -1,0 +1,121 @@
+import ActivityTypes
+package import Cards
+import Delivery
+package import Devices
+package import Events
+import Keys
+package import Operations
+import Primitives
+package import Rows
+
+/// Removes erased users from the shards that this node owns. The registry holds only hashes of their IDs, so each
+/// *pass* scans every table that names users. A pass follows every erasure and every adopted shard.
+package final class UserEraser {
+    private enum Table {
+        case tokens, quarantine, signOutEnds, signOuts
+        case cards(CardErasure.Table)
+    }
+
+    private static let entriesPerStep: Int = 2_000
+    private static let stepMilliseconds: Int64 = 10
+    private static let restMilliseconds: Int64 = 1_000
+
+    /// A stack of the tables left in this pass. Each is scanned from its end, which concurrent changes do not disturb.
+    private var pass: [(table: Table, end: Int)] = []
+    /// `revision` when the last pass began; nil if that pass had to leave something.
+    private var scanned: Int?
+    private var stepAt: Int64 = 0
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+    private let retention: Retention
+    private let signOuts: SignOutEnforcer
+    private let scope: ErasureScope
+
+    package init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
+        signOuts: SignOutEnforcer
+    ) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+        self.retention = retention
+        self.signOuts = signOuts
+        scope = ErasureScope(registry: registry, tokens: events.tokens, cards: cards)
+    }
+
+    private var revision: Int { registry.erasures.revision + context.shards.openCount }
+
+    /// In milliseconds since boot.
+    package var deadline: Int64 { !pass.isEmpty || registry.erasures.count > 0 && scanned != revision ? stepAt : .max }
+
+    package func step(now: Int64) {
+        guard deadline <= now else { return }
+        if pass.isEmpty {
+            scanned = revision
+            let tables: [Table] = [
+                .signOuts, .cards(cards.erasure.startTimes), .signOutEnds, .quarantine, .tokens,
+                .cards(cards.erasure.activities),
+            ]
+            pass = tables.map { ($0, .max) }
+        }
+        for _ in 0..<Self.entriesPerStep {
+            guard let (table, end) = pass.popLast() else { break }
+            let position: Int = min(end, count(of: table)) - 1
+            guard position >= 0 else { continue }
+            pass.append((table, position))
+            visit(table, at: position)
+        }
+        stepAt = now + (pass.isEmpty ? Self.restMilliseconds : Self.stepMilliseconds)
+    }
+
+    private func count(of table: Table) -> Int {
+        switch table {
+        case .cards(let table): cards.erasure.count(of: table)
+        case .tokens: events.tokens.active.positionCount
+        case .quarantine: events.tokens.quarantine.count
+        case .signOutEnds: events.signOutEnds.count
+        case .signOuts: registry.signOuts.all.count
+        }
+    }
+
+    private func visit(_ table: Table, at position: Int) {
+        switch table {
+        case .cards(let table):
+            switch cards.erasure.visit(table, at: position, mayChange: mayChange) {
+            case .tables(let further): pass += further.map { (.cards($0), .max) }
+            case .erased(let name, let removal): erase(from: name, removal: removal)
+            case nil: break
+            }
+        case .tokens:
+            let token = events.tokens.active.token(at: position)
+            if scope.covers(token.row, of: token.name) { erase(from: token.name) { signOuts.stop(token, ends: false) } }
+        case .quarantine:
+            let (destination, token) = events.tokens.quarantine.tokens.entry(at: position)
+            guard scope.covers(token.row, of: token.name) else { return }
+            erase(from: token.name) { events.tokens.removeQuarantined(destination) }
+        case .signOutEnds:
+            let token = events.signOutEnds.token(at: position)
+            guard scope.covers(token.row, of: token.name) else { return }
+            erase(from: token.name) { events.signOutEnds.cancel(for: token.destination) }
+        case .signOuts:
+            let (name, signOut) = registry.signOuts.all.entry(at: position)
+            if registry.wasErased(name, since: signOut.stopsUpTo) { registry.removeSignOut(of: name) }
+        }
+    }
+
+    /// Forgets the whole activity if nobody else has a part in it, and otherwise runs `removal`.
+    private func erase(from name: Name, removal: () -> Void) {
+        guard name.isUsed, mayChange(name.shard) else { return }
+        if scope.coversWhole(name) { retention.forget(name, unoffered: .superseded) } else { removal() }
+    }
+
+    /// A shard that is loading or moving is left to another pass.
+    private func mayChange(_ shard: UInt16) -> Bool {
+        if !context.shards.releases(shard) { scanned = nil }
+        return context.shards.releases(shard)
+    }
+}

@@ -1,0 +1,153 @@
+import ActivityTypes
+package import Cards
+import Delivery
+package import Devices
+package import Events
+import Keys
+package import Rows
+package import Wire
+
+/// Builds one page of an export. Whatever exists unchanged throughout the export is in it at least once.
+///
+/// Keys are visited in sorted order, which every owner agrees on. Positions within a key or the registry hold for one
+/// owner only, so after a move that key or the registry is exported again.
+package struct Exporter {
+    /// The automatic channels by shard.
+    private typealias Links = [UInt16: [(shard: UInt16, key: Key, row: ActivityChannelRow)]]
+
+    private struct Item {
+        let sortKey: [UInt8]
+        var instance: UInt32 = 0
+        let sections: (_ instance: UInt32) -> [ExportSection]
+    }
+
+    /// Bounds a page whose entries are mostly left out, such as the free slots of the registry.
+    private static let visitsMax: Int = 50_000
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+    }
+
+    func page(at cursor: ExportCursor, reading used: inout Set<UInt16>) -> ExportPage {
+        let links: Links = links(at: cursor)
+        var (page, visits) = (ExportPage(next: cursor), 0)
+        while page.next.phase != .finished, context.shards.releases(page.next.shard) {
+            used.insert(page.next.shard)
+            guard writePart(to: &page, epoch: context.shards[page.next.shard].epoch, links, &visits) else {
+                return page
+            }
+            page.next.advance(isLocal: context.shards.releases)
+        }
+        return page
+    }
+
+    /// Writes the rest of the cursor's shard, catalog or registry. Returns false if the page is full before that.
+    package func writePart(to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
+        writePart(to: &page, epoch: epoch, links(at: page.next), &visits)
+    }
+
+    private func links(at cursor: ExportCursor) -> Links {
+        Dictionary(grouping: cursor.phase == .devices ? [] : cards.exporter.links, by: \.shard)
+    }
+
+    private func writePart(to page: inout ExportPage, epoch: UInt64, _ links: Links, _ visits: inout Int) -> Bool {
+        let (shard, first) = (page.next.shard, page.next.position.item)
+        let all: [Item] = items(page.next.phase, shard) + (links[shard] ?? []).map { item($0.key, $0.row, shard) }
+        let left: [Item] = all.filter { !$0.sortKey.lexicographicallyPrecedes(first) }
+        for item in left.sorted(by: { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }) {
+            guard write(item, to: &page, epoch: epoch, &visits) else { return false }
+        }
+        return true
+    }
+
+    /// Returns false if the page is full before the item is complete.
+    private func write(_ item: Item, to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
+        var place: ExportCursor.Position = page.next.position
+        defer { page.next.position = place }
+        if place.item != item.sortKey || place.epoch != epoch {
+            place = ExportCursor.Position()
+            (place.item, place.epoch, place.instance) = (item.sortKey, epoch, item.instance)
+        }
+        for section in item.sections(place.instance) where section.id >= place.section {
+            if section.id > place.section {
+                (place.section, place.size, place.done) = (section.id, UInt32(clamping: section.count), 0)
+            }
+            while place.done < place.size {
+                guard !page.isFull, visits < Self.visitsMax else { return false }
+                let index = Int(section.isReadBackward ? place.size - 1 - place.done : place.done)
+                if index < section.count, let record = section.record(index) { page.append(record) }
+                place.done += 1
+                visits += 1
+            }
+        }
+        return true
+    }
+
+    private func items(_ phase: ExportCursor.Phase, _ shard: UInt16) -> [Item] {
+        switch phase {
+        case .channels:
+            return events.keys.channels.entries.map { key, entry in
+                Item(sortKey: key.bytes) { _ in [ExportSection(id: 1, count: 1) { _ in TransferRecord(key, entry) }] }
+            }
+        case .shards:
+            return events.keys.names(in: shard).map { name in
+                Item(sortKey: [0] + name.rowKey, instance: name.instance) { sections(of: name, instance: $0) }
+            }
+        case .devices, .finished:
+            let (table, apps) = (registry.table, context.settings.apps)
+            let devices = ExportSection(id: 1, count: table.slotCount, isReadBackward: false) {
+                TransferRecord(deviceAt: $0, in: table, apps: apps)
+            }
+            return [Item(sortKey: [0]) { _ in [devices] }]
+        }
+    }
+
+    /// Automatic channels come after the shard's keys, because they may outlive their activities.
+    private func item(_ channel: Key, _ row: ActivityChannelRow, _ shard: UInt16) -> Item {
+        Item(sortKey: [1] + channel.nameBytes) { _ in
+            let name: Name? = events.keys.name(stored: row.activity, in: shard)
+            return [ExportSection(id: 1, count: 1) { _ in TransferRecord(channel, row, of: name) }]
+        }
+    }
+
+    /// Tokens come first, so that an unsent event finds all of them when it is imported.
+    private func sections(of name: Name, instance: UInt32) -> [ExportSection] {
+        let (key, rest) = (name.key, UInt64(UInt32.max))
+        var sections: [ExportSection] = name.followers.tokensByInstance.map { list in
+            ExportSection(id: UInt64(list[0].instance ?? 1), count: list.count) { index in
+                guard let token = list[index] as? TokenEntry else { return nil }
+                return record(token.destination, token.row, of: key, isBehind: name.current.map(token.lacks) == true)
+            }
+        }
+        sections.sort { $0.id < $1.id }
+        let refused: [Destination] = events.tokens.quarantine.destinations(of: name)
+        sections.append(
+            ExportSection(id: rest + 1, count: refused.count) { index in
+                events.tokens.quarantine[refused[index]].flatMap {
+                    record(refused[index], $0.row, of: key, isBehind: false)
+                }
+            })
+        sections.append(ExportSection(id: rest + 2, count: 1) { _ in TransferRecord(stateOf: name) })
+        return sections + cards.exporter.sections(of: name, instance: instance, firstID: rest + 3)
+    }
+
+    private func record(_ token: Destination, _ row: TokenRow, of key: Key, isBehind: Bool) -> TransferRecord? {
+        guard !registry.hasSignedOut(row.deviceName(app: token.app), since: row.registeredAtMilliseconds) else {
+            return nil
+        }
+        var record = TransferRecord.Token()
+        (record.key, record.instance, record.digits) = (key, row.instance, token.address)
+        (record.user, record.device, record.registeredAt) = (row.user, row.device, row.registeredAtMilliseconds)
+        (record.quarantine, record.isBehind) = (row.fault?.name ?? "", isBehind)
+        record.environment = TokenEnvironment(row.environment)
+        return .token(record)
+    }
+}

@@ -1,0 +1,67 @@
+import ActivityTypes
+import Delivery
+import Devices
+import Keys
+import LiveActivity
+import Rows
+import Wire
+
+/// Turns what an owner keeps into export records.
+extension TransferRecord {
+    init?(_ key: Key, _ entry: ChannelEntry) {
+        guard entry.takesEvents, let id = entry.channelID else { return nil }
+        var record = Channel()
+        (record.key, record.channelID, record.storage, record.formerIDs) = (key, id, entry.policy, entry.alsoServed)
+        self = .channel(record)
+    }
+
+    init?(_ channel: Key, _ row: ActivityChannelRow, of name: Name?) {
+        guard let key = Key(nameBytes: row.activity) else { return nil }
+        var record = ActivityChannel()
+        (record.key, record.instance, record.channel) = (key, name?.newest == nil ? 0 : row.instance, channel.name)
+        (record.createdAt, record.deleteAt) = (row.createdAt, row.deleteAt)
+        if let name, let state = name.current {
+            record.isBehind = name.followers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
+        }
+        self = .activityChannel(record)
+    }
+
+    init?(deviceAt slot: Int, in table: DeviceTable, apps: [String]) {
+        guard let name = table.name(at: slot) else { return nil }
+        var record = Device()
+        (record.app, record.user, record.device) = (apps[Int(name.app)], name.user, name.device)
+        if let profile = table.profile(at: slot) {
+            record.traits = profile.traits
+            (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds)
+        }
+        record.tokens = table.tokens(at: slot).map { token in
+            var entry = TransferRecord.DeviceToken()
+            (entry.isStart, entry.digits) = (token.destination.kind == .startToken, token.destination.address)
+            (entry.attributesType, entry.registeredAt) = (token.attributesType, token.registeredAtMilliseconds)
+            entry.quarantine = token.fault?.name ?? ""
+            entry.environment = TokenEnvironment(token.destination.environment)
+            return entry
+        }
+        self = .device(record)
+    }
+
+    init?(stateOf name: Name) {
+        guard let newest = name.newest else { return nil }
+        func event(_ sending: Sending) -> Event {
+            let outcome: EventOutcome? = name.recent.outcome(ofSequence: sending.sequence)
+            var event = Event(sending.record, outcome ?? (sending.isSettled ? .unknown : .accepted))
+            event.mayBeSent = !sending.isSettled && (name.hasIntent(for: sending) || sending.tally.offered > 0)
+            return event
+        }
+        var record = State()
+        (record.key, record.newest, record.previous) = (name.key, event(newest), name.beside.map(event))
+        record.recent = zip(name.recent.items, name.recent.entries).map { item, entry in
+            var recent = RecentEvent()
+            (recent.idHash, recent.payloadHash) = (item.mark, item.content)
+            (recent.instance, recent.version) = (item.instance, item.sequence)
+            (recent.outcome, recent.reason) = (entry.outcome.name, entry.outcome.reason)
+            return recent
+        }
+        self = .state(record)
+    }
+}

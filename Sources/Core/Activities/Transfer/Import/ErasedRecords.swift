@@ -1,0 +1,99 @@
+import ActivityTypes
+import Cards
+import Delivery
+import Devices
+import Events
+import Keys
+import Rows
+import Wire
+
+/// Takes out of a batch of export records what an erasure in this cluster would have removed (see `ErasureScope`).
+///
+/// A state does not name its users, so whether it goes depends on the other lines of its activity in the batch.
+struct ErasedRecords {
+    private let importer: RecordImporter
+    /// The activities in which nobody but erased users has a part.
+    private var whole: Set<Key> = []
+
+    init(among records: some Sequence<TransferRecord>, for importer: RecordImporter) {
+        self.importer = importer
+        let exportedAt: Int64 = importer.options.exportedAt
+        guard importer.registry.erasures.count > 0 else { return }
+        for case (let key?, let lines) in Dictionary(grouping: records, by: \.key) where coversWhole(lines, of: key) {
+            // Tokens from before the export have come in an earlier batch, and are not an erased user's.
+            let earlier = (importer.events.keys.names[key]?.followers.tokensByInstance ?? []).joined().contains {
+                ($0 as? TokenEntry).map { $0.registeredAtMilliseconds <= exportedAt } ?? false
+            }
+            if !earlier { whole.insert(key) }
+        }
+    }
+
+    /// The record without erased users; nil if nothing of it is to be imported. Tokens, start records and devices name
+    /// one user each, and `RecordImporter` skips them like those of devices that have signed out.
+    func remainder(of record: TransferRecord) -> TransferRecord? {
+        guard importer.registry.erasures.count > 0 else { return record }
+        if let key = record.key, whole.contains(key) { return nil }
+        switch record {
+        case .state(var state):
+            state.newest = anonymized(state.newest, of: state.key)
+            state.previous = state.previous.map { anonymized($0, of: state.key) }
+            return .state(state)
+        case .audience(let audience): return remainder(of: audience).map(TransferRecord.audience)
+        default: return record
+        }
+    }
+
+    private func remainder(of audience: TransferRecord.Audience) -> TransferRecord.Audience? {
+        var rest: TransferRecord.Audience = audience
+        rest.event = anonymized(audience.event, of: audience.key)
+        rest.recipients.removeAll { isErased($0.user, since: audience.event.acceptedAt, audience.key) }
+        guard rest != audience, rest.topics.isEmpty, rest.recipients.isEmpty else { return rest }
+        // The activity's start records depend on its first start, so that one stays, for nobody.
+        guard importer.events.keys.names[audience.key].map(importer.cards.importer.hasAudience) != true else {
+            return nil
+        }
+        rest.event.expiresAt = rest.event.acceptedAt
+        return rest
+    }
+
+    private func anonymized(_ event: TransferRecord.Event, of key: Key) -> TransferRecord.Event {
+        var event: TransferRecord.Event = event
+        if isErased(event.user, since: event.acceptedAt, key) { (event.user, event.device) = ([], []) }
+        return event
+    }
+
+    private func coversWhole(_ lines: [TransferRecord], of key: Key) -> Bool {
+        var (hasErased, hasStart, tokenCount): (Bool, Bool, Int) = (false, false, 0)
+        var (anonymous, started): ([[UInt8]], Set<[UInt8]>) = ([], [])
+        for line in lines {
+            let users: [[UInt8]]
+            let time: Int64
+            switch line {
+            case .token(let token):
+                tokenCount += 1
+                if token.user.isEmpty { anonymous.append(token.device) }
+                (users, time) = (token.user.isEmpty ? [] : [token.user], token.registeredAt)
+            case .state(let state):
+                (users, time) = (state.newest.user.isEmpty ? [] : [state.newest.user], state.newest.acceptedAt)
+            case .audience(let audience):
+                guard audience.topics.isEmpty else { return false }
+                let isSingle: Bool = !audience.event.user.isEmpty || !audience.event.device.isEmpty
+                users = audience.recipients.map(\.user) + (isSingle ? [audience.event.user] : [])
+                (time, hasStart) = (audience.event.acceptedAt, true)
+            case .start(let start):
+                started.insert(start.device)
+                (users, time) = ([start.user], start.since)
+            default: return false
+            }
+            guard users.allSatisfy({ isErased($0, since: time, key) }) else { return false }
+            hasErased = hasErased || !users.isEmpty
+        }
+        // The app of a started user may register its token without naming the user.
+        return hasErased && anonymous.allSatisfy { hasStart && ($0.isEmpty ? tokenCount == 1 : started.contains($0)) }
+    }
+
+    private func isErased(_ user: [UInt8], since time: Int64, _ key: Key) -> Bool {
+        guard !user.isEmpty, let app = importer.context.appIndex[key.app] else { return false }
+        return importer.registry.wasErased(DeviceName(app: app, user: user, device: []), since: time)
+    }
+}

@@ -1,0 +1,90 @@
+import ActivityTypes
+import Codes
+import LiveActivity
+import Wire
+
+/// An event of an export, checked and in the form in which an owner stores it.
+struct ImportedEvent {
+    var fields: RecordFields
+    private(set) var outcome: EventOutcome
+    let mayBeSent: Bool
+
+    init(_ event: TransferRecord.Event, of key: Key, epoch: UInt64) throws(Fault) {
+        // Lint errors are ignored, because an earlier release may have accepted what this one would refuse.
+        let payload: [UInt8] = event.payload
+        func inspect(as kind: RequestKind) -> PayloadReport {
+            PayloadInspector().inspect(payload.span, as: kind, nowMilliseconds: event.acceptedAt)
+        }
+        var report: PayloadReport = inspect(as: .device)
+        if report.event ?? .start == .start { report = inspect(as: .start) }
+        guard let kind = report.event, let layout = report.uncheckedLayout,
+            payload.count - Int(layout.stampLength) <= RequestKind.broadcast.payloadBytesMax
+        else { throw Fault(.badField, "`payload` is not a Live Activity payload; see `carillon lint`", at: "payload") }
+        var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
+        if event.isUnstored { flags.insert(.unstored) }
+        if event.fallback, kind != .start { flags.insert(.fallback) }
+        fields = RecordFields(
+            version: Version(epoch: epoch, sequence: event.version), born: event.version, instance: event.instance,
+            stampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
+            priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
+            expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,
+            producer: event.producer, layout: layout, payload: payload, lifecycle: event.lifecycle)
+        (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
+        guard kind == .start else { return }
+        let options = StartAudience(
+            user: event.user, device: event.device,
+            attributesType: Array(report.attributesTypeRange.map { payload[$0] } ?? []),
+            followsChannel: report.followsChannel, fallback: event.fallback)
+        guard key.kind == .activity, options.isShort else {
+            throw Fault(.badField, "a start needs an activity and an attributes type of at most 128 bytes")
+        }
+        fields.audience = options.packed
+    }
+
+    var sequence: UInt64 { fields.version.sequence }
+
+    /// Keeps the event from ever being sent, also to later subscribers and by later owners.
+    mutating func retire() {
+        fields.expiresAtMilliseconds = fields.acceptedAtMilliseconds
+        fields.lifecycle?.idleEndSeconds = 0
+        if !outcome.isFinal { outcome = .unknown }
+    }
+}
+
+extension EventOutcome {
+    fileprivate init(name: String, reason: String) throws(Fault) {
+        let all: [EventOutcome] = [.accepted, .apnsAccepted, .superseded, .expired, .failed(reason: reason), .unknown]
+        self = try all.named(name, by: \.name, field: "outcome")
+    }
+}
+
+extension RecentEvents {
+    /// `events` are added if the list lacks them, and their outcomes override the list's.
+    init(_ list: [TransferRecord.RecentEvent], with events: [ImportedEvent]) throws(Fault) {
+        let items: [Item] = list.map {
+            Item(mark: $0.idHash, sequence: $0.version, instance: $0.instance, code: 0, content: $0.payloadHash)
+        }
+        let bytes: [UInt8] = Self.encode(items, reasons: UnsafeRawBufferPointer(start: nil, count: 0))
+        self.init(checked: bytes.indices, of: bytes)
+        for entry in list {
+            let outcome = try EventOutcome(name: entry.outcome, reason: entry.reason)
+            settle(entry.version, outcome.isFinal ? outcome : .unknown)
+        }
+        for event in events {
+            let (fields, isNewest) = (event.fields, event.sequence == events.last?.sequence)
+            if outcome(ofSequence: event.sequence) == nil, isNewest || list.isEmpty {
+                let content: UInt16 = fields.lifecycle?.payloadHash ?? Self.content(of: fields.payload, fields.layout)
+                append(id: fields.eventID, content: content, sequence: event.sequence, instance: fields.instance)
+            }
+            settle(event.sequence, event.outcome)
+        }
+    }
+}
+
+extension Array {
+    /// The value that a word of an export stands for.
+    func named(_ word: String, by name: (Element) -> String, field: String) throws(Fault) -> Element {
+        if let found = first(where: { name($0) == word }) { return found }
+        throw Fault(.badField, "`\(field)` must be one of \(map(name).joined(separator: ", "))", at: field)
+    }
+}

@@ -1,0 +1,58 @@
+import ActivityTypes
+import Cards
+import Codes
+import Delivery
+import Devices
+import Keys
+import LiveActivity
+import Primitives
+import Rows
+import Wire
+
+/// Imports audiences and start records. An audience is stored closed, because it would start every device whose record
+/// has not arrived yet. The client opens it with a second request, after the whole file is stored.
+extension RecordImporter {
+    private static let states: [StartState] = (0...UInt8.max).compactMap(StartState.init)
+
+    func missing(_ type: String, of key: Key) -> Fault {
+        Fault(.badField, "the `\(type)` line of \(key.name) must be imported before this one")
+    }
+
+    func add(_ audience: TransferRecord.Audience) throws(Fault) -> Bool {
+        let (key, instance) = (audience.key, audience.event.instance)
+        var event = try ImportedEvent(
+            audience.event, of: key, epoch: context.shards[context.shards.shard(of: key)].epoch)
+        guard let recipient = StartAudience(packed: event.fields.audience) else {
+            throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
+        }
+        guard let name = try find(key), name.newest != nil else {
+            guard options.isDryRun else { throw missing("state", of: key) }
+            return true
+        }
+        guard instance <= name.instance else { throw conflict(name, instance) }
+        let opens: Bool = options.opensAudiences && options.keepsAlive(audience.event, now: now.wallMilliseconds)
+        let isIncomplete: Bool? = cards.importer.completes(audience, of: name, opens: opens)
+        guard instance == name.instance, isIncomplete ?? !options.opensAudiences else { return false }
+        guard !options.isDryRun else { return true }
+        if !opens { event.retire() }
+        cards.importer.add(audience, event.fields, options: recipient, outcome: event.outcome, to: name)
+        return true
+    }
+
+    func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
+        let state: StartState = try Self.states.named(start.state, by: \.name, field: "state")
+        let known: Name? = try find(start.key)
+        guard known?.newest != nil || !options.isDryRun else { return true }
+        let name: Name
+        if let known { name = known } else { name = try findOrCreate(start.key, usedAt: start.since) }
+        guard start.instance <= name.instance else { throw conflict(name, start.instance) }
+        let device = DeviceName(app: name.account.app, user: start.user, device: start.device)
+        guard start.instance == cards.queries.starts(of: name).instance,
+            cards.queries.starts(of: name).start(on: device) == nil,
+            !registry.wasErased(device, since: start.since)
+        else { return false }
+        guard !options.isDryRun else { return true }
+        guard try cards.importer.add(start, as: state, to: name) else { throw missing("audience", of: start.key) }
+        return true
+    }
+}

@@ -1,0 +1,175 @@
+import ActivityTypes
+import Cards
+import Codes
+import CoreTypes
+import Delivery
+import Devices
+import Events
+import Keys
+import Primitives
+import Rows
+import Wire
+
+/// Imports update tokens, automatic channels and devices.
+extension RecordImporter {
+    func add(_ token: TransferRecord.Token) throws(Fault) -> Bool {
+        let destination = Destination(kind: .token, app: try index(ofApp: token.key.app), address: token.digits)
+        var row = TokenRow(
+            activity: Array(token.key.nameBytes), instance: token.instance,
+            registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
+        row.fault = try fault(named: token.quarantine)
+        row.environment = Destination.Environment(token.environment)
+        let (tokens, known) = (events.tokens, events.keys.names[token.key])
+        guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
+            !registry.hasSignedOut(row.deviceName(app: destination.app), since: token.registeredAt)
+        else { return false }
+        if let known, !known.takesTokens(of: token.instance) || isObsolete(row, of: known) {
+            guard token.instance > known.instance, !known.takesTokens(of: token.instance) else { return false }
+            throw conflict(known, token.instance)
+        }
+        guard !options.isDryRun else { return true }
+        guard tokens.hasRoom(for: destination, known, token.instance) else { throw tokenLimit(of: token.key) }
+        let name: Name = try findOrCreate(token.key, usedAt: token.registeredAt)
+        name.noteToken(of: token.instance)
+        guard row.fault == nil else {
+            events.rejections.restoreQuarantined(destination, name, row, nil)
+            context.buffer.write(name, .token, tokens.tokenKey(destination), row.bytes)
+            return true
+        }
+        let entry: TokenEntry = tokens.addToken(destination, name, row)
+        context.buffer.write(name.shard, entry.stored)
+        entry.setServed(!token.isBehind)
+        if !lacksState(of: name, isBehind: token.isBehind) {
+            name.catchUp(entry, hasSettled: true)
+        } else if name.newest != nil {
+            events.settler.welcome(entry)
+        } else {
+            name.setBehind(entry, true)
+            context.buffer.write(name, .behind, entry.stored.key, [1])
+        }
+        return true
+    }
+
+    /// Whether the device has replaced the token or closed the activity since the export.
+    private func isObsolete(_ row: TokenRow, of name: Name) -> Bool {
+        let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+        if let other = events.tokens.active[owner], other.registeredAtMilliseconds > options.exportedAt { return true }
+        guard let start = cards.queries.starts(of: name).start(on: row.deviceName(app: name.account.app)),
+            start.instance == row.instance, start.state == .dismissed || start.state == .ended
+        else { return false }
+        return start.sinceMilliseconds > row.registeredAtMilliseconds
+    }
+
+    private func tokenLimit(of key: Key) -> Fault {
+        let settings: OwnerSettings = context.settings
+        return events.tokens.active.count + events.tokens.quarantine.count >= settings.tokensMax
+            ? .limit(of: "this node", "\(settings.tokensMax) update tokens", setting: "update_tokens")
+            : .limit(of: key.name, "\(settings.tokensPerActivityMax) tokens", setting: "tokens_per_activity")
+    }
+
+    private func fault(named word: String) throws(Fault) -> TokenFault? {
+        word.isEmpty ? nil : try TokenFault.allCases.named(word, by: \.name, field: "quarantine")
+    }
+
+    // MARK: Automatic channels
+
+    func add(_ link: TransferRecord.ActivityChannel) throws(Fault) -> Bool {
+        // A linked channel is deleted with its activity, which must never happen to a producer's own.
+        guard link.channel.hasPrefix("auto/"), let channel = Key(app: link.key.app, kind: .channel, name: link.channel)
+        else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
+        let name: Name? = try find(link.key)
+        guard !cards.importer.isLinked(channel) else { return false }
+        if let name, name.newest != nil, link.instance > name.instance { throw conflict(name, link.instance) }
+        guard name?.followers.channels.contains(where: { $0.instance == link.instance }) != true else {
+            let detail = "\(link.key.name) was started again here and has another channel"
+            throw Fault(.badField, detail + "; phones on \(link.channel) get no updates", at: "channel")
+        }
+        guard !options.isDryRun else { return true }
+        guard link.instance == 0 || name?.newest != nil else { throw missing("state", of: link.key) }
+        let shard: UInt16 = context.shards.shard(of: link.key)
+        let row = ActivityChannelRow(
+            activity: Array(link.key.nameBytes), instance: link.instance, createdAt: link.createdAt,
+            deleteAt: link.deleteAt.map(Moment.bounded(milliseconds:)))
+        cards.importer.link(channel, row, in: shard, to: name)
+        guard let name else { return true }
+        for follower in name.followers.channels where follower.instance == link.instance {
+            name.catchUp(follower, hasSettled: !lacksState(of: name, isBehind: link.isBehind))
+            name.owe(follower, now: now)
+        }
+        events.settler.review(name)
+        return true
+    }
+
+    // MARK: Devices
+
+    /// A known device keeps its profile, and gets only the tokens for which it has no replacement.
+    func add(_ device: TransferRecord.Device) throws(Fault) -> Bool {
+        let name = DeviceName(app: try index(ofApp: device.app), user: device.user, device: device.device)
+        let (profile, tokens) = try contents(of: device, name)
+        let table: DeviceTable = registry.table
+        let lastUse: Int64 = tokens.reduce(device.updatedAt ?? 0) { max($0, $1.registeredAtMilliseconds) }
+        guard !registry.hasSignedOut(name, since: lastUse),
+            tokens.allSatisfy({ table.owner(of: $0.destination) ?? name == name })
+        else { return false }
+        let slot: Int? = table.slot(of: name)
+        let held: [DeviceToken] = slot.map { table.tokens(at: $0) } ?? []
+        let added: [DeviceToken] = tokens.filter { new in
+            !held.contains { $0.collides(with: new) || $0.destination.kind == new.destination.kind && $0.isForAnyType }
+        }
+        let addsProfile: Bool = profile != nil && !table.hasProfile(name)
+        guard addsProfile || !added.isEmpty else { return false }
+        guard !options.isDryRun else { return true }
+        try checkRoom(for: name, isNew: slot == nil, held: held.count, added: added.count)
+        if addsProfile, let profile { registry.setProfile(profile, of: name, producer: []) }
+        for token in added { registry.add(token, to: name, producer: []) }
+        return true
+    }
+
+    private func contents(
+        of device: TransferRecord.Device, _ name: DeviceName
+    ) throws(Fault) -> (DeviceProfile?, [DeviceToken]) {
+        let tokens: [DeviceToken] = try device.tokens.map { entry throws(Fault) in
+            DeviceToken(
+                destination: Destination(
+                    kind: entry.isStart ? .startToken : .ordinaryToken, app: name.app, address: entry.digits
+                ).with(Destination.Environment(entry.environment)),
+                attributesType: entry.attributesType, registeredAtMilliseconds: entry.registeredAt,
+                fault: try fault(named: entry.quarantine))
+        }
+        var update = DeviceUpdate(name: name)
+        (update.traits, update.addedTopics) = (device.traits, device.topics)
+        update.tokens = tokens.map { DeviceUpdate.Token($0.destination, attributesType: $0.attributesType) }
+        try update.validate(appCount: context.settings.apps.count)
+        for (index, token) in tokens.enumerated() where tokens[..<index].contains(where: token.collides) {
+            throw Fault(.badField, "`tokens` repeats a token, or a kind and attributes type", at: "tokens")
+        }
+        guard device.topics.count <= DeviceUpdate.topicsMax else {
+            throw Fault(.badField, "a device can follow at most \(DeviceUpdate.topicsMax) topics", at: "topics")
+        }
+        var profile = DeviceProfile()
+        profile.apply(update, topicScope: [])
+        guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
+        profile.updatedAtMilliseconds = device.updatedAt ?? now.wallMilliseconds
+        return (profile, tokens)
+    }
+
+    private func checkRoom(for name: DeviceName, isNew: Bool, held: Int, added: Int) throws(Fault) {
+        let (table, most) = (registry.table, context.settings.deviceTokensMax)
+        guard table.load + max(1, held + added) - (isNew ? 0 : max(1, held)) <= most else {
+            throw .limit(of: "the cluster", "\(most) device tokens", setting: "device_tokens")
+        }
+        let (tokensMax, devicesMax) = (DeviceTable.tokensPerDeviceMax, DeviceTable.devicesPerUserMax)
+        guard held + added <= tokensMax, !isNew || table.slots(ofUser: name.user, app: name.app).count < devicesMax
+        else { throw Fault(.badField, "a user can have \(devicesMax) devices, with \(tokensMax) tokens each") }
+    }
+}
+
+extension DeviceToken {
+    fileprivate var isForAnyType: Bool { attributesType == Self.anyType }
+
+    /// Whether one device cannot have both.
+    fileprivate func collides(with other: DeviceToken) -> Bool {
+        destination == other.destination
+            || destination.kind == other.destination.kind && attributesType == other.attributesType
+    }
+}

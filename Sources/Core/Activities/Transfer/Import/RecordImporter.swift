@@ -1,0 +1,116 @@
+import ActivityTypes
+import Cards
+import Codes
+import CoreTypes
+import Devices
+import Events
+import Keys
+import LiveActivity
+import Operations
+import Primitives
+import Rows
+import Wire
+
+/// Adds export records to the shards that this node owns. What the cluster already has is never replaced.
+///
+/// Each `add` returns whether the record was new, or in a dry run whether it would be.
+struct RecordImporter {
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let events: EventLayer
+    let cards: CardLayer
+    let retention: Retention
+    let options: ImportOptions
+
+    var now: Moment { context.now }
+
+    func add(_ record: TransferRecord) throws(Fault) -> Bool {
+        switch record {
+        case .token(let token): return try add(token)
+        case .state(let state): return try add(state)
+        case .audience(let audience): return try add(audience)
+        case .start(let start): return try add(start)
+        case .activityChannel(let link): return try add(link)
+        case .device(let device): return try add(device)
+        case .header, .channel, .trailer: throw Fault(.badField, "shards do not store this type", at: "type")
+        }
+    }
+
+    func index(ofApp app: String) throws(Fault) -> UInt16 {
+        if let index = context.appIndex[app] { return index }
+        throw Fault(.unknownApp, "The app '\(app)' is not configured; add [app.\(app)] and import again", at: "app")
+    }
+
+    /// Finds a key, after checking its app.
+    func find(_ key: Key) throws(Fault) -> Name? {
+        if let name = events.keys.names[key] { return name }
+        _ = try index(ofApp: key.app)
+        return nil
+    }
+
+    func findOrCreate(_ key: Key, usedAt time: Int64) throws(Fault) -> Name {
+        let app: UInt16 = try index(ofApp: key.app)
+        guard let name = events.keys.names[key] ?? events.keys.makeName(key, app: app) else {
+            throw context.outbox.keyLimit
+        }
+        name.noteUse(stored: time)
+        if !name.lifetime.isWatched { retention.watchAge(name) }
+        return name
+    }
+
+    func conflict(_ name: Name, _ instance: UInt32) -> Fault {
+        let detail = "\(name.key.name) is at instance \(name.instance) here, but the line is for instance \(instance)"
+        return Fault(.badField, detail + "; run `carillon activity forget` and import again", at: "instance")
+    }
+
+    /// Whether a subscriber of the export is to be sent the state that its key has now.
+    func lacksState(of name: Name, isBehind: Bool) -> Bool {
+        guard let state = name.current else { return isBehind && options.resumes }
+        return !state.isExpired(now: now)
+            && (isBehind || !state.isSettled || state.record.acceptedAtMilliseconds > options.exportedAt)
+    }
+
+    // MARK: States
+
+    private func add(_ state: TransferRecord.State) throws(Fault) -> Bool {
+        let imported: [ImportedEvent] = try importedEvents(of: state)
+        let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
+        guard try find(state.key)?.newest == nil else { return false }
+        guard !options.isDryRun else { return true }
+        let name: Name = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
+        retention.forgetStarts(name, before: state.newest.instance)
+        name.restore(imported: Record(newest.fields), recent: recent)
+        cards.noteCreator(name, state.newest.producer)
+        events.writer.touchRecord(name)
+        if imported.count > 1 {
+            name.restoreBeside(Record(imported[0].fields))
+            events.writer.writeBeside(name)
+        }
+        if let sent = imported.last(where: \.mayBeSent).flatMap({ name.sending(born: $0.fields.born) }) {
+            events.writer.writeIntent(for: sent, of: name)
+        }
+        // The key is now treated as after a restart.
+        var summary: RecoverySummary = RecoverySummary()
+        let adoption: Adoption = Adoption(shard: name.shard, epoch: context.shards[name.shard].epoch, rows: [])
+        cards.resume(name, isPartial: false)
+        events.recovery.resume(name, adoption, [:], &summary)
+        return true
+    }
+
+    /// The events to keep, the newest last. A start stays retired until its audience is opened.
+    private func importedEvents(of state: TransferRecord.State) throws(Fault) -> [ImportedEvent] {
+        let epoch: UInt64 = context.shards[context.shards.shard(of: state.key)].epoch
+        var newest = try ImportedEvent(state.newest, of: state.key, epoch: epoch)
+        let isAlive: Bool = options.keepsAlive(state.newest, now: now.wallMilliseconds)
+        if !isAlive || newest.fields.event == .start { newest.retire() }
+        guard let event = state.previous else { return [newest] }
+        guard event.version != newest.sequence, newest.sequence > 1, event.instance <= state.newest.instance else {
+            throw Fault(.badField, "`previous` must be an earlier event than `newest`", at: "previous")
+        }
+        var previous = try ImportedEvent(event, of: state.key, epoch: epoch)
+        // An end that got a fresh timestamp may have a higher version than the next instance's first event.
+        previous.fields.born = min(previous.sequence, newest.sequence - 1)
+        if !options.resumes { previous.retire() }
+        return isAlive && previous.fields.event != .start ? [previous, newest] : [newest]
+    }
+}

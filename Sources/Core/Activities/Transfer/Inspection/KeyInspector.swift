@@ -1,0 +1,303 @@
+package import ActivityTypes
+package import Cards
+import Codes
+package import Delivery
+package import Devices
+package import Events
+import Keys
+import LiveActivity
+package import Primitives
+package import Rows
+package import Wire
+
+/// Answers the queries of operators about keys.
+package final class KeyInspector {
+    /// Most names that are looked at: an operator needs to know that it is many, not how many.
+    private static let lateMax = 10_000
+    /// Most names that one query scans.
+    private static let lookMax = 20_000
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+    }
+
+    /// The names that have lacked their newest state for longer than this, by app. Withheld events are left out,
+    /// because neither budgets nor devices are to blame; `withheldEvents` has them.
+    package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
+        var found: [UInt16: LateStates] = [:]
+        let limit = now.bootMilliseconds &- milliseconds
+        for entry in events.monitor.lacking(before: limit, atMost: Self.lateMax, now: now)
+        where delay(entry.name) != .rights {
+            let app = entry.name.account.app
+            var late = found[app] ?? LateStates(app: app, example: entry.name.key)
+            let age = now.bootMilliseconds &- entry.milliseconds
+            if age > late.milliseconds {
+                (late.milliseconds, late.example) = (age, entry.name.key)
+                late.reason = events.monitor.obstacle(entry.name)
+                late.delay = delay(entry.name)
+            }
+            late.names += 1
+            late.destinations += max(1, events.monitor.unservedCount(entry.name))
+            if entry.name.isChannel { late.channels += 1 }
+            // A name that was released recently is just waiting for its next regular turn, and is not counted.
+            if entry.name.waiting != nil, entry.name.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
+                late.waiting += 1
+            }
+            found[app] = late
+        }
+        return found.values.sorted { $0.app < $1.app }
+    }
+
+    /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
+    package func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
+        let found = events.monitor.misses.recent(now: now)
+        let rows: [NameRow] = found.prefix(count).map { nameRow($0, now) }
+        return (found.count, rows)
+    }
+
+    /// Some of the names that `tokenlessCount` counts.
+    package func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
+        events.monitor.misses.tokenless.names.suffix(count).reversed().map { nameRow($0, now) }
+    }
+
+    /// The names whose devices have lacked the newest state for longest.
+    package func worstNames(atMost count: Int, now: Moment) -> [NameRow] {
+        events.monitor.longestUnsent(atMost: count).map { nameRow($0.name, now) }
+    }
+
+    /// Names that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
+    package func names(
+        holding text: [UInt8], from first: Int, atMost count: Int, now: Moment
+    ) -> (rows: [NameRow], next: Int?) {
+        var rows: [NameRow] = []
+        var slot = min(max(0, first), events.keys.names.slots.count)
+        let end = min(events.keys.names.slots.count, slot + Self.lookMax)
+        while slot < end, rows.count < count {
+            if let name = events.keys.names.slots[slot], name.stem.ownNameBytes.holds(text) {
+                rows.append(nameRow(name, now))
+            }
+            slot += 1
+        }
+        return (rows, slot < events.keys.names.slots.count ? slot : nil)
+    }
+
+    /// The channels and activities of all apps that have exactly this name.
+    package func names(called text: String, now: Moment) -> [NameRow] {
+        var rows: [NameRow] = []
+        for app in context.settings.apps {
+            for kind in Key.Kind.allCases {
+                guard let key = Key(app: app, kind: kind, name: text), let name = events.keys.names[key] else {
+                    continue
+                }
+                rows.append(nameRow(name, now))
+            }
+        }
+        return rows
+    }
+
+    /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
+    /// has accepted a state, `counted` the starts scanned, and `known` all starts. `activities-off` is a part of
+    /// `refused`.
+    package func startCounts(of key: Key) -> [String: Int] {
+        guard let name = events.keys.names[key], case let all = cards.queries.starts(of: name), !all.isEmpty else {
+            return [:]
+        }
+        var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
+        for start in all.suffix(Self.lookMax) {
+            counts[start.state.name, default: 0] += 1
+            if start.reason == StartState.activitiesOff { counts[start.reason, default: 0] += 1 }
+            guard start.state == .joined else { continue }
+            if let token = events.tokens.reportedToken(of: start.name, instance: start.instance, name),
+                events.tokens.active[token]?.wasServed == true
+            {
+                counts["updated", default: 0] += 1
+            }
+        }
+        return counts
+    }
+
+    /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).
+    /// Tokens in quarantine come first, then those in use, then devices that got a start and have no update token.
+    package func followerPage(
+        of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
+    ) -> (rows: [ActivityToken], next: Int?) {
+        guard let name = events.keys.names[key] else { return ([], nil) }
+        let held: [Destination] = events.tokens.quarantine.destinations(of: name)
+        let used: [Follower] = name.tokens
+        let started: StartList = cards.queries.starts(of: name)
+        let total: Int = held.count + used.count + started.count
+        var place = min(max(0, first), total)
+        let end = min(total, place + Self.lookMax)
+        var rows: [ActivityToken] = []
+        while place < end {
+            var found: ActivityToken?
+            if place < held.count {
+                if let entry = events.tokens.quarantine[held[place]] { found = ActivityToken(held[place], entry.row) }
+            } else if place < held.count + used.count {
+                let destination = used[place - held.count].destination
+                if let entry = events.tokens.active[destination] { found = ActivityToken(entry) }
+            } else {
+                let start = started[place - held.count - used.count]
+                if events.tokens.reportedToken(of: start.name, instance: start.instance, name) == nil,
+                    let token = registry.table.tokens(of: start.name).first
+                {
+                    found = ActivityToken(token, of: start.name)
+                    found?.isOnChannel = start.state == .channel
+                }
+            }
+            if let found, ArraySlice(found.name.user).holds(text) || ArraySlice(found.name.device).holds(text) {
+                if rows.count == count { break }
+                rows.append(found)
+            }
+            place += 1
+        }
+        return (rows, place < total ? place : nil)
+    }
+
+    /// One name; nil when nothing is known of it here.
+    package func view(of key: Key, now: Moment) -> NameView? {
+        guard let name = events.keys.names[key] else { return nil }
+        return NameView(
+            row: nameRow(name, now), record: name.newest?.record, ticket: name.tickets.current,
+            events: zip(name.recent.items, name.recent.entries).map {
+                ($0.mark, $1.instance, $1.outcome)
+            },
+            activity: activity(name), channelID: events.keys.channels[key.base]?.channelID,
+            allowance: events.scheduler.admission.allowance(of: name.tickets.first, name.budgetAccount, now: now))
+    }
+
+    func nameRow(_ name: Name, _ now: Moment) -> NameRow {
+        let since = name.unsentSinceMilliseconds
+        let isReplaced = events.keys.channels.watch.wasReplaced(name.key, now: now.bootMilliseconds)
+        return NameRow(
+            key: name.instanceKey, event: name.newest?.record.event,
+            acceptedAtMilliseconds: name.newest?.record.acceptedAtMilliseconds,
+            unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
+            delay: since == nil ? nil : delay(name), outcome: events.monitor.lastOutcome(name),
+            isTokenless: events.monitor.misses.tokenless.contains(name),
+            isPartial: events.monitor.misses[name]?.isPartial ?? false, deferral: name.deferral ?? "",
+            newChannelID: isReplaced ? events.keys.channels[name.key]?.channelID : nil)
+    }
+
+    private func delay(_ name: Name) -> Delay {
+        if !context.maySend { return .lease }
+        if context.buffer.storeIsFailing { return .disk }
+        let shard = context.shards[name.shard]
+        if shard.isPaused { return .move }
+        if name.lacksChannel { return .channel }
+        if let delay = cards.queries.delay(of: name) { return delay }
+        guard name.waiting == nil else {
+            // Admit does not know the reason of this wait.
+            if events.scheduler.holds.isWithheld(name) { return .rights }
+            if context.lanesAreFull { return .lanes }
+            return events.scheduler.admission.deferral(of: name.tickets.first).map { .budget($0) } ?? .turn
+        }
+        if name.offeredBatch > shard.committed { return .copies }
+        // The name keeps a channel that APNs has rejected until the loss is confirmed.
+        if name.unsettled.isEmpty, let reason = events.monitor.misses[name]?.outcome.reason,
+            reason == "ChannelNotRegistered" || reason == "BadChannelId"
+        {
+            return .channel
+        }
+        if name.deferral != nil { return .apns }
+        return events.scheduler.exhaustedApps.contains(name.account.app) ? .budget(.app) : .answer
+    }
+
+    /// The tokens and starts of a name's newest instance.
+    func activity(_ name: Name) -> ActivityAnswer {
+        ActivityAnswer(
+            key: name.instanceKey, event: name.newest?.record.event,
+            tokenCount: name.tokenCount,
+            tokens: Array(views(name).prefix(ActivityAnswer.entriesMax)),
+            starts: cards.queries.starts(of: name).suffix(ActivityAnswer.entriesMax).filter(\.name.isNamed),
+            funnel: cards.queries.funnel(of: name))
+    }
+
+    /// Whether the key's latest event is a start whose `input-push-channel` gets no broadcasts from this cluster.
+    package func startsOnUnknownChannel(_ key: Key) -> Bool {
+        guard let name = events.keys.names[key], let record = name.newest?.record, record.event == .start else {
+            return false
+        }
+        let payload = Array(record.payload)
+        guard let id = (try? JSONValue(parsing: payload.span))?["aps"]?["input-push-channel"]?.string else {
+            return false
+        }
+        return !events.keys.channels.serves(Destination(kind: .channel, app: name.account.app, address: Array(id.utf8)))
+    }
+
+    /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
+    package func tokenFault(of key: Key) -> TokenFault? {
+        guard let name = events.keys.names[key] else { return nil }
+        let rows = events.tokens.quarantine.destinations(of: name).prefix(ActivityAnswer.entriesMax).compactMap {
+            events.tokens.quarantine[$0]?.row
+        }
+        return rows.first { $0.instance == name.instance && $0.fault != .dead }?.fault
+    }
+
+    /// Quarantined tokens come first, since they are the likely reason for the query.
+    private func views(_ name: Name) -> [ActivityToken] {
+        var views = (events.tokens.quarantine.destinations(of: name)).prefix(ActivityAnswer.entriesMax).compactMap {
+            destination in
+            events.tokens.quarantine[destination].map { ActivityToken(destination, $0.row) }
+        }
+        for start in cards.queries.starts(of: name).suffix(ActivityAnswer.entriesMax) {
+            views += registry.table.tokens(of: start.name).map { token in
+                ActivityToken(token, of: start.name)
+            }
+        }
+        return views
+            + name.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
+                events.tokens.active[token.destination].map { ActivityToken($0) }
+            }
+    }
+
+    package func traceID(eventMark: UInt64, ticket: UInt64) -> TraceID? {
+        events.keys.traceID(eventMark: eventMark, ticket: ticket)
+    }
+
+    package func key(ofTicket ticket: UInt64) -> Key? { events.keys.key(ofTicket: ticket) }
+
+    package func newestRecord(of key: Key) -> Record? { events.keys.newestRecord(of: key) }
+
+    package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
+        registry.deviceToken(of: name, kind, attributesType: attributesType)
+    }
+}
+
+extension ArraySlice<UInt8> {
+    /// Whether the bytes contain `text`.
+    fileprivate func holds(_ text: [UInt8]) -> Bool {
+        guard let first = text.first else { return true }
+        guard count >= text.count else { return false }
+        for start in startIndex...(endIndex - text.count) where self[start] == first {
+            if self[start..<start + text.count].elementsEqual(text) { return true }
+        }
+        return false
+    }
+}
+
+extension ActivityToken {
+    init(_ token: TokenEntry) { self.init(token.destination, token.row, isBehind: token.isBehind) }
+
+    init(_ destination: Destination, _ row: TokenRow, isBehind: Bool = false) {
+        self.init(
+            destination: destination, attributesType: [],
+            name: DeviceName(app: destination.app, user: row.user, device: row.device),
+            registeredAtMilliseconds: row.registeredAtMilliseconds, isBehind: isBehind, fault: row.fault)
+    }
+
+    /// A token that belongs to a device.
+    init(_ token: DeviceToken, of device: DeviceName) {
+        self.init(
+            destination: token.destination, attributesType: token.attributesType, name: device,
+            registeredAtMilliseconds: token.registeredAtMilliseconds, isBehind: false, fault: token.fault)
+    }
+}

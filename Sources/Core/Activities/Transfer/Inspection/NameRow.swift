@@ -1,0 +1,46 @@
+package import ActivityTypes
+package import Delivery
+package import LiveActivity
+package import Wire
+
+/// The summary of a name in an operator's listing.
+package struct NameRow: Hashable, Sendable {
+    /// App and name with the newest instance.
+    package var key: Key
+    /// The newest event; nil before the first.
+    package var event: EventKind?
+    /// When that was accepted, in milliseconds since 1970.
+    package var acceptedAtMilliseconds: Int64?
+    /// For how long its devices have lacked it, in milliseconds; nil: nothing waits.
+    package var unsentMilliseconds: Int64?
+    /// Why the newest event has not reached the devices.
+    package var delay: Delay?
+    /// What became of its newest state. A refusal or an expiry stays here until APNs takes a state.
+    package var outcome: EventOutcome?
+    /// Whether its last state found no token to go to.
+    package var isTokenless: Bool
+    /// Whether `outcome` holds for only some of its devices, and APNs took the state for others.
+    package var isPartial: Bool
+    /// Why a lane has put off its newest event; empty when none has.
+    package var deferral: String
+    /// The ID of its channel, if that has lately replaced one that APNs had lost.
+    package var newChannelID: [UInt8]?
+}
+
+/// The details of a name that an operator may see.
+package struct NameView: Sendable {
+    /// The summary that listings show.
+    package var row: NameRow
+    /// The name's newest record.
+    package var record: Record?
+    /// The ticket that identifies the name to the lanes.
+    package var ticket: UInt64
+    /// The newest events, oldest first, with hashes of their IDs.
+    package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
+    /// The name's update tokens and starts.
+    package var activity: ActivityAnswer
+    /// Apple's ID of its channel.
+    package var channelID: [UInt8]?
+    /// What is left of the name's own budget.
+    package var allowance: BudgetLeft?
+}

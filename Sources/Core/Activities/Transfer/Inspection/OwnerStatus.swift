@@ -1,0 +1,108 @@
+package import ActivityTypes
+package import Cards
+package import Delivery
+package import Devices
+package import Events
+import Keys
+package import Primitives
+package import Rows
+import Wire
+
+/// What an owner holds and what it waits for, as counts for metrics and health checks.
+package final class OwnerStatus {
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+        self.context = context
+        self.registry = registry
+        self.events = events
+        self.cards = cards
+    }
+
+    // MARK: Keys
+
+    package var keyCount: Int { events.keys.keyCount }
+
+    package var channelCounts: [String: Int] { events.keys.channelCounts }
+
+    package func channelTroubles(now: Moment) -> [ChannelTroubles] { events.keys.channelTroubles(now: now) }
+
+    package func ageOfNewestUnsent(now: Moment) -> Int64 { events.monitor.ageOfNewestUnsent(now: now) }
+
+    package var missedCount: Int { events.monitor.missedCount }
+
+    package var tokenlessCount: Int { events.monitor.tokenlessCount }
+
+    package func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
+        events.monitor.stampsAhead(now: now)
+    }
+
+    /// The events that have been held back for longer than this, by producer.
+    package func withheldEvents(longerThan milliseconds: Int64, now: Moment) -> [WithheldEvents] {
+        var found: [[UInt8]: (names: Int, since: Int64)] = [:]
+        let holds: [KeyHolds.Hold] = events.scheduler.holds.all + cards.queries.holds
+        for (producer, since) in holds where now.bootMilliseconds - since > milliseconds {
+            let known = found[producer] ?? (0, since)
+            found[producer] = (known.names + 1, min(known.since, since))
+        }
+        return found.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { producer, held in
+            WithheldEvents(
+                producer: String(decoding: producer, as: UTF8.self), names: held.names,
+                millisecondsLeft: max(0, held.since + KeyHolds.withheldMilliseconds - now.bootMilliseconds))
+        }
+    }
+
+    // MARK: Tokens
+
+    package var deviceTokenCount: Int { registry.deviceTokenCount }
+
+    package var tokenCount: Int { events.tokens.tokenCount }
+
+    package var quarantinedCount: Int { events.tokens.quarantinedCount }
+
+    package var deadKeptCount: Int { events.tokens.deadKeptCount }
+
+    package func tokenCounts(app: UInt16) -> (all: Int, refused: Int) { events.tokens.tokenCounts(app: app) }
+
+    package func startTokensDoubted(app: UInt16, now: Moment) -> Int {
+        events.rejections.startTokensDoubted(app: app, now: now)
+    }
+
+    package func tokensDoubted(app: UInt16, now: Moment) -> Int { events.rejections.tokensDoubted(app: app, now: now) }
+
+    package var startsPendingCount: Int { cards.queries.pendingCount }
+
+    // MARK: Limits and budgets
+
+    /// The current use of each `[limits]` setting at which this node refuses new entries.
+    package var fillings: [(setting: String, count: Int, most: Int)] {
+        var all: [(setting: String, count: Int, most: Int)] = [
+            ("keys", events.keys.names.count, context.settings.keysMax),
+            ("update_tokens", events.tokens.active.count + events.tokens.quarantine.count, context.settings.tokensMax),
+        ]
+        if context.shards.owns(Shard.registry) {
+            all.append(("device_tokens", registry.table.load, context.settings.deviceTokensMax))
+        }
+        return all
+    }
+
+    package var waitingCount: Int { events.scheduler.waitingCount }
+
+    package var admissionCounters: AdmissionCounters { events.scheduler.admissionCounters }
+
+    /// How many keys of the app are due and not yet released.
+    package func keysWaitingForBudget(app: UInt16) -> Int { events.scheduler.admission.queuedCount(app: app) }
+
+    /// How many followers wait for the app's topic starts, apart from those in the lanes.
+    package func waitingStarts(app: UInt16, now: Moment) -> Int {
+        cards.queries.waitingCount(app: app, now: now)
+    }
+
+    /// The app's events of priority 10.
+    package func priorityUse(app: UInt16, now: Moment) -> PriorityUse {
+        events.scheduler.priorities.use(of: app, now: now.bootMilliseconds)
+    }
+}

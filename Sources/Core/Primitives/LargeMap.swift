@@ -1,0 +1,119 @@
+/// A dictionary that may reach millions of entries without holding up a turn.
+///
+/// A `Dictionary` reads and hashes all keys again whenever it grows. Here the entries lie in small pages, and growing
+/// moves only the slots of the index. Positions are below `count` and do not depend on hashes: a new entry comes last,
+/// and a removal moves the last entry into the gap, so a scan from the end misses none.
+public struct LargeMap<Key: Hashable, Value> {
+    /// A key with its value.
+    public typealias Entry = (key: Key, value: Value)
+
+    @inlinable static var pageSize: Int { 4_096 }
+
+    @usableFromInline var index = HashIndex()
+    /// All but the last are full, and none is empty.
+    @usableFromInline var pages: [[Entry]] = []
+    @usableFromInline var size: Int = 0
+
+    /// Creates an empty map.
+    @inlinable public init() {}
+
+    /// The number of entries.
+    @inlinable public var count: Int { size }
+
+    /// Whether there is no entry.
+    @inlinable public var isEmpty: Bool { count == 0 }
+
+    /// It has no setter, through which a change to an array would copy the array. `change` works in place.
+    @inlinable public subscript(key: Key) -> Value? { position(of: key).map { entry(at: $0).value } }
+
+    /// Finds a key by a value that hashes as the key does, for keys that cannot be made just to ask.
+    @inlinable public func key(like probe: some Hashable, where matches: (Key) -> Bool) -> Key? {
+        guard !isEmpty else { return nil }
+        return index.position(hash: Self.hash(probe)) { matches(entry(at: $0).key) }.map { entry(at: $0).key }
+    }
+
+    /// Whether the key has a value.
+    @inlinable public func contains(_ key: Key) -> Bool { position(of: key) != nil }
+
+    /// The entry at a position below `count`.
+    @inlinable public func entry(at position: Int) -> Entry {
+        pages[position / Self.pageSize][position % Self.pageSize]
+    }
+
+    /// All entries, by position.
+    @inlinable public var all: some Sequence<Entry> { pages.joined() }
+
+    /// The entries at the lowest positions.
+    @inlinable public func prefix(_ most: Int) -> some Sequence<Entry> { all.prefix(most) }
+
+    /// The entries at the highest positions, the last one first.
+    @inlinable public func last(_ most: Int) -> some Sequence<Entry> {
+        (0..<count).suffix(most).reversed().lazy.map(entry)
+    }
+
+    /// All entries, or at most `most` of them that are evenly spread.
+    @inlinable public func sample(_ most: Int) -> some Sequence<Entry> {
+        stride(from: 0, to: count, by: max(1, (count + most - 1) / most)).lazy.map(entry)
+    }
+
+    /// Returns the value that was replaced.
+    @discardableResult
+    @inlinable public mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {
+        let hash = Self.hash(key)
+        if let position = position(of: key, hash: hash) { return replace(at: position, with: (key, value)).value }
+        index.insert(hash: hash, position: count)
+        if count % Self.pageSize == 0 { pages.append([]) }
+        pages[pages.count - 1].append((key, value))
+        size += 1
+        return nil
+    }
+
+    /// Changes a value in place. Returns nil if the key has none.
+    @discardableResult
+    @inlinable public mutating func change<Result>(_ key: Key, _ body: (inout Value) -> Result?) -> Result? {
+        guard let position = position(of: key) else { return nil }
+        return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
+    }
+
+    /// Changes a value in place, after adding `initial` if the key has none.
+    @inlinable public mutating func change<Result>(
+        _ key: Key, from initial: @autoclosure () -> Value, _ body: (inout Value) -> Result
+    ) -> Result {
+        let position = position(of: key) ?? count
+        if position == count { updateValue(initial(), forKey: key) }
+        return body(&pages[position / Self.pageSize][position % Self.pageSize].value)
+    }
+
+    /// Removes and returns the key's value if it satisfies `holds`.
+    @discardableResult
+    @inlinable public mutating func removeValue(forKey key: Key, if holds: (Value) -> Bool = { _ in true }) -> Value? {
+        guard !isEmpty else { return nil }
+        let hash = Self.hash(key)
+        guard let position = position(of: key, hash: hash), holds(entry(at: position).value) else { return nil }
+        index.remove(hash: hash, position: position)
+        let last = pages[pages.count - 1].removeLast()
+        size -= 1
+        if count % Self.pageSize == 0 { pages.removeLast() }
+        guard position < count else { return last.value }
+        index.move(hash: Self.hash(last.key), from: count, to: position)
+        return replace(at: position, with: last).value
+    }
+
+    @inlinable mutating func replace(at position: Int, with new: Entry) -> Entry {
+        let old = entry(at: position)
+        pages[position / Self.pageSize][position % Self.pageSize] = new
+        return old
+    }
+
+    /// Many maps are usually empty, and every event asks them, so that case costs no hash.
+    @inlinable func position(of key: Key) -> Int? { isEmpty ? nil : position(of: key, hash: Self.hash(key)) }
+
+    @inlinable func position(of key: Key, hash: UInt32) -> Int? {
+        index.position(hash: hash) { entry(at: $0).key == key }
+    }
+
+    /// The hash has a seed of this process's own, so that producers cannot make keys collide.
+    @inlinable static func hash(_ key: some Hashable) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
+}
+
+extension LargeMap: Sendable where Key: Sendable, Value: Sendable {}
