@@ -3,10 +3,13 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import Primitives
+import Rows
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Devices
+@testable import Owner
 
 /// Partial updates, batches, limits and listings of devices.
 @Suite struct DeviceProfileTests {
@@ -36,7 +39,7 @@ import Wire
 
     @Test mutating func anUpdateChangesOnlyItsFieldsAndARepeatWritesNothing() {
         var first = DeviceUpdate("u/d", token: "s", topics: ["b", "a", "b"])
-        (first.osVersion, first.language) = (Array("18.2".utf8), Array("de".utf8))
+        (first.traits.osVersion, first.traits.language) = (Array("18.2".utf8), Array("de".utf8))
         #expect(send(.updating([first])).replies == [.devices(.updated(accepted: 1, created: 1, refused: []))])
         owner.wait(milliseconds: 60_000)
         #expect(send(.updating([first])).writes.isEmpty)
@@ -45,7 +48,7 @@ import Wire
         #expect(send(.updating([second])).writes.count == 1)
         #expect(topics("u/d") == ["b", "c"])
         let candidate = table.candidate(first.name, attributesType: CoreDriver.type)
-        #expect(candidate?.osMajor == 18 && candidate?.language == first.language)
+        #expect(candidate?.osMajor == 18 && candidate?.language == first.traits.language)
         #expect(candidate?.token?.destination == CoreDriver.startToken("s"))
     }
 
@@ -133,8 +136,8 @@ import Wire
         send(.updating([DeviceUpdate("u/d", topics: ["a"])]))
         let reader = OwnerCore(settings: OwnerSettings(apps: []))
         reader.observe(registry: owner.rows(of: Shard.registry), isWhole: true)
-        reader.useApps(of: OwnerSettings(apps: ["shop"]), now: owner.now)
-        reader.adoptUnread(firstApp: 0, now: owner.now)
+        reader.loader.useApps(of: OwnerSettings(apps: ["shop"]), now: owner.now)
+        reader.loader.adoptUnread(firstApp: 0, now: owner.now)
         #expect(reader.registry.table.slots(following: Array("a".utf8), app: 0).count == 1)
     }
 
@@ -149,7 +152,7 @@ import Wire
 
     @Test mutating func noNewKindOfRowIsWrittenDuringARollingUpgrade() {
         send(.updating([DeviceUpdate("u/d", token: "s")]))
-        owner.core.isClusterUpgraded = false
+        owner.core.featureLevel = .release02
         #expect(send(.signingOut("u/d", ends: true)).refusals == ["upgrade-incomplete"])
         let move = DeviceTokenInput(
             origin: 1, name: DeviceName("v/d"), destination: CoreDriver.startToken("s"), attributesType: [1])

@@ -2,11 +2,15 @@ import CoreFixtures
 import CoreTypes
 import Delivery
 import LiveActivity
+import Primitives
 import Randomness
 import Testing
+import Transfer
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// Starts as desired state: who is started, when, and with which state.
 @Suite struct AudienceTests {
@@ -14,7 +18,7 @@ import Wire
 
     @Test mutating func overlappingTopicsReachEachDeviceOnceInItsLanguage() throws {
         var german = Stadium.fan("b", topics: ["red", "blue"])
-        german.language = Array("de-AT".utf8)
+        german.traits.language = Array("de-AT".utf8)
         stadium.add([Stadium.fan("a"), german, Stadium.fan("c", topics: ["green"]), Stadium.fan("d", token: false)])
         var start = Stadium.start(topics: ["red", "blue"])
         start.targets?.alerts = [.init(language: Array("de".utf8), json: Array(#"{"title":"Los","body":"b"}"#.utf8))]
@@ -31,7 +35,7 @@ import Wire
 
     @Test mutating func aFollowerWithActivitiesOffDoesNotMakeARepeatedStartNew() {
         var off = Stadium.fan("off")
-        off.activitiesEnabled = false
+        off.traits.activitiesEnabled = false
         stadium.add([Stadium.fan("a"), off])
         stadium.publish(Stadium.start())
         stadium.run()
@@ -44,7 +48,7 @@ import Wire
         stadium.wait(100)
         #expect(stadium.inLanes.count == 64)
         for _ in 0..<10 {
-            let waiting = stadium.driver.core.waitingStarts(app: 0, now: stadium.driver.now)
+            let waiting = stadium.driver.core.status.waitingStarts(app: 0, now: stadium.driver.now)
             #expect(waiting == 1_500 - stadium.inLanes.count - stadium.starts.count)
             stadium.respond()
             stadium.wait(100)
@@ -67,7 +71,7 @@ import Wire
             #expect(stadium.send(.publish(event)).acknowledgements.map(\.isRepeated) == [true])
         }
         stadium.wait(3_600_000)
-        #expect(stadium.driver.core.starts.records.plans.all.map(\.value.requests.count) == [1])
+        #expect(stadium.driver.core.cards.records.plans.all.map(\.value.requests.count) == [1])
     }
 
     @Test(arguments: [false, true]) mutating func aLateFollowerGetsTheNewestState(crashes: Bool) {
@@ -130,7 +134,7 @@ import Wire
     }
 
     @Test mutating func duringAnUpgradeAStartSurvivesInTheRowsOfTheOlderRelease() {
-        stadium.driver.core.isClusterUpgraded = false
+        stadium.driver.core.featureLevel = .release02
         stadium.driver.registerStart("phone", "a")
         stadium.driver.core.maySend = false
         stadium.publish(Stadium.start("s", user: "u1"))

@@ -1,10 +1,13 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Primitives
 import Testing
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
+@testable import Cards
+@testable import Owner
 
 /// Renewal past eight hours, starts that never arrived, and the device's two switches.
 @Suite struct RenewalTests {
@@ -51,7 +54,7 @@ import Wire
         var stadium = flight()
         for user in ["ann", "bob"] {
             var update = DeviceUpdate(name: Stadium.fan(user).name)
-            if cause == "off" { update.activitiesEnabled = false }
+            if cause == "off" { update.traits.activitiesEnabled = false }
             if cause == "unfollow" { update.topics = [] }
             stadium.add([update])
             if cause == "dismissal" { stadium.report(user, 1, end: .dismissed, hasToken: user == "ann") }
@@ -80,7 +83,7 @@ import Wire
         }
         #expect(stadium.starts.filter { $0.address == "ann" }.map(\.generation) == Array(1...7))
         #expect(stadium.starts.count { $0.address == "bob" } == 10)
-        #expect(stadium.driver.core.starts.records.plans.isEmpty)
+        #expect(stadium.driver.core.cards.records.plans.isEmpty)
     }
 
     @Test func eachUserKeepsTheAttributesOfTheirStart() {
@@ -144,12 +147,12 @@ import Wire
 
     @Test func aDeviceWithLiveActivitiesOffIsStartedWhenItTurnsThemOn() {
         var (stadium, ann) = (Stadium(), Stadium.fan("ann"))
-        ann.activitiesEnabled = false
+        ann.traits.activitiesEnabled = false
         stadium.add([ann])
         stadium.deliver(Stadium.start())
         stadium.run(after: Stadium.hour)
         #expect(stadium.started.isEmpty)
-        ann.activitiesEnabled = true
+        ann.traits.activitiesEnabled = true
         stadium.add([ann])
         stadium.run()
         #expect(stadium.started == ["ann"])
@@ -157,7 +160,7 @@ import Wire
 
     @Test func frequentUpdatesOffLeavesAQuarterOfTheAllowance() {
         var (admission, bob) = (AdmissionSettings(), Stadium.fan("bob"))
-        (admission.priority10PerHour, bob.frequentUpdates) = (4, false)
+        (admission.priority10PerHour, bob.traits.frequentUpdates) = (4, false)
         var stadium = Stadium(driver: CoreDriver(admission: admission))
         stadium.add([Stadium.fan("ann"), bob])
         for user in ["ann", "bob"] { stadium.reportToken(of: user) }

@@ -1,9 +1,10 @@
 import CoreFixtures
 import Delivery
 import LiveActivity
+import Owner
 import Wire
 
-@testable import Activities
+@testable import ActivityTypes
 
 /// An owner with fans, a coordinator that creates channels, and lanes that hold pushes until the test responds.
 struct Stadium {
@@ -28,7 +29,7 @@ struct Stadium {
     static func fan(_ user: String, os: String = "18.2", topics: [String] = ["red"], token: Bool = true) -> DeviceUpdate
     {
         var fan = DeviceUpdate(name: DeviceName(app: 0, user: Array(user.utf8), device: Array("iphone".utf8)))
-        (fan.osVersion, fan.topics) = (Array(os.utf8), topics.map { Array($0.utf8) })
+        (fan.traits.osVersion, fan.topics) = (Array(os.utf8), topics.map { Array($0.utf8) })
         if token { fan.tokens = [DeviceUpdate.Token(CoreDriver.startToken(user))] }
         return fan
     }
@@ -100,7 +101,7 @@ struct Stadium {
     }
 
     mutating func handOff() {
-        driver.core.pause(driver.core.shard(of: CoreDriver.activity()))
+        driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         respond(.superseded)
         crash()
     }

@@ -1,8 +1,8 @@
-import Activities
 import Consensus
 import Coordination
 import CoreTypes
 import Membership
+import Owner
 import Primitives
 import Randomness
 import Wire
@@ -131,7 +131,7 @@ final class Bootstrap {
         if settings.isRestored { consensus.beginAgain() }
         consensus.start()
         log.join(charter, consensus: consensus)
-        owner.isClusterUpgraded = log.isUpgraded
+        owner.featureLevel = log.featureLevel
         let voters = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
         trust.begin(voters: voters, now: now.bootMilliseconds)
         var coordination = settings.coordinator

@@ -1,6 +1,7 @@
-import Activities
+import ActivityTypes
 import Cluster
 import Codes
+import CoreTypes
 import Delivery
 import Primitives
 import Wire
@@ -49,7 +50,7 @@ extension Gateway {
         _ transfer: TransferRequest, in request: DeviceRequest, _ call: Call, _ core: NodeCore, now: Moment
     ) {
         let (state, shard) = (TransferCall(transfer), transfer.shard(by: core.shard))
-        guard core.owner.isClusterUpgraded else {
+        guard core.featureLevel.supports(.transfer) else {
             let detail = "Export and import need every node to be upgraded"
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence, detail: detail, retryMilliseconds: 1_000)
             return finish(pending(request.sequence, .transfer(state), call), .nack(nack))
