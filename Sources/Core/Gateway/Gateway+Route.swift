@@ -321,6 +321,7 @@ extension Gateway {
         }
     }
 
+    @inline(never)
     mutating func refuse(_ request: PendingRequest, _ fault: Fault) {
         let nack = Nack(
             fault.code, sequence: request.sequence, detail: fault.detail,

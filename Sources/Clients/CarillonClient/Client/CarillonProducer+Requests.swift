@@ -3,6 +3,7 @@ public import Wire
 
 /// Requests other than publishing: queries, tokens, channels and administration.
 extension CarillonProducer {
+    @inline(never)
     func unexpected(_ message: GatewayMessage) -> Refusal {
         Refusal(Fault(.malformed, "the node sent an unexpected response"))
     }

@@ -39,6 +39,7 @@ extension Gateway {
 
     /// Handles a request that has no route. A node without a lease may have an outdated placement, so if it is missing
     /// links it tries a relay, which may know more. Otherwise the request is refused.
+    @inline(never)
     mutating func refuseOrAskAnother(
         _ request: OutgoingRequest, _ call: Call, _ fault: Fault, _ core: NodeCore, now: Moment
     ) {

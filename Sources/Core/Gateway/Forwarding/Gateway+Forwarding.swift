@@ -15,6 +15,7 @@ extension Gateway {
     // MARK: To other nodes
 
     /// Hands a request to the member that answers it.
+    @inline(never)
     mutating func handOn(_ request: OutgoingRequest, _ call: Call, to member: Member, _ core: NodeCore, now: Moment) {
         // A write is forwarded only once. On a longer route it could be reordered with later requests that its caller
         // sends straight to the new owner.
@@ -31,6 +32,7 @@ extension Gateway {
     }
 
     /// Sends a request to the next hop, which answers it or, on a detour, relays it.
+    @inline(never)
     mutating func handOn(_ request: OutgoingRequest, _ call: Call, by neighbour: Member, isDetour: Bool, now: Moment) {
         let origin = remember(request.sequence, request.kind, call, receipts: request.receipts)
         counters.forwards += 1
@@ -44,6 +46,7 @@ extension Gateway {
         effects.append(.send(.forward(forward), to: neighbour))
     }
 
+    @inline(never)
     mutating func refuse(_ request: OutgoingRequest, _ call: Call, _ fault: Fault) {
         refuse(pending(request.sequence, request.kind, call), fault)
     }

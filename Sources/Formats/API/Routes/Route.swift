@@ -69,6 +69,7 @@ struct Route: Sendable {
     /// The status when all went well.
     let success: Int
 
+    @inline(never)
     init(
         _ method: Method, _ path: String, _ summary: String, _ work: Work, query: [Member] = [], body: Body = .none,
         success: Int = 200

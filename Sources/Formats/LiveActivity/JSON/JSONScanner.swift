@@ -19,6 +19,7 @@ public enum JSONScanner {
     }
 
     /// Whether `bytes` is a well-formed document within `limits`; the fault when it is not.
+    @_semantics("optimize.no.crossmodule")  // Otherwise every calling module compiles the scanner again.
     public static func validate(_ bytes: Span<UInt8>, limits: JSONLimits = .standard) -> JSONFault? {
         var visitor = JSONValidator()
         do throws(JSONFault) {

@@ -31,6 +31,7 @@ public indirect enum JSONValue: Sendable, Hashable {
     }
 
     /// Reads a document.
+    @_semantics("optimize.no.crossmodule")  // Otherwise every calling module compiles the scanner again.
     public init(parsing bytes: Span<UInt8>, limits: JSONLimits = .standard) throws(JSONFault) {
         var builder = JSONTreeBuilder()
         try JSONScanner.scan(bytes, limits: limits, visitor: &builder)

@@ -26,6 +26,7 @@ public struct LintRule: Sendable {
     /// A payload that breaks the rule, or headers, one `name: value` in each line.
     public let example: String
 
+    @inline(never)
     init(
         _ code: Code, _ severity: Finding.Severity, _ example: String, kind: RequestKind = .device,
         need: Need = .nothing

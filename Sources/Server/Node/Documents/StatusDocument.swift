@@ -181,6 +181,7 @@ struct StatusDocument {
 }
 
 extension JSONWriter {
+    @inline(never)
     mutating func count(_ name: String, _ value: some BinaryInteger) {
         member(name, Int64(clamping: value))
     }

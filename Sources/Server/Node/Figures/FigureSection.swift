@@ -17,6 +17,7 @@ struct FigureSection<Source>: Sendable {
     }
 
     /// Writes the section as an object. `rest` adds what is no figure, and the sections below this one.
+    @inline(never)
     func write(_ source: Source, _ json: inout JSONWriter, rest: (inout JSONWriter) -> Void = { _ in }) {
         json.object(group.path.last?.member ?? "") { json in
             writeMembers(source, &json)
@@ -25,6 +26,7 @@ struct FigureSection<Source>: Sendable {
     }
 
     /// Writes the section as a list. `rest` writes the fields that identify each element.
+    @inline(never)
     func write(each sources: [Source], _ json: inout JSONWriter, rest: (Source, inout JSONWriter) -> Void) {
         json.name(group.path.last?.member ?? "")
         json.beginArray()
@@ -51,12 +53,14 @@ struct FigureRow<Source>: Sendable {
         self.write = write
     }
 
+    @inline(never)
     static func counter<Number: BinaryInteger & SendableMetatype>(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
     ) -> Self {
         Self(member, .counter, help, metric) { $1.count(member, read($0)) }
     }
 
+    @inline(never)
     static func gauge<Number: BinaryInteger & SendableMetatype>(
         _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> Number
     ) -> Self {

@@ -87,10 +87,13 @@ public struct Knowledge: Sendable {
 
 extension JSONValue {
     /// The integer at the end of a path; 0 when there is none.
+    @inline(never)
     func figure(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
 
+    @inline(never)
     func figure(_ path: String...) -> Int64 { figure(path) }
 
     /// The string of a member; empty when there is none.
+    @inline(never)
     func text(_ name: String) -> String { self[name]?.string ?? "" }
 }

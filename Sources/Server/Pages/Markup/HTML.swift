@@ -17,10 +17,15 @@ struct HTML: Sendable, Hashable, ExpressibleByStringInterpolation {
             text.reserveCapacity(literalCapacity + 16 * interpolationCount)
         }
 
+        @inline(never)
         mutating func appendLiteral(_ literal: String) { text += literal }
+        @inline(never)
         mutating func appendInterpolation(_ value: HTML) { text += value.text }
+        @inline(never)
         mutating func appendInterpolation(_ values: [HTML]) { for value in values { text += value.text } }
+        @inline(never)
         mutating func appendInterpolation(_ value: Int64) { text += String(value) }
+        @inline(never)
         mutating func appendInterpolation(_ value: String) { text += HTML.escaped(value) }
     }
 
