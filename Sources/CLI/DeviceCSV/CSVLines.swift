@@ -17,7 +17,7 @@ package final class CSVLines {
     package init(read: @escaping () throws(Fault) -> [UInt8]) { self.read = read }
 
     /// The line `offset` lines after the next one; nil beyond the end.
-    func peek(_ offset: Int = 0) throws(Fault) -> [UInt8]? {
+    package func peek(_ offset: Int = 0) throws(Fault) -> [UInt8]? {
         while ahead.count <= offset {
             guard var line = try readLine() else { return nil }
             while line.starts(with: [0xEF, 0xBB, 0xBF]) { line.removeFirst(3) }
@@ -27,7 +27,7 @@ package final class CSVLines {
     }
 
     /// Consumes lines that `peek` has returned.
-    func skip(_ count: Int = 1) {
+    package func skip(_ count: Int = 1) {
         ahead.removeFirst(count)
         number += count
     }
