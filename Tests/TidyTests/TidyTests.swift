@@ -83,6 +83,11 @@ import Testing
         }
     }
 
+    @Test(arguments: ["Membership", "Consensus", "Replication", "Coordination"])
+    func clusteringDoesNotDependOnDelivery(target: String) throws {
+        #expect(try !table().declares(target, "Delivery"))
+    }
+
     @Test func everyFolderOfSourcesIsATargetOfTheArchitecture() throws {
         let table = try table()
         let folders = Set(Repository.files.filter(\.isSource).compactMap(\.target))

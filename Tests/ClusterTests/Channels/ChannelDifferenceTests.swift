@@ -1,6 +1,8 @@
 import Codes
 import CoreFixtures
 import Delivery
+import Events
+import Keys
 import LiveActivity
 import Testing
 import Transfer

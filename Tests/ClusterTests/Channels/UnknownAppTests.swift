@@ -5,6 +5,7 @@ import Wire
 @testable import ActivityTypes
 @testable import Cluster
 @testable import Owner
+@testable import Rows
 
 /// The cluster has a channel of an app that this node does not know.
 @Suite struct UnknownAppTests {

@@ -1,5 +1,6 @@
 import Delivery
 import LiveActivity
+import Rows
 import Testing
 import Wire
 

@@ -30,7 +30,7 @@ package final class OwnerContext {
     package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// `settings.mutant`, which is read on the way of every event.
     package let mutant: Mutant?
-    package private(set) var appIndex: [String: UInt16]
+    package internal(set) var appIndex: [String: UInt16]
     /// The callers' current rights (nil allows everything), and when they took effect, in milliseconds since boot.
     package private(set) var rights: (any CallerRights)?
     package private(set) var rightsSince: Int64 = .min
