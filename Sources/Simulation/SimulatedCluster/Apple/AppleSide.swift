@@ -103,6 +103,21 @@ struct AppleSide: Sendable {
         (try? apns.addOrdinaryToken(bundleID: Self.bundle(app), device: device)).map { Array($0.utf8) }
     }
 
+    /// Tokens for a `StoryPhone`, which keeps its own cards. APNs knows them as those of a device that is offline.
+    mutating func issueDeviceTokens() -> (start: String, ordinary: String) {
+        guard let (device, start) = addStartDevice(app: 0, attributesType: StartDevice.attributesType),
+            let ordinary = addOrdinaryToken(app: 0, device: device)
+        else { return ("", "") }
+        setOnline(false, device: device, now: SimulatedClock.start)
+        return (String(decoding: start, as: UTF8.self), String(decoding: ordinary, as: UTF8.self))
+    }
+
+    mutating func issueUpdateToken(now: Int64) -> String {
+        guard let made = addActivity(app: 0, now: now) else { return "" }
+        setOnline(false, device: made.device, now: now)
+        return String(decoding: made.token, as: UTF8.self)
+    }
+
     /// An activity that a start has begun. It has either a token or a channel.
     typealias Started = (device: Int, activity: Int, token: [UInt8]?, channel: [UInt8]?)
 

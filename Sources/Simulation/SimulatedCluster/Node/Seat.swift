@@ -22,6 +22,8 @@ struct Seat: Sendable {
     var replicas = 3
     /// Whether rows travel in pieces so small that the few of a world need many.
     var hasSmallPieces = false
+    /// Whether the cards of a story are renewed.
+    var renews = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -93,6 +95,12 @@ struct Seat: Sendable {
         case .budgets: (settings.admission, settings.ceilings) = (Self.tightBudgets, Self.tightCeilings)
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
+        case _ where plan.isStory:
+            settings.core.cardPolicies[0] = CardPolicy(
+                renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)
+            settings.core.lifecycles[0] = Story.lifecycle
+            settings.core.appEnvironments[0] = AppEnvironments(other: .production)
+            settings.core.startsPerDeviceHourMax = 1_000
         default: break
         }
     }
@@ -117,11 +125,15 @@ struct Seat: Sendable {
                     devices: [user], starts: [user], topics: ["t\(producer.index)."])
             )
         }
+        let all = AccessControl.Grant(apps: ["*"], prefixes: [""], devices: [""], starts: [""])
+        let access =
+            plan.isStory
+            ? AccessControl(producers: [Self.user(0): all], admins: [Self.user(1): all], insecure: false)
+            : AccessControl(producers: Dictionary(uniqueKeysWithValues: grants), admins: [:], insecure: false)
         let linter = AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))
         var settings = GatewaySettings(
             node: Self.name(index), software: "simulated", cluster: "world", apps: apps,
-            access: AccessControl(producers: Dictionary(uniqueKeysWithValues: grants), admins: [:], insecure: false),
-            linters: AppLinters(apps.map { _ in [linter] }))
+            access: access, linters: AppLinters(apps.map { _ in [linter] }))
         settings.credit = Self.credit
         if plan == .limits { settings.otherLimits = Self.tightLimits }
         settings.mutant = mutant

@@ -124,6 +124,9 @@ final class SimulatedNode {
         gateway = seat.makeGateway(producers: producers)
         let budgets = core.settings.admission
         loop = SendingLoop(seed: dice.next(), now: now, mutant: seat.mutant, budgets: budgets)
+        if seat.plan.isStory {
+            _ = loop.sender.addOtherEnvironment(.production, app: 0, pool: PoolSettings(), now: now)
+        }
         outbox = MeshOutbox()
         startGate = StartGate(startedAtMilliseconds: now.bootMilliseconds)
         unread = []

@@ -48,13 +48,29 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case echoes
     /// Starts name topics. Devices come late, are added, dismiss the activity and sign out.
     case audiences
+    /// Cards are renewed every few seconds, while apps report tokens, ends and their lists of cards.
+    case renewal
+    /// Events get default dates, idle activities end, and devices without a card get fallback notifications.
+    case lifecycle
+    /// Users are erased, and then a backup that has them is imported.
+    case erasure
+    /// The data is exported and imported into a new cluster, which goes on to serve the same phones.
+    case transfer
+
+    /// The plans that run a `Story` in the place of the usual producers.
+    static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
+
+    var isStory: Bool { Self.stories.contains(self) }
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
         // A separate generator keeps this choice from changing the runs of seeds that get no plan.
         var dice = Dice(seed: seed ^ 0x5851_f42d_4c95_7f2d)
-        guard dice.chance(perMille: 500) else { return .none }
-        let possible = allCases.filter { $0 != .none && nodes >= $0.nodesMin }
+        guard dice.chance(perMille: 500) else {
+            // Stories take seeds that have no other plan, so that recorded seeds keep theirs.
+            return nodes >= 3 && seed % 5 == 1 ? stories[Int(seed / 5) % stories.count] : .none
+        }
+        let possible = allCases.filter { $0 != .none && !$0.isStory && nodes >= $0.nodesMin }
         return possible.isEmpty ? .none : possible[dice.below(possible.count)]
     }
 
@@ -62,7 +78,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
-            .followers, .echoes, .audiences:
+            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer:
             []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]

@@ -11,6 +11,21 @@ struct TraceHash: Sendable {
 
     mutating func mix(_ number: Int) { mix(UInt64(bitPattern: Int64(number))) }
 
+    /// Mixes in each part with its length, eight bytes at a time.
+    mutating func mix(parts: [[UInt8]]) {
+        for part in parts {
+            mix(part.count)
+            part.withUnsafeBytes { bytes in
+                var offset: Int = 0
+                while offset < bytes.count {
+                    let isWord: Bool = offset + 8 <= bytes.count
+                    mix(isWord ? bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self) : UInt64(bytes[offset]))
+                    offset += isWord ? 8 : 1
+                }
+            }
+        }
+    }
+
     mutating func mix(_ bytes: some Sequence<UInt8>) {
         for byte in bytes { value = (value ^ UInt64(byte)) &* 0x100_0000_01B3 }
     }

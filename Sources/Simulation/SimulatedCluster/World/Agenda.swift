@@ -32,6 +32,10 @@ struct Agenda<Item: Sendable>: Sendable {
         rise()
     }
 
+    mutating func postpone(by milliseconds: Int64) {
+        for index in nodes.indices { nodes[index].time += milliseconds }
+    }
+
     /// Removes and returns the earliest item if it is due before `limit`.
     mutating func next(before limit: Int64) -> (time: Int64, item: Item)? {
         guard let first = nodes.first, first.time < limit else { return nil }

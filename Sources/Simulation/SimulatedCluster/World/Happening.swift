@@ -51,6 +51,8 @@ enum Happening: Sendable {
     case served(phone: Int, number: Int)
     /// An instance must have begun on a device by now.
     case begun(producer: Int, instance: Int)
+    /// The backend, apps and operator of a story act.
+    case story
 
     // MARK: Faults
 

@@ -66,6 +66,14 @@ package struct Violation: Hashable, Sendable {
         case followersAreServed = "I32"
         /// A start reaches its audience in a way that each device supports, and nobody else.
         case audienceIsStarted = "I33"
+        /// A phone keeps one current card of a running activity, which is renewed in time and quietly.
+        case cardsAreRenewed = "I34"
+        /// Dates, automatic ends and fallback notifications follow the lifecycle settings.
+        case lifecycleIsKept = "I35"
+        /// Pushes stop after a dismissal, sign-out or erasure, and no disk keeps an erased user.
+        case departuresAreFinal = "I36"
+        /// An export has what was acknowledged, and an import restores it.
+        case backupsAreComplete = "I37"
         /// Nothing rings twice.
         case ringsOnce = "P5"
         /// A request is answered in the end.

@@ -23,6 +23,9 @@ extension World {
         if push.isReset, dice.chance(perMille: 500) { return reset(push) }
         guard !isThrottled(push.destination) else { return refuse(push, 429, "TooManyRequests") }
         guard !isPutOff(push.destination) else { return refuse(push, 503, "ServiceUnavailable") }
+        if story?.isUnavailable(String(decoding: push.destination.address, as: UTF8.self)) == true {
+            return refuse(push, 503, "ServiceUnavailable")
+        }
         if isChannel { noteBroadcast(push) }
         let isDenied = isChannel && denies(push.destination.address)
         let effects = apple.push(
@@ -89,6 +92,7 @@ extension World {
     }
 
     private mutating func noteAccepted(_ push: PushUnderWay) {
+        if let story { return deliver(push, to: story) }
         noteArrival(push)
         if scheme.plan == .fallbacks { checkRing(push) }
         guard !push.item.isSignOutEnd, let mark = EventMark(of: push.item) else { return }

@@ -116,6 +116,9 @@ extension World {
         switch effect {
         case .store(let batch, let writes, let isRetry):
             hash.mix(batch)
+            for write in writes {
+                hash.mix(parts: [[write.kind.rawValue], write.key] + (write.value.map { [$0] } ?? []))
+            }
             trace(node, "stores batch \(batch), \(writes.count) rows\(isRetry ? ", again" : "")")
             if node.disk.write(batch, writes, isRetry: isRetry) { planCommit(node) }
         case .sendControl(let message, let target): sendControl(message, target, node)

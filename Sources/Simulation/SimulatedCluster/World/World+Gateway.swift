@@ -11,6 +11,7 @@ internal import Wire
 extension World {
     /// Passes a request to a node's gateway. A producer has one connection per node, which begins with `hello`.
     mutating func ask(_ origin: UInt64, _ node: SimulatedNode, _ now: Moment) {
+        if let story { return ask(Int64(origin), of: story, node, now) }
         guard let attempt = attempts[origin], let request = message(Int64(origin), attempt.wish) else { return }
         let producer = producer(of: attempt.wish).index
         if let line = node.lines[producer], dice.chance(perMille: 2) {
@@ -141,6 +142,8 @@ extension World {
     // MARK: Answers and receipts
 
     private mutating func hearAnswer(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+        hash.mix(parts: frames)
+        if let story { return respond(frames, to: story, connection, node) }
         guard case .success(let message) = GatewayMessage.decode(frames) else {
             return fail(.answersAreTrue, node, "an answer cannot be read")
         }
@@ -175,6 +178,8 @@ extension World {
     }
 
     private mutating func hearReceipt(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+        hash.mix(parts: frames)
+        if let story { return respond(frames, to: story, connection, node) }
         guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
             let mark = EventMark(eventID: report.id.bytes)
         else { return fail(.answersAreTrue, node, "a receipt cannot be read") }

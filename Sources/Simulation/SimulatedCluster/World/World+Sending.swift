@@ -64,10 +64,15 @@ extension World {
     private mutating func write(_ node: SimulatedNode, _ request: PushRequest) {
         let (id, connection, place, item) = (request.id, request.link, request.destination, request.item)
         report.sends += 1
+        hash.mix(parts: [place.address, request.body, [item.priority]])
+        hash.mix(item.expirationSeconds)
+        hash.mix(item.collapseID)
         if let problem = node.spending.sent(app: place.app, at: node.now(time).bootMilliseconds) {
             fail(problem.0, node, problem.1)
         }
-        if place.kind == .ordinaryToken {
+        if story != nil {
+            checkLease(node)
+        } else if place.kind == .ordinaryToken {
             trace(node, "writes the fallback \(String(decoding: item.payload, as: UTF8.self))")
             checkLease(node)
         } else if item.isSignOutEnd {

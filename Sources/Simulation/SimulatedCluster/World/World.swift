@@ -9,8 +9,8 @@ internal import Wire
 /// Faults delay, drop and reorder things until the world "heals", which ends all faults. The cluster must then settle
 /// with every promise kept. A world runs on one thread and starts no others.
 struct World {
-    let seed: UInt64
-    let options: SimulationOptions
+    var seed: UInt64
+    var options: SimulationOptions
     let faults: FaultKinds
     var dice: Dice
     var agenda = Agenda<Happening>()
@@ -59,6 +59,10 @@ struct World {
     var lastOrigin: UInt64 = 0
     var lastLine: UInt64 = 0
 
+    /// The workload in the place of the producers, if the plan is a story.
+    var story: Story?
+    var storyChecks: StoryChecks?
+
     var nemesis = Nemesis()
     var scheme: Scheme
     /// When the latest disturbance of communication between nodes ended or will end.
@@ -104,7 +108,7 @@ struct World {
         zones = Self.zones(of: nodes, seed: seed)
         self.dice = dice
         makeNodes(nodes)
-        makeProducers()
+        if scheme.plan.isStory { beginStory() } else { makeProducers() }
         setWeather()
         planFaults()
         planLostChannels()
@@ -138,7 +142,7 @@ struct World {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
-            hasSmallPieces: report.seed % 5 == 2)
+            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true)
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.
@@ -162,6 +166,7 @@ struct World {
     /// The key of a producer's name. Half of the first `names` keys are channels, and the push-to-start names follow.
     /// With two apps, every second pair belongs to the second app and reuses the names of the pair before.
     static func key(_ index: Int, of names: Int, _ plan: NemesisPlan) -> Key? {
+        if plan.isStory { return Key(app: Story.app, kind: .activity, name: StoryActivity.name(index)) }
         let isChannel = index < names && index % 2 == 0
         let app = plan == .budgets ? index < names ? index / 2 % 2 : index % 2 : 0
         let name = index < names ? index - 2 * app : index
@@ -177,7 +182,7 @@ struct World {
 
     private static func shards(ofNames count: Int, _ plan: NemesisPlan, seed: [UInt8]) -> [UInt16] {
         let halves = (word(seed[0..<8]), word(seed[8..<16]))
-        let named = (0..<count + startersCount).compactMap {
+        let named = (0..<(plan.isStory ? Story.activityCount : count + startersCount)).compactMap {
             key($0, of: count, plan).map { shard(of: $0, seed: halves) }
         }
         return Set(named + [0, 1, 2, Shard.registry]).sorted()
@@ -197,24 +202,30 @@ struct World {
         }
     }
 
-    /// Runs with faults, heals, lets the cluster settle, and makes the final checks.
     mutating func live() -> SimulationReport {
-        advance(to: options.chaosMilliseconds)
-        if violation == nil { heal() }
-        rest(until: options.chaosMilliseconds + options.restMilliseconds)
+        runToRest()
+        if violation == nil, let story, story.plan == .transfer { move(story) }
+        report.milliseconds = time
+        report.traceHash = hash.value
+        if let violation { report.violations = [violation] }
+        return report
+    }
+
+    /// Runs with faults, heals, lets the cluster settle, and makes the final checks.
+    mutating func runToRest() {
+        advance(to: max(time, options.chaosMilliseconds))
+        if violation == nil, !isHealed { heal() }
+        rest(until: time + options.restMilliseconds)
+        if violation == nil, let story { finish(story) }
         awaitLostChannels()
         // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
         for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
         if violation == nil { checkFans() }
         if violation == nil { askStatuses() }
-        report.milliseconds = time
-        report.traceHash = hash.value
-        report.messages = network.sent
-        report.copiesMoved = checks.placement.moved
-        report.failovers = checks.shards.changesOfOwner
-        if let violation { report.violations = [violation] }
-        return report
+        report.messages += network.sent
+        report.copiesMoved += checks.placement.moved
+        report.failovers += checks.shards.changesOfOwner
     }
 
     mutating func advance(to limit: Int64) {
@@ -252,6 +263,7 @@ struct World {
         case .begun(let producer, let instance): checkBegun(producer, instance)
         case .fault(let fate): inject(fate)
         case .nemesis: lookAround()
+        case .story: if let story { step(story) }
         case .scheme: plot()
         case .calm: checkLeader()
         case .seen(let node, let run): if let node = running(node, run) { checkSeen(node) }

@@ -1,0 +1,45 @@
+internal import LiveActivity
+
+/// I34: a phone keeps exactly one current card of each running activity, and renewals do not disturb its user.
+struct CardChecks {
+    let story: Story
+
+    func problem(withStart push: StoryPush, of activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard phone.takesCards, activity.includes(phone) else { return "is started against the user's wish" }
+        guard push.label?["activity"]?.string == activity.name, push.label?["instance"]?.integer == 1,
+            push.label?["channel"]?.bool == (push.channel != nil), push.generation > 0
+        else { return "has the label \(push.label?.line ?? "null")" }
+        if phone.role == .usesOtherEnvironment, push.channel != nil { return "has a channel of the wrong environment" }
+        let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
+        if cards.contains(where: { $0.generation == push.generation }) {
+            return "has generation \(push.generation) twice"
+        }
+        // A list of cards that is delayed on its way makes the cluster repeat a start that has arrived since.
+        guard push.generation > 1, phone.role != .missesStarts else { return nil }
+        if push.hasAlert { return "is renewed with an alert" }
+        let age: Int64 = story.now - activity.events[0].sentAt
+        return story.renews && age + story.clockError >= Story.renewalMilliseconds ? nil : "is renewed after \(age) ms"
+    }
+
+    func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard activity.course == .continues, phone.keeps(activity.index) else { return nil }
+        let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
+        guard let newest = cards.max(by: { $0.generation < $1.generation }) else {
+            // A start that may have arrived is repeated only for an app that lists its cards.
+            return phone.missed.contains(activity.index) ? "is not started again, though the app lacks it" : nil
+        }
+        let settled: Int64 = story.now - Story.latencyMilliseconds
+        if newest.hasEnded { return "has ended while the activity runs" }
+        if let owed = activity.newest(before: settled), newest.number < owed {
+            return "shows \(newest.number), not \(owed)"
+        }
+        // After a repeated start, the cluster takes the reported end of the older card for that of the newer one.
+        let mayCountAsEnded: Bool = phone.role == .missesStarts && newest.isOnChannel && cards.count > 1
+        if story.renews, !mayCountAsEnded, newest.startedAt < settled - Story.renewalMilliseconds {
+            return "has not been renewed since \(newest.startedAt) ms"
+        }
+        let shown: [UInt16] = cards.filter { !$0.hasEnded && $0.startedAt < settled && !phone.mayKeep($0) }.map(
+            \.generation)
+        return shown.count > 1 ? "is shown in the generations \(shown)" : nil
+    }
+}

@@ -1,0 +1,39 @@
+/// I36: a user who dismisses a card, signs out or is erased is left alone, and nothing of an erased user stays stored.
+struct DepartureChecks {
+    let story: Story
+
+    func problem(with push: StoryPush, of activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard !phone.keeps(activity.index), let left = phone.leftAt,
+            story.now > max(left + Story.latencyMilliseconds, story.calmAt)
+        else { return nil }
+        return "gets a push, though the user left at \(left) ms"
+    }
+
+    func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard phone.role == .signsOut, phone.leftAt ?? .max < story.now - Story.latencyMilliseconds else { return nil }
+        let card: StoryPhone.Card? = phone.cards.first {
+            $0.activity == activity.index && $0.registeredAt != nil && !$0.hasEnded
+        }
+        return card.map { "has not ended in generation \($0.generation) after the sign-out" }
+    }
+
+    /// Looks for an erased user's ID, tokens and private activity in stored rows.
+    func erasedData(in rows: [[UInt8]]) -> String? {
+        let erased: [StoryPhone] = story.phones.filter { $0.role == .isErased }
+        guard let activity = story.erasedActivity, erased.allSatisfy({ $0.leftAt != nil }) else { return nil }
+        let texts: [String] = erased.flatMap { [$0.user] + $0.tokens } + [#"{"a":\#(activity.index),"#]
+        return texts.first { text in
+            let bytes: [UInt8] = Array(text.utf8)
+            let packed: [UInt8] = stride(from: 0, to: bytes.count - 1, by: 2).compactMap {
+                UInt8(String(decoding: bytes[$0...$0 + 1], as: UTF8.self), radix: 16)
+            }
+            return rows.contains { Self.has($0, bytes) || packed.count * 2 == bytes.count && Self.has($0, packed) }
+        }
+    }
+
+    private static func has(_ row: [UInt8], _ part: [UInt8]) -> Bool {
+        var offset: Int = row.count - part.count
+        while offset >= 0, row[offset] != part[0] || !row[offset...].starts(with: part) { offset -= 1 }
+        return offset >= 0
+    }
+}

@@ -1,0 +1,90 @@
+internal import LiveActivity
+internal import Wire
+
+/// I35: dates, automatic ends and fallback notifications follow the app's settings and each event's overrides.
+struct LifecycleChecks {
+    private struct Fallback: Hashable {
+        let user: String
+        let activity: Int
+        let number: Int
+    }
+
+    private let story: Story
+    private var fallbacks: Set<Fallback> = []
+    /// The date that each event was first sent with, by activity and number.
+    private(set) var dates: [[Int]: Int64] = [:]
+    private(set) var idleEnds: Int = 0
+
+    init(story: Story) { self.story = story }
+
+    mutating func problem(withFallback number: Int, of activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard fallbacks.insert(Fallback(user: phone.user, activity: activity.index, number: number)).inserted else {
+            return "has two fallbacks for event \(number)"
+        }
+        // In the other environment, a start whose response is lost counts as refused.
+        let hasCard: Bool = phone.cards.contains {
+            $0.activity == activity.index && $0.startedAt < activity.events[number].sentAt
+        }
+        return hasCard && phone.role != .usesOtherEnvironment
+            ? "has a fallback for event \(number) beside its card" : nil
+    }
+
+    mutating func problem(with push: StoryPush, _ number: Int, of activity: StoryActivity) -> String? {
+        let event: StoryActivity.Event = activity.events[number]
+        let after: Int32? =
+            push.isEnd
+            ? event.overrides.dismissAfterSeconds ?? Story.lifecycle.dismissAfterSeconds
+            : event.overrides.staleAfterSeconds ?? Story.lifecycle.staleAfterSeconds
+        if push.isStart, push.generation == 1,
+            !isDate(push.expirationSeconds, Story.lifecycle.startExpirationSeconds, after: event.sentAt...story.now)
+        {
+            return "has a start that APNs stores until \(push.expirationSeconds)"
+        }
+        let wrongDate: String = "has the date \(push.date ?? 0) in event \(number)"
+        if push.isEnd, event.kind != .end {
+            idleEnds += 1
+            guard isDate(push.date, after, after: event.sentAt...story.now) else { return wrongDate }
+            return problem(withIdleEnd: push, number, of: activity)
+        }
+        guard event.ownDate == nil, after != 0 else { return push.date == event.ownDate ? nil : wrongDate }
+        guard let date = push.date, isDate(date, after, after: event.sentAt...(event.acknowledgedAt ?? story.now))
+        else {
+            return wrongDate
+        }
+        return dates.updateValue(date, forKey: [activity.index, number]) ?? date == date
+            ? nil : wrongDate + ", which has moved"
+    }
+
+    private func problem(withIdleEnd push: StoryPush, _ number: Int, of activity: StoryActivity) -> String? {
+        let idle: Int64 = story.now - activity.events[number].sentAt
+        let limit: Int64 = Int64(Story.lifecycle.endAfterIdleSeconds ?? 0) * 1_000
+        guard activity.course == .isAbandoned, idle + story.clockError >= limit else {
+            return "ends after \(idle) idle ms"
+        }
+        guard number >= activity.newest(before: .max) ?? 0 else { return "ends with the outdated state \(number)" }
+        return push.hasAlert ? "ends automatically with an alert" : nil
+    }
+
+    private func isDate(_ date: Int64?, _ seconds: Int32?, after times: ClosedRange<Int64>) -> Bool {
+        guard let date, let seconds else { return false }
+        let earliest: Int64 = Story.seconds(times.lowerBound - story.clockError)
+        return (earliest...Story.seconds(times.upperBound + story.clockError) + 1).contains(date - Int64(seconds))
+    }
+
+    func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
+        guard phone.keeps(activity.index), activity.includes(phone) else { return nil }
+        if activity.course != .continues,
+            let card = phone.cards.first(where: { $0.activity == activity.index && !$0.hasEnded && !phone.mayKeep($0) })
+        {
+            return "has not ended in generation \(card.generation)"
+        }
+        guard !phone.takesCards else { return nil }
+        let last: Int = activity.newest(before: story.now - Story.latencyMilliseconds) ?? -1
+        for (number, event) in activity.events.prefix(last + 1).enumerated()
+        where event.hasAlert && event.sentAt > story.calmAt {
+            let owed = Fallback(user: phone.user, activity: activity.index, number: number)
+            if !fallbacks.contains(owed) { return "has no fallback for event \(number)" }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,96 @@
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// One activity of a story, and the backend that publishes its events one at a time.
+final class StoryActivity {
+    enum Course {
+        case continues
+        case ends
+        /// The backend stops without an end.
+        case isAbandoned
+    }
+
+    struct Event {
+        let kind: EventKind
+        let hasAlert: Bool
+        let overrides: LifecycleOptions
+        /// A stale or dismissal date that the payload has of its own.
+        let ownDate: Int64?
+        let sentAt: Int64
+        var acknowledgedAt: Int64?
+    }
+
+    let index: Int
+    let course: Course
+    let audience: Audience
+    /// By number. The first is the start.
+    private(set) var events: [Event] = []
+    /// Whether an event was refused because the activity had ended.
+    private(set) var wasRefused: Bool = false
+    private let stopsAt: Int64
+    private let client: StoryClient
+    private var nextAt: Int64 = 0
+
+    init(index: Int, _ course: Course, at stopsAt: Int64, audience: Audience, client: StoryClient) {
+        (self.index, self.course, self.stopsAt) = (index, course, course == .continues ? .max : stopsAt)
+        (self.audience, self.client) = (audience, client)
+    }
+
+    static func name(_ index: Int) -> String { "story\(index)" }
+
+    static func target(_ index: Int) -> Target? {
+        Target(app: Story.app, kind: .activity, name: name(index), instance: 1)
+    }
+
+    var name: String { Self.name(index) }
+    var isPublishing: Bool { !wasRefused && events.last.map { $0.acknowledgedAt == nil } == true }
+
+    func includes(_ phone: StoryPhone) -> Bool { !audience.topics.isEmpty || audience.users.contains(phone.user) }
+
+    /// The number of the newest event that was acknowledged before `time`.
+    func newest(before time: Int64) -> Int? { events.lastIndex { $0.acknowledgedAt ?? .max < time } }
+
+    func step(_ dice: inout Dice) {
+        guard !isPublishing, !wasRefused, client.now >= nextAt, events.last?.kind != .end else { return }
+        let kind: EventKind = events.isEmpty ? .start : client.now >= stopsAt ? .end : .update
+        guard kind != .end || course == .ends else { return }
+        nextAt = client.now + dice.between(700, 4_000)
+        let overrides = LifecycleOptions(
+            staleAfterSeconds: dice.chance(perMille: 300) ? Int32(dice.below(2) * 120) : nil,
+            dismissAfterSeconds: dice.chance(perMille: 300) ? 1_200 : nil,
+            endAfterIdleSeconds: course == .isAbandoned ? nil : Int32(dice.below(2) * 86_400))
+        let ownDate: Int64? = dice.chance(perMille: 150) ? Story.seconds(client.now) + 7_200 : nil
+        let hasAlert: Bool = kind != .update || events.count % 4 == 0
+        events.append(Event(kind: kind, hasAlert: hasAlert, overrides: overrides, ownDate: ownDate, sentAt: client.now))
+        publish(events.count - 1)
+    }
+
+    private func publish(_ number: Int) {
+        guard let target = Self.target(index), let id = EventID(bytes: Array("e\(number)".utf8)) else { return }
+        let (event, payload) = (events[number], payload(number))
+        client.send(expected: course == .isAbandoned ? .ended : nil) { [audience] sequence in
+            .publish(
+                Publish(
+                    sequence: sequence, target: target, id: id, payload: payload, event: event.kind,
+                    revision: Int64(number + 1), receipts: true, fallback: event.hasAlert,
+                    audience: event.kind == .start ? audience : nil, lifecycle: event.overrides))
+        } completion: { [unowned self] response in
+            guard case .ack = response else { return wasRefused = true }
+            events[number].acknowledgedAt = client.now
+            // The report of subscribers and start records becomes part of the trace.
+            if number % 8 == 3 {
+                client.send(expected: .unknownKey) { .activity(ActivityQuery(sequence: $0, target: target)) }
+            }
+        }
+    }
+
+    private func payload(_ number: Int) -> [UInt8] {
+        let event: Event = events[number]
+        var fields: String = #""event":"\#(event.kind.name)","content-state":{"a":\#(index),"n":\#(number)}"#
+        if event.hasAlert { fields += #","alert":{"title":"\#(index)","body":"\#(number)"}"# }
+        if event.kind == .start { fields += #","attributes-type":"Score","attributes":{}"# }
+        if let date = event.ownDate { fields += #","\#(event.kind == .end ? "dismissal" : "stale")-date":\#(date)"# }
+        return Array(#"{"aps":{\#(fields)}}"#.utf8)
+    }
+}

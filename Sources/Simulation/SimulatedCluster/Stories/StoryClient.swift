@@ -1,0 +1,68 @@
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// The client library of a story's backend, apps and operator. It repeats each request until it has a final response.
+final class StoryClient {
+    /// Builds a request with the given sequence number.
+    typealias Message = (Int64) -> ProducerMessage?
+
+    private struct Call {
+        let message: Message
+        let isAdmin: Bool
+        let expected: Code?
+        let completion: (GatewayMessage) -> Void
+        var sequence: Int64 = 0
+        var retryAt: Int64 = 0
+    }
+
+    /// The world's time.
+    var now: Int64 = 0
+    /// The first refusal that nobody expected.
+    private(set) var problem: Checks.Problem?
+    private var calls: [Call] = []
+    private var lastSequence: Int64 = 0
+
+    var isIdle: Bool { calls.isEmpty }
+
+    /// `completion` gets the response, which is a refusal only if it has the code `expected`.
+    func send(
+        isAdmin: Bool = false, expected: Code? = nil, _ message: @escaping Message,
+        completion: @escaping (GatewayMessage) -> Void = { _ in }
+    ) {
+        calls.append(Call(message: message, isAdmin: isAdmin, expected: expected, completion: completion))
+    }
+
+    /// Gives each request that is due a new sequence number, and returns those.
+    func takeDue() -> [Int64] {
+        calls.indices.filter { calls[$0].retryAt <= now }.map { index in
+            lastSequence += 1
+            (calls[index].sequence, calls[index].retryAt) = (lastSequence, now + World.waitsMilliseconds)
+            return lastSequence
+        }
+    }
+
+    /// Nil once the attempt has timed out.
+    func request(_ sequence: Int64) -> (message: ProducerMessage, isAdmin: Bool)? {
+        guard let call = calls.first(where: { $0.sequence == sequence }) else { return nil }
+        return call.message(sequence).map { ($0, call.isAdmin) }
+    }
+
+    func receive(_ response: GatewayMessage) {
+        guard let index = calls.firstIndex(where: { $0.sequence > 0 && $0.sequence == response.sequence }) else {
+            return
+        }
+        guard let code = Self.refusal(in: response), code != calls[index].expected else {
+            return calls.remove(at: index).completion(response)
+        }
+        calls[index].retryAt = now + 300
+        guard !code.retryable, code != .helloRequired else { return }
+        problem = problem ?? (.answersAreTrue, "request \(calls[index].sequence) is refused with \(code.slug)")
+    }
+
+    /// Why the request or one of its lines was refused.
+    private static func refusal(in response: GatewayMessage) -> Code? {
+        if case .nack(let nack) = response { return nack.known ?? .malformed }
+        return response.devicesDocument.flatMap { BulkResult($0["lines"] ?? $0).errors.first?.fault.code }
+    }
+}

@@ -1,0 +1,36 @@
+internal import LiveActivity
+
+/// A push that APNs has accepted, as a phone reads it.
+struct StoryPush {
+    /// The token or channel ID.
+    let address: String
+    let expirationSeconds: Int64
+    private let aps: JSONValue
+
+    init(to address: String, body: [UInt8], expirationSeconds: Int64 = 0) {
+        (self.address, self.expirationSeconds) = (address, expirationSeconds)
+        aps = (try? JSONValue(parsing: body.span))?["aps"] ?? .null
+    }
+
+    var isStart: Bool { aps["event"]?.string == "start" }
+    var isEnd: Bool { aps["event"]?.string == "end" }
+    var isFallback: Bool { aps["event"] == nil }
+    /// An end that takes the card off the Lock Screen at once, as after a renewal or a sign-out.
+    var isRemoval: Bool { isEnd && date ?? .max < timestamp - 1_800 }
+    var timestamp: Int64 { aps["timestamp"]?.integer ?? 0 }
+    /// The dismissal date of an end, and otherwise the stale date.
+    var date: Int64? { aps[isEnd ? "dismissal-date" : "stale-date"]?.integer }
+    var hasAlert: Bool { aps["alert"]?["title"]?.string?.isEmpty == false }
+    var channel: String? { aps["input-push-channel"]?.string }
+    var label: JSONValue? { aps["attributes"]?["carillon"] }
+    var generation: UInt16 { UInt16(clamping: label?["generation"]?.integer ?? 0) }
+
+    /// The index of the activity, and the number of the event whose state or fallback this is.
+    var activity: Int? { field("a", orAlert: "title") }
+    var number: Int? { field("n", orAlert: "body") }
+
+    private func field(_ name: String, orAlert part: String) -> Int? {
+        if isFallback { return aps["alert"]?[part]?.string.flatMap { Int($0) } }
+        return aps["content-state"]?[name]?.integer.map { Int($0) }
+    }
+}

@@ -1,0 +1,145 @@
+internal import Codes
+internal import Delivery
+internal import Gateway
+internal import LiveActivity
+internal import Wire
+
+/// Connects a `Story` to the gateways and to APNs, and runs its last part.
+extension World {
+    mutating func beginStory() {
+        let story = Story(scheme.plan, seed: seed, chaosMilliseconds: options.chaosMilliseconds, apple: &apple)
+        (self.story, storyChecks) = (story, StoryChecks(story: story))
+        plan(.story, after: 700)
+    }
+
+    mutating func step(_ story: Story) {
+        plan(.story, after: 100)
+        story.client.now = time
+        story.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
+        if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
+        story.step(shards: shards)
+        for sequence in story.client.takeDue() {
+            let node: SimulatedNode = nodes[dice.below(nodes.count)]
+            if node.isUp { post(.client(UInt64(sequence)), to: node) }
+        }
+    }
+
+    mutating func ask(_ sequence: Int64, of story: Story, _ node: SimulatedNode, _ now: Moment) {
+        guard let (request, isAdmin) = story.client.request(sequence) else { return }
+        let caller: Int = isAdmin ? 1 : 0
+        guard let line = node.lines.open(for: caller, last: &lastLine, now: now.bootMilliseconds) else { return }
+        trace(node, "is asked \(Self.text(of: request.frames()))")
+        let hello: [ProducerMessage] = node.lines.greet(on: line) ? [.hello(Hello(sequence: 0, client: "story"))] : []
+        for message in hello + [request] {
+            node.gateway.take(
+                ProducerMessage.decode(message.frames()), from: Connection(number: line), node.core, now: now
+            ) {
+                Visitor(
+                    user: Seat.user(caller), credential: Seat.credential(caller), role: isAdmin ? .admin : .producer)
+            }
+        }
+        carryOutGateway(node, now)
+    }
+
+    mutating func respond(_ frames: [[UInt8]], to story: Story, _ connection: Connection, _ node: SimulatedNode) {
+        trace(node, "responds \(Self.text(of: frames))")
+        guard case .success(let response) = GatewayMessage.decode(frames) else {
+            return fail(.answersAreTrue, node, "a response cannot be read")
+        }
+        if case .nack(let nack) = response, nack.known == .helloRequired {
+            node.lines.requireHello(on: connection.number)
+        }
+        if case .ack = response { report.acknowledgements += 1 }
+        story.client.now = time
+        story.client.receive(response)
+        if let problem = story.client.problem { fail(problem.0, node, problem.1) }
+    }
+
+    mutating func deliver(_ accepted: PushUnderWay, to story: Story) {
+        let (node, address) = (nodes[accepted.node], String(decoding: accepted.destination.address, as: UTF8.self))
+        let push = StoryPush(to: address, body: accepted.body, expirationSeconds: accepted.item.expirationSeconds)
+        trace(
+            node,
+            "pushes to \(story.owner(of: address)?.user ?? "channel") \(address.prefix(8)) \(Self.text(of: [accepted.body]))"
+        )
+        story.client.now = time
+        if let problem = storyChecks?.problem(with: push) { return fail(problem.0, node, problem.1) }
+        story.deliver(push, apple: &apple)
+        if push.isStart { report.starts += 1 }
+        if push.isFallback { report.fallbacks += 1 }
+        if push.isStart || push.isEnd, isAimed, dice.chance(perMille: 20) { strike(node.index, within: 40) }
+    }
+
+    private static func text(of frames: [[UInt8]]) -> String {
+        String(decoding: Array(frames.joined(separator: [0x20])), as: UTF8.self)
+    }
+
+    // MARK: At rest
+
+    /// Checks the phones, stops all requests, and checks what the cluster has stored.
+    mutating func finish(_ story: Story) {
+        if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
+        story.isPaused = true
+        wait(for: "a request") { story.client.isIdle }
+        advance(to: time + Story.latencyMilliseconds)
+        if let backup = story.backup, !story.hasMoved { check(backup, of: story) }
+        for node in nodes where story.plan == .erasure {
+            let rows: [[UInt8]] = node.disk.rows.map { $0.key.key + $0.value }
+            guard let data = DepartureChecks(story: story).erasedData(in: rows) else { continue }
+            fail(.departuresAreFinal, node, "still stores \(data) of an erased user")
+        }
+    }
+
+    /// Moves the story to a new cluster, which has other shards and faults of its own, and lets it go on there.
+    mutating func move(_ story: Story) {
+        let (backup, resumes) = (export(story), scheme.dice.chance(perMille: 500))
+        check(backup, of: story)
+        guard violation == nil else { return }
+        story.hasMoved = true
+        replaceCluster()
+        advance(to: time + dice.between(1_000, 12_000))
+        storyChecks?.expectsSilence = !resumes
+        backup.restore(resumes: resumes)
+        wait(for: "the import") { backup.isImported }
+        let again: StoryBackup = export(story)
+        if let text = BackupChecks(story: story).problem(withImportOf: backup.records, exportedAgain: again.records) {
+            fail(.backupsAreComplete, nil, text)
+        }
+        storyChecks?.expectsSilence = false
+        story.isPaused = false
+        runToRest()
+    }
+
+    /// Only the story, APNs, the time and the run's results carry over.
+    private mutating func replaceCluster() {
+        trace(nil, "a new cluster replaces the old one")
+        var shorter: SimulationOptions = options
+        (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
+        var next = World(seed: ~seed, options: shorter)
+        next.agenda.postpone(by: time)
+        next.options.chaosMilliseconds += time
+        (next.seed, next.time, next.hash, next.report) = (seed, time, hash, report)
+        (next.story, next.storyChecks, next.apple) = (story, storyChecks, apple)
+        self = next
+    }
+
+    private mutating func export(_ story: Story) -> StoryBackup {
+        let backup = StoryBackup(of: shards, client: story.client)
+        wait(for: "an export") { backup.isComplete }
+        return backup
+    }
+
+    private mutating func check(_ backup: StoryBackup, of story: Story) {
+        let text: String? = BackupChecks(story: story).problem(withExport: backup.records, begunAt: backup.beganAt)
+        if let text { fail(.backupsAreComplete, nil, text) }
+    }
+
+    private mutating func wait(for subject: String, until isDone: () -> Bool) {
+        let end: Int64 = max(time, options.chaosMilliseconds) + 60_000
+        while violation == nil, !isDone(), time < end {
+            if !isHealed, time >= options.chaosMilliseconds { heal() }
+            advance(to: time + 100)
+        }
+        if !isDone() { fail(.liveness, nil, "\(subject) is not completed without faults") }
+    }
+}

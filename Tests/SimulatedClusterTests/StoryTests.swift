@@ -1,0 +1,88 @@
+import LiveActivity
+import Testing
+
+@testable import SimulatedCluster
+
+/// Each story exercises its feature, and its invariant fails on what a faulty cluster would do.
+@Suite struct StoryTests {
+    private func run(_ plan: NemesisPlan) throws -> (world: World, story: Story, checks: StoryChecks) {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults) = (1, plan, [])
+        (options.chaosMilliseconds, options.restMilliseconds) = (15_000, 25_000)
+        var world = World(seed: 1, options: options)
+        let violations: [String] = world.live().violations.map(\.text)
+        try #require(violations == [])
+        return (world, try #require(world.story), try #require(world.storyChecks))
+    }
+
+    private func push(_ event: String, to address: String, _ fields: String) -> StoryPush {
+        let body: String = #"{"aps":{"event":"\#(event)","content-state":{"a":1,"n":0},\#(fields)}}"#
+        return StoryPush(to: address, body: Array(body.utf8))
+    }
+
+    @Test func cardsAreRenewedOnChannelsAndTokens() throws {
+        var (_, story, checks) = try run(.renewal)
+        for (phone, isOnChannel) in [(story.phones[2], true), (story.phones[3], false)] {
+            let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == 0 }
+            #expect(cards.map(\.generation) == [1, 2, 3])
+            #expect(cards.map(\.hasEnded) == [true, true, false])
+            #expect(cards.allSatisfy { $0.isOnChannel == isOnChannel })
+        }
+        for (generation, title, text) in [(2, "", "generation 2 twice"), (9, "Goal", "with an alert")] {
+            let label: String = #"{"activity":"story1","instance":1,"generation":\#(generation),"channel":false}"#
+            let fields: String = #""attributes":{"carillon":\#(label)},"alert":{"title":"\#(title)"}"#
+            let problem = checks.problem(with: push("start", to: story.phones[3].startToken, fields))
+            #expect(problem?.1.hasSuffix(text) == true)
+        }
+        story.client.now += 2 * Story.renewalMilliseconds
+        #expect(checks.problemAtRest()?.0 == .cardsAreRenewed)
+    }
+
+    @Test func datesIdleEndsAndFallbacksAreSent() throws {
+        var (world, story, checks) = try run(.lifecycle)
+        #expect(checks.lifecycle.dates.count > 10)
+        #expect(checks.lifecycle.idleEnds > 0)
+        #expect(world.report.fallbacks > 10)
+        #expect(story.phones.first { $0.role == .missesStarts }?.cards.first?.generation == 2)
+        let seconds = Int64(story.activities[1].events[0].overrides.dismissAfterSeconds ?? 300)
+        let fallback: [UInt8] = Array(#"{"aps":{"alert":{"title":"1","body":"4"}}}"#.utf8)
+        let wrong: [(StoryPush, String)] = [
+            (push("update", to: "channel", #""stale-date":5"#), "the date 5 in event 0"),
+            (push("end", to: "channel", #""dismissal-date":\#(Story.seconds(story.now) + seconds)"#), "idle ms"),
+            (StoryPush(to: story.phones[5].ordinaryToken, body: fallback), "two fallbacks for event 4"),
+            (StoryPush(to: story.phones[3].ordinaryToken, body: fallback), "beside its card"),
+        ]
+        for (push, text) in wrong {
+            let problem = checks.problem(with: push)
+            #expect(problem?.1.hasSuffix(text) == true, "\(text)")
+        }
+    }
+
+    @Test func erasedUsersDoNotReturnWithABackup() throws {
+        var (_, story, checks) = try run(.erasure)
+        let backup: StoryBackup = try #require(story.backup)
+        #expect(backup.isImported)
+        #expect(DepartureChecks(story: story).erasedData(in: backup.records.map { Array($0.line.utf8) }) == "person-0")
+        let signedOut: StoryPhone? = story.phones.first { $0.role == .signsOut }
+        #expect(signedOut?.cards.first { $0.activity == 1 }?.hasEnded == true)
+        let problem = checks.problem(with: push("start", to: story.phones[0].startToken, #""attributes":{}"#))
+        #expect(problem?.0 == .departuresAreFinal)
+    }
+
+    @Test func aNewClusterRenewsTheCardsOfTheOldOne() throws {
+        let story: Story = try run(.transfer).story
+        #expect(story.hasMoved)
+        #expect(story.phones[3].cards.contains { $0.generation > 1 })
+        #expect(story.phones.contains { $0.role == .usesOtherEnvironment && !$0.cards.isEmpty })
+        let (backup, checks) = (try #require(story.backup), BackupChecks(story: story))
+        #expect(checks.problem(withExport: backup.records, begunAt: story.now) != nil)
+        for type in ["channel", "token", "state", "audience", "start", "activity_channel", "device"] {
+            let rest: [JSONValue] = backup.records.filter { $0["type"]?.string != type }
+            #expect(checks.problem(withImportOf: backup.records, exportedAgain: rest) != nil, "\(type)")
+        }
+    }
+
+    @Test func theFirstSixtySeedsHaveEveryStory() {
+        #expect(Set((1...60).map { NemesisPlan.drawn(seed: $0, nodes: 3) }).isSuperset(of: NemesisPlan.stories))
+    }
+}
