@@ -2,6 +2,7 @@ internal import Codes
 internal import Delivery
 internal import Gateway
 internal import LiveActivity
+import Primitives
 internal import Wire
 
 /// Connects a `Story` to the gateways and to APNs, and runs its last part.
