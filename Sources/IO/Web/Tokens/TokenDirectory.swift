@@ -2,6 +2,7 @@ internal import API
 internal import CLinux
 internal import Codes
 internal import Loops
+import Primitives
 
 /// The accepted HTTP tokens: `NAME.token` and `NAME.next.token` in the certificate directories, reloaded when they
 /// change.
@@ -127,6 +128,6 @@ struct TokenDirectory {
                         status.st_mtim.tv_sec, status.st_mtim.tv_nsec, status.st_ctim.tv_sec, status.st_ctim.tv_nsec,
                     ]))
         }
-        return files.sorted { $0.path < $1.path }
+        return files.ordered { $0.path < $1.path }
     }
 }

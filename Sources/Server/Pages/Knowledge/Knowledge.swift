@@ -1,6 +1,7 @@
 public import Codes
 public import LiveActivity
 public import Overview
+import Primitives
 internal import Wire
 
 /// The data from which a page is rendered.
@@ -46,7 +47,7 @@ public struct Knowledge: Sendable {
     func answers(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         answers.filter { isMeant($0.key) }.compactMap { question, answer in
             (try? answer.get()).map { (question.node ?? own, $0) }
-        }.sorted { $0.node < $1.node }
+        }.ordered { $0.node < $1.node }
     }
 
     /// The nodes that answered none of the matching questions, so their data is missing.

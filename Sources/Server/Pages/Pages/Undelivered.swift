@@ -1,4 +1,5 @@
 internal import LiveActivity
+import Primitives
 internal import Wire
 
 /// Names whose last state did not reach their phones and is not waiting to be sent.
@@ -19,7 +20,7 @@ struct Undelivered {
             for row in document[kind.rawValue]?.array ?? [] { found.append(NameRow(row, node: node)) }
         }
         count = total
-        rows = found.sorted { $0.name < $1.name }
+        rows = found.ordered { $0.name < $1.name }
     }
 
     /// Nil when there are none.

@@ -1,4 +1,5 @@
 internal import LiveActivity
+import Primitives
 
 /// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
@@ -126,7 +127,7 @@ extension SimulatedAPNs {
             if isOnline, isCurrent(index) { states.currentOnline += 1 }
             if let shown = activity.shown, shown.sequence > newest?.sequence ?? 0 { newest = shown }
         }
-        let sorted = groups.values.sorted {
+        let sorted = groups.values.ordered {
             ($0.stampSeconds ?? .min, $0.stateHash) > ($1.stampSeconds ?? .min, $1.stateHash)
         }
         states.online = sorted.reduce(0) { $0 + $1.online }
