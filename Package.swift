@@ -59,9 +59,9 @@ let io: [Target] = folder(
 
 let server: [Target] = folder(
     "Server",
-    module("Telemetry", ["Loops"]),
-    module("Configuration", ["Codes", "CLinux", "CToml"]),
-    module("Overview", ["LiveActivity"]),
+    module("Telemetry", ["Loops", "Primitives"]),
+    module("Configuration", ["Loops", "Primitives", "CToml"]),
+    module("Overview", ["LiveActivity", "Primitives"]),
     module("Pages", ["API", "Overview"], embeds: ["console.css", "console.js", "icon.svg"]),
     module("Migration", ["Cluster", "Storage"]),
     module("Node", ["APNs", "Configuration", "Gateway", "HTTPClient", "Messaging", "Migration", "Web"]))
@@ -74,18 +74,27 @@ let clients: [Target] = folder(
 
 let simulation: [Target] = folder(
     "Simulation",
-    module("SimulatedAPNs", ["LiveActivity", "Randomness"]),
+    module("SimulatedAPNs", ["LiveActivity", "Primitives", "Randomness"]),
     module("SimulatedCluster", ["Gateway", "SimulatedAPNs"]),
-    module("APNsSimulator", ["HTTP2", "SimulatedAPNs"]),
+    module("HTTP2Server", ["HTTP2"]),
+    module("APNsSimulator", ["HTTP2Server", "SimulatedAPNs"]),
     module("LocalCluster", ["APNsSimulator", "CarillonClient", "Configuration"]))
 
 // jemalloc replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.
 let cli: [Target] = folder(
     "CLI",
+    module("DeviceCSV", ["Wire"]),
     module("Terminal", ["LiveActivity", "CLinux"]),
     .executableTarget(
-        name: "carillon", dependencies: uses(["LocalCluster", "Node", "SimulatedCluster", "Terminal"]),
+        name: "carillon", dependencies: uses(["DeviceCSV", "LocalCluster", "Node", "SimulatedCluster", "Terminal"]),
         swiftSettings: strict, linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]))
+
+// Optimization takes three quarters of a module's build time, and nothing in these runs per request or per push.
+// A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
+let unoptimized: [String] = ["Configuration", "LocalCluster", "carillon"]
+for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
+    target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
+}
 
 // MARK: Tests
 
@@ -93,17 +102,19 @@ let decoders: [String] = ["APNs", "APNsSimulator", "Configuration", "Gateway", "
 var suites: [Target] =
     [
         "API", "APNsSimulator", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery", "Gateway",
-        "HTTP2", "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "Storage",
-        "Telemetry", "Terminal", "Web",
+        "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "Storage",
+        "Telemetry", "Terminal",
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),
-        tests("APNs", ["APNs"], copies: ["Golden"]),
+        tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
         tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
         tests("Command", ["carillon"]),
         tests("Decoder", decoders, excludes: ["Fuzzer", "Inputs"]),
         tests("EndToEnd", ["LocalCluster"]),
+        tests("HTTP2", ["HTTP2Server"]),
         tests("Node", ["Node", "APNsSimulator", "CarillonClient"]),
         tests("Tidy", []),
+        tests("Web", ["Web", "HTTP2Server"]),
         tests("Wire", ["Wire"], copies: ["Golden", "Regressions"]),
     ]
 var tools: [Target] = [

@@ -1,6 +1,6 @@
-internal import CLinux
 internal import COpenSSL
-internal import Codes
+package import Codes
+internal import Loops
 
 /// Adds every certificate of `source` to the trusted roots of `context`.
 func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
@@ -13,7 +13,7 @@ func trust(_ source: PEM, in context: OpaquePointer) throws(Fault) {
 }
 
 /// Sets certificate, chain and key, and checks that they belong together.
-func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
+package func use(_ credentials: Credentials, in context: OpaquePointer) throws(Fault) {
     let chain = try readCertificates(credentials.certificate)
     guard SSL_CTX_use_certificate(context, chain[0]) == 1 else {
         for certificate in chain { X509_free(certificate) }
@@ -61,21 +61,13 @@ private func bytes(of source: PEM) throws(Fault) -> [UInt8] {
     switch source {
     case .bytes(let bytes): return bytes
     case .file(let path):
-        guard let file = fopen(path, "re") else { throw Fault(.tlsSettings, systemError(), at: path) }
-        defer { fclose(file) }
-        var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 16_384)
-        while feof(file) == 0 {
-            let count = Int(fread(&buffer, 1, 16_384, file))
-            guard ferror(file) == 0 else { throw Fault(.tlsSettings, systemError(), at: path) }
-            bytes += buffer.prefix(count)
-            guard bytes.count <= 16 << 20 else { throw Fault(.tlsSettings, "the file exceeds 16 MiB", at: path) }
-        }
-        return bytes
+        let file = try FileContents(path, bytesMax: 16 << 20, code: .tlsSettings)
+        guard !file.isTruncated else { throw Fault(.tlsSettings, "the file exceeds 16 MiB", at: path) }
+        return file.bytes
     }
 }
 
 /// Without it OpenSSL would ask on the terminal.
-func refusePassword(
+package func refusePassword(
     _ buffer: UnsafeMutablePointer<CChar>?, _ size: Int32, _ writing: Int32, _ argument: UnsafeMutableRawPointer?
 ) -> Int32 { -1 }

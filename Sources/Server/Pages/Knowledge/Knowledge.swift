@@ -1,6 +1,7 @@
 public import Codes
 public import LiveActivity
 public import Overview
+import Primitives
 internal import Wire
 
 /// The data from which a page is rendered.
@@ -46,7 +47,7 @@ public struct Knowledge: Sendable {
     func answers(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         answers.filter { isMeant($0.key) }.compactMap { question, answer in
             (try? answer.get()).map { (question.node ?? own, $0) }
-        }.sorted { $0.node < $1.node }
+        }.ordered { $0.node < $1.node }
     }
 
     /// The nodes that answered none of the matching questions, so their data is missing.
@@ -87,10 +88,13 @@ public struct Knowledge: Sendable {
 
 extension JSONValue {
     /// The integer at the end of a path; 0 when there is none.
+    @inline(never)
     func figure(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
 
+    @inline(never)
     func figure(_ path: String...) -> Int64 { figure(path) }
 
     /// The string of a member; empty when there is none.
+    @inline(never)
     func text(_ name: String) -> String { self[name]?.string ?? "" }
 }
