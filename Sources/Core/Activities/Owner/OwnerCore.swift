@@ -59,10 +59,11 @@ package final class OwnerCore {
         signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention)
         releaser = Releaser(context: context, events: events, cards: cards)
+        let phones: PhoneRules = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
         registrar = Registrar(
-            context: context, registry: registry, events: events, cards: cards, retention: retention, signOuts: signOuts
-        )
-        remover = TokenRemover(context: context, registry: registry, events: events, cards: cards)
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            signOuts: signOuts, phones: phones)
+        remover = TokenRemover(context: context, registry: registry, events: events, cards: cards, phones: phones)
         channels = ChannelUpdater(context: context, events: events, cards: cards, retention: retention)
         status = OwnerStatus(context: context, registry: registry, events: events, cards: cards)
         inspector = KeyInspector(context: context, registry: registry, events: events, cards: cards)

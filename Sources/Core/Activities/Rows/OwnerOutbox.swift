@@ -9,11 +9,14 @@ package final class OwnerOutbox {
     /// What the caller has not taken yet.
     package private(set) var effects: [OwnerEffect] = []
 
-    /// Only those that no reload changes are read.
-    private let settings: OwnerSettings
+    private let moveRetryMilliseconds: Int64
+    private let overloadRetryMilliseconds: Int64
+    private let keysMax: Int
 
     init(settings: OwnerSettings) {
-        self.settings = settings
+        moveRetryMilliseconds = settings.moveRetryMilliseconds
+        overloadRetryMilliseconds = settings.overloadRetryMilliseconds
+        keysMax = settings.keysMax
     }
 
     /// Appends what is to be done, in order, and forgets it.
@@ -43,14 +46,14 @@ package final class OwnerOutbox {
 
     private func retryTime(after code: Code) -> Int64 {
         switch code {
-        case .shardMoves: settings.moveRetryMilliseconds
+        case .shardMoves: moveRetryMilliseconds
         case .memoryLimit, .phoneLimit: ProducerProtocol.capacityRetryMilliseconds
-        default: settings.overloadRetryMilliseconds
+        default: overloadRetryMilliseconds
         }
     }
 
     package var keyLimit: Fault {
-        .limit(of: "this node", "\(settings.keysMax) channels and activities", setting: "keys")
+        .limit(of: "this node", "\(keysMax) channels and activities", setting: "keys")
     }
 
     package func refuseAtKeyLimit(_ origin: UInt64) { refuseWithoutRetry(origin, keyLimit) }

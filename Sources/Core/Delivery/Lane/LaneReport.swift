@@ -22,6 +22,7 @@ public struct LaneReport: Sendable, Hashable {
         /// The item could not be sent yet and will be tried again; `reason` says why. This outcome is not final.
         case deferred(reason: String)
         /// The app's other environment cannot be used now. The lane does not retry, so that no event waits for it.
+        /// Only tokens can be of that environment.
         case environmentUnavailable
     }
 

@@ -58,7 +58,7 @@ package final class SignOutEnds {
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
             ticket: name.tickets.current, sequence: name.lastSequence,
-            stampSeconds: name.timestamps.preview(.next, clockSeconds: now.wallSeconds), event: .end,
+            stampSeconds: name.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant

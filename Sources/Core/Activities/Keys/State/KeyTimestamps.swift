@@ -19,7 +19,7 @@ package struct KeyTimestamps {
     package private(set) var last: Int64 = 0
 
     /// The timestamp that `issue` would return.
-    package func preview(_ rule: Rule, clockSeconds: Int64) -> Int64 {
+    func preview(_ rule: Rule, clockSeconds: Int64) -> Int64 {
         switch rule {
         case .next: max(clockSeconds, last + 1)
         case .reusing(let unused), .rewinding(let unused): max(clockSeconds, unused)

@@ -70,9 +70,12 @@ extension Name {
         return unused
     }
 
+    /// The timestamp of an end for a token that has left. It gets no later push, so this uses no timestamp up.
+    package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
+
     private var startRule: KeyTimestamps.Rule { .start(lowestUnsent: beside?.unusedStamp ?? newest?.unusedStamp) }
 
-    /// The timestamp of a start that leaves now.
+    /// The timestamp of a start that leaves now. `noteStart` issues it, and must follow before the key changes.
     package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
 
     /// A start leaves with the state of the event `carried`. Events that must still show after it will get a higher

@@ -1,17 +1,17 @@
 import ActivityTypes
-import Cards
+package import Cards
 import Codes
 import Delivery
-import Devices
-import Events
-import Keys
+package import Devices
+package import Events
+package import Keys
 import Primitives
 import Rows
 import Wire
 
 /// Keeps a phone that registers directly from harming other users: it cannot take or remove their tokens, and its user
 /// gets only a small part of the limits that all phones share.
-final class PhoneRules {
+package final class PhoneRules {
     /// Most activities without an event that one user's phones may have created on this node.
     private static let activitiesPerUserMax: Int = 200
     /// Under a low `limits.keys`, a user gets at most this fraction of what all phones may create.
@@ -27,7 +27,7 @@ final class PhoneRules {
     private let tokens: UpdateTokens
     private let cards: CardLayer
 
-    init(keys: KeyStore, registry: DeviceRegistry, tokens: UpdateTokens, cards: CardLayer) {
+    package init(keys: KeyStore, registry: DeviceRegistry, tokens: UpdateTokens, cards: CardLayer) {
         self.keys = keys
         self.registry = registry
         self.tokens = tokens

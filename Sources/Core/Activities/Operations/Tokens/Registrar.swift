@@ -36,7 +36,7 @@ package final class Registrar {
 
     package init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
-        signOuts: SignOutEnforcer
+        signOuts: SignOutEnforcer, phones: PhoneRules
     ) {
         self.context = context
         self.registry = registry
@@ -44,7 +44,7 @@ package final class Registrar {
         self.cards = cards
         self.retention = retention
         self.signOuts = signOuts
-        phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+        self.phones = phones
     }
 
     private var now: Moment { context.now }

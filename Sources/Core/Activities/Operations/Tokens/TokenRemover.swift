@@ -15,12 +15,14 @@ package final class TokenRemover {
     private let cards: CardLayer
     private let phones: PhoneRules
 
-    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer) {
+    package init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, phones: PhoneRules
+    ) {
         self.context = context
         self.registry = registry
         self.events = events
         self.cards = cards
-        phones = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
+        self.phones = phones
     }
 
     package func unregister(_ input: RegisterInput, _ end: ActivityEnd?) {

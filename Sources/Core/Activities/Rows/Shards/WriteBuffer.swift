@@ -104,8 +104,10 @@ package final class WriteBuffer {
         }
     }
 
+    /// Emits the rows of this turn. Parts that collect changes must have written them before.
     package func closeBatch() {
         guard hasWrites else { return }
+        // The number may have been raised since a row was written.
         for write in writes { shards.noteWrite(to: write.shard, batch: batchNumber) }
         outbox.emit(.write(writes, batch: batchNumber))
         (batchNumber, writes) = (batchNumber + 1, [])

@@ -1,0 +1,22 @@
+import ActivityTypes
+package import CoreTypes
+
+extension StoredKind {
+    /// The highest version of this kind's layout. The codecs of higher layers take theirs from here.
+    package var newestLayout: UInt8 {
+        switch self {
+        case .record, .beside: RecordFields.lifecycleLayoutVersion
+        case .intent, .settlement: SmallRows.layoutVersion
+        case .token: TokenRow.layoutVersion
+        case .behind: UnrungRow.layoutVersion
+        case .deviceProfile: 1
+        case .deviceToken: 2
+        case .signOut, .erasure: 1
+        case .start: 1
+        case .startTimes: 2
+        case .startPlan: 1
+        case .activityChannel: 1
+        case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max
+        }
+    }
+}
