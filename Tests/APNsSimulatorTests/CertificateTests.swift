@@ -1,4 +1,5 @@
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import Randomness
 import SimulatedAPNs

@@ -1,4 +1,5 @@
 import Codes
+import HTTP2Server
 import Randomness
 import Testing
 

@@ -1,11 +1,11 @@
 import CLinux
 import Codes
-import HTTP2Server
 import Loops
 import Randomness
 import Testing
 
 @testable import HTTP2
+@testable import HTTP2Server
 
 extension SplitMix64 {
     /// Returns bytes for fuzzing, one from each number.

@@ -1,5 +1,6 @@
 import CLinux
 import Codes
+import HTTP2Server
 import Loops
 import Testing
 

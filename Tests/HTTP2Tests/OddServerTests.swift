@@ -4,6 +4,7 @@ import Loops
 import Testing
 
 @testable import HTTP2
+@testable import HTTP2Server
 
 /// Servers that do what ours never does.
 @Suite struct OddServerTests {

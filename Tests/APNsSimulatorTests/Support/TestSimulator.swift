@@ -2,6 +2,7 @@ import APNsSimulator
 import CLinux
 import Codes
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import SimulatedAPNs
 

@@ -1,5 +1,6 @@
 import Codes
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import Loops
 import Testing

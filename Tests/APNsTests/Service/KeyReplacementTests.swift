@@ -1,6 +1,7 @@
 import Codes
 import Delivery
 import HTTP2
+import HTTP2Server
 import LiveActivity
 import Loops
 import Testing
