@@ -61,7 +61,7 @@ let server: [Target] = folder(
     "Server",
     module("Telemetry", ["Loops", "Primitives"]),
     module("Configuration", ["Loops", "Primitives", "CToml"]),
-    module("Overview", ["LiveActivity", "Primitives"]),
+    module("Overview", ["LiveActivity"]),
     module("Pages", ["API", "Overview"], embeds: ["console.css", "console.js", "icon.svg"]),
     module("Migration", ["Cluster", "Storage"]),
     module("Node", ["APNs", "Configuration", "Gateway", "HTTPClient", "Messaging", "Migration", "Web"]))

@@ -1,4 +1,3 @@
-import Primitives
 import Wire
 
 /// Finds members whose wall clocks are wrong. The times in their lease requests are measured against this node's boot
@@ -77,7 +76,7 @@ struct ClockWatch: Sendable {
     /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
     /// `patienceMilliseconds` have passed, and for good if they are far apart.
     private func median(now: Int64) -> Int64? {
-        let sorted = clocks.ordered { $0.value.milliseconds < $1.value.milliseconds }
+        let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)
         var first = 0
         var proven = 0

@@ -1,5 +1,4 @@
 package import CoreTypes
-import Primitives
 package import Wire
 
 /// What the commands of the coordinator's log have built: members, placement, catalogue. The same on every node that
@@ -35,7 +34,7 @@ package struct ClusterState: Hashable, Sendable {
 
     /// The members that were not removed, by their number.
     package var present: [EnrolledMember] {
-        members.values.filter { !$0.isRemoved }.ordered { $0.number < $1.number }
+        members.values.filter { !$0.isRemoved }.sorted { $0.number < $1.number }
     }
 
     /// The member of that name that was not removed.
@@ -174,8 +173,8 @@ package struct ClusterState: Hashable, Sendable {
     /// The whole state as bytes; equal states give equal bytes.
     package func encode() -> [UInt8] {
         var stored = Stored(
-            nextNumber: nextNumber, members: members.values.ordered { $0.number < $1.number }, placement: placement,
-            channels: channels.ordered { $0.key.lexicographicallyPrecedes($1.key) })
+            nextNumber: nextNumber, members: members.values.sorted { $0.number < $1.number }, placement: placement,
+            channels: channels.sorted { $0.key.lexicographicallyPrecedes($1.key) })
         stored.isPaused = isPaused
         stored.level = featureLevel
         return Coder.encode(capacity: 128 << 10 + channelBytes) { stored.code(&$0) }

@@ -13,7 +13,7 @@ extension Coordinator {
         let now = situation.now
         asks = asks.filter { now - $0.value.received < Self.askMilliseconds }
         var named: Set<String> = []
-        for (node, ask) in asks.ordered(by: { $0.key < $1.key }) {
+        for (node, ask) in asks.sorted(by: { $0.key < $1.key }) {
             guard let known = situation.state.members[node] else {
                 if named.insert(ask.member.name).inserted { enrol(ask.member, situation, into: &commands) }
                 continue

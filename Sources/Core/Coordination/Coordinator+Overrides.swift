@@ -90,7 +90,7 @@ extension Coordinator {
             if changesOwner { report.ownerMoves += 1 }
             if copies > 0 || changesOwner || hasSurplus { report.shardsRemaining += 1 }
         }
-        report.nodes = nodes.values.ordered { $0.name < $1.name }
+        report.nodes = nodes.values.sorted { $0.name < $1.name }
         return report
     }
 

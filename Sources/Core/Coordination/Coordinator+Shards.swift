@@ -1,5 +1,4 @@
 import CoreTypes
-import Primitives
 import Wire
 
 /// Moves the placement towards the plan, one step per shard at a time.
@@ -47,10 +46,10 @@ extension Coordinator {
         scanned = round.isQuiet && accepted.isEmpty ? key : nil
         if !round.placed.isEmpty { commands.append(.place(round.placed)) }
         if !round.confirmed.isEmpty { commands.append(.confirm(round.confirmed)) }
-        for (owner, shards) in round.letGo.ordered(by: { $0.key < $1.key }) {
+        for (owner, shards) in round.letGo.sorted(by: { $0.key < $1.key }) {
             effects.append(.send(.handOver(term: term, shards), to: owner))
         }
-        for (owner, shards) in round.lost.ordered(by: { $0.key < $1.key }) {
+        for (owner, shards) in round.lost.sorted(by: { $0.key < $1.key }) {
             effects.append(.send(.acceptLoss(term: term, shards), to: owner))
         }
     }

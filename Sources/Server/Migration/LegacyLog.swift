@@ -1,5 +1,4 @@
 import CoreTypes
-import Primitives
 import Wire
 
 /// The members and channels that result from replaying a 0.1 coordinator's log.
@@ -16,7 +15,7 @@ struct LegacyLog {
     /// Nil if a row is corrupt or missing. `entries` has big-endian indexes as keys.
     init?(snapshot: [UInt8]?, entries: [[UInt8]: [UInt8]]) {
         if let snapshot, !Coder.decode(snapshot, sealedWith: [1], { readSnapshot(&$0) }) { return nil }
-        for (key, row) in entries.ordered(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+        for (key, row) in entries.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             let index: UInt64 = key.reduce(0) { $0 << 8 | UInt64($1) }
             guard index > last.index else { continue }
             guard index == last.index + 1, Coder.decode(row, sealedWith: key, { readEntry(&$0) }) else { return nil }

@@ -1,6 +1,5 @@
 internal import Codes
 package import LiveActivity
-import Primitives
 
 /// Combines the nodes' status documents into what `carillon budget` and `GET /v1/budget` show.
 package enum BudgetReport {
@@ -13,7 +12,7 @@ package enum BudgetReport {
     package static func document(_ answers: [NodeAnswer]) -> JSONValue {
         var rows: [String: [JSONValue]] = [:]
         var missing: [JSONValue] = []
-        for answer in answers.ordered(by: { $0.name < $1.name }) {
+        for answer in answers.sorted(by: { $0.name < $1.name }) {
             let status = answer.document ?? answer.relayed
             guard let budgets = status?["budgets"]?.array else {
                 var reason = "its release does not report budgets"
@@ -27,7 +26,7 @@ package enum BudgetReport {
                 rows[app, default: []].append(.object([node] + fields.filter { $0.name != "app" }))
             }
         }
-        let apps = rows.ordered { $0.key < $1.key }.map { total(of: $0.key, nodes: $0.value) }
+        let apps = rows.sorted { $0.key < $1.key }.map { total(of: $0.key, nodes: $0.value) }
         return ["apps": .array(apps), "missing": .array(missing)]
     }
 

@@ -1,5 +1,4 @@
 import LiveActivity
-import Primitives
 
 /// One of the clusters that the configured nodes belong to. There can be several if a node lost its disk and founded a
 /// new one. To reunite them, the operator must know which data directories hold the data.
@@ -24,7 +23,7 @@ struct MetCluster {
             found[place].rows = max(found[place].rows, document["shards"]?["rows"]?.integer ?? 0)
             found[place].entries = max(found[place].entries, document["cluster"]?["state_index"]?.integer ?? 0)
         }
-        return found.ordered { ($0.rows, $0.entries, $1.identity) > ($1.rows, $1.entries, $0.identity) }
+        return found.sorted { ($0.rows, $0.entries, $1.identity) > ($1.rows, $1.entries, $0.identity) }
     }
 
     /// Says who belongs where, which cluster has the rows and which is the older one.

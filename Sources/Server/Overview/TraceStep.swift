@@ -1,5 +1,4 @@
 public import LiveActivity
-import Primitives
 
 /// One stage that an event has passed.
 public struct TraceStep: Equatable, Sendable {
@@ -41,7 +40,7 @@ public struct TraceStep: Equatable, Sendable {
                 return found
             }
         }
-        return steps.enumerated().ordered { left, right in
+        return steps.enumerated().sorted { left, right in
             (left.element.atMilliseconds, left.element.rank, left.offset)
                 < (right.element.atMilliseconds, right.element.rank, right.offset)
         }.map(\.element)

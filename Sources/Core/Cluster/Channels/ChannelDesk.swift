@@ -40,7 +40,7 @@ struct ChannelDesk {
         resumesAt = nil
         // What an earlier term proposed is applied by now or was cut from the log, so nothing may wait for it.
         lastIndex = 0
-        for (name, value) in rows.ordered(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+        for (name, value) in rows.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             guard let key = Key(nameBytes: name) else { continue }
             let former = rows[FormerChannels.key(beside: name)].flatMap { FormerChannels(row: $0) }
             guard let app = appIndex[key.app], let entry = ChannelEntry(row: value, app: app) else {

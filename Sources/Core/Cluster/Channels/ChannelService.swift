@@ -126,7 +126,7 @@ final class ChannelService {
             guard let key = Key(nameBytes: name) else { return false }
             return apps.contains(key.app)
         }
-        for name in names.ordered(by: { $0.lexicographicallyPrecedes($1) }) {
+        for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
             showChannel(name, now: now)
         }
         guard !names.isEmpty, isLeading else { return }

@@ -138,7 +138,7 @@ final class LogApplier {
         for shard in 0...Shard.registry where log.state.placement[shard] != before.placement[shard] {
             place(shard, before: before.placement[shard], now: now)
         }
-        for key in Set(before.channels.keys).union(log.state.channels.keys).ordered(by: {
+        for key in Set(before.channels.keys).union(log.state.channels.keys).sorted(by: {
             $0.lexicographicallyPrecedes($1)
         }) {
             channels.showChannel(key, now: now)

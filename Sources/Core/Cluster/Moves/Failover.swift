@@ -113,7 +113,7 @@ final class Failover {
 
     /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
     private func tellFormerOwners(_ formers: [NodeID: [Progress.ShardEpoch]]) {
-        for (node, shards) in formers.ordered(by: { $0.key < $1.key })
+        for (node, shards) in formers.sorted(by: { $0.key < $1.key })
         where membership.row(node)?.state == .alive {
             peers.send(.coordination(.served(shards)), to: node)
         }

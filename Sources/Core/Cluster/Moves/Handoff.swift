@@ -84,7 +84,7 @@ final class Handoff {
     func releaseQuietShards(now: Moment) -> [Progress.ShardEpoch] {
         beginHanding(now: now)
         var released: [Progress.ShardEpoch] = []
-        for (shard, item) in handing.shards.ordered(by: { $0.key < $1.key }) {
+        for (shard, item) in handing.shards.sorted(by: { $0.key < $1.key }) {
             guard log.state.placement[shard].owner == me else {
                 handing.moveOn(shard, now: now.bootMilliseconds)
                 continue
@@ -140,7 +140,7 @@ final class Handoff {
     /// Starts handing over as many shards as the limits allow.
     private func beginHanding(now: Moment) {
         guard handing.isDraining else {
-            for (shard, request) in handing.wanted.ordered(by: { $0.key < $1.key }) {
+            for (shard, request) in handing.wanted.sorted(by: { $0.key < $1.key }) {
                 guard hasRoom(now: now) else { return }
                 guard !lingers(shard, since: request.since, now: now) else { continue }
                 handing.removeRequest(shard)

@@ -1,5 +1,4 @@
 package import CoreTypes
-import Primitives
 package import Wire
 
 /// What the placement should be for these members: a pure function, the same on every coordinator.
@@ -38,7 +37,7 @@ package struct PlacementPlan: Hashable, Sendable {
     package init(
         current: Placement, candidates: [Candidate], replicas count: Int, seed: (UInt64, UInt64), mutant: Mutant? = nil
     ) {
-        let holders = candidates.filter { $0.weight > 0 }.ordered { $0.id < $1.id }
+        let holders = candidates.filter { $0.weight > 0 }.sorted { $0.id < $1.id }
         guard !holders.isEmpty, count > 0 else {
             replicas = Array(repeating: [], count: Placement.entryCount)
             return

@@ -22,9 +22,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
         var taken: Set<Address> = []
         let found = found.filter { taken.insert($0).inserted }
         let others = found.filter { $0 != best }
-        let failed = others.filter { hasFailed($0, now) }.ordered {
-            failedAt[$0, default: 0] < failedAt[$1, default: 0]
-        }
+        let failed = others.filter { hasFailed($0, now) }.sorted { failedAt[$0, default: 0] < failedAt[$1, default: 0] }
         let unknown = others.filter { !hasFailed($0, now) }
         return found.filter { $0 == best } + Self.inTurns(unknown, family) + failed
     }
@@ -40,7 +38,7 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
             counts[family(address), default: 0] += 1
             return counts[family(address), default: 0]
         }
-        return addresses.indices.ordered { (turns[$0], $0) < (turns[$1], $1) }.map { addresses[$0] }
+        return addresses.indices.sorted { (turns[$0], $0) < (turns[$1], $1) }.map { addresses[$0] }
     }
 
     /// Notes that a connection to the address is ready.

@@ -1,4 +1,3 @@
-import Primitives
 import Wire
 
 /// Events of this node's sessions whose names have moved before they were settled. Their new owners do not know where
@@ -52,7 +51,7 @@ struct MovedEvents {
         guard !events.isEmpty, now >= lookAt else { return [] }
         lookAt = now + Self.lookMilliseconds
         let due = events.filter { !$0.value.isAsked && $0.value.dueAt <= now }
-            .ordered { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }
+            .sorted { ($0.value.dueAt, $0.key) < ($1.value.dueAt, $1.key) }
         return due.prefix(Self.questionsMax).map { number, event in
             var event = event
             (event.isAsked, event.askedAtMilliseconds, event.dueAt) = (true, wallMilliseconds, now + event.pause)

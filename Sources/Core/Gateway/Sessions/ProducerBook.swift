@@ -1,5 +1,4 @@
 package import Codes
-import Primitives
 
 /// Accounts for what each producer and admin uses of this node, over all its connections and keys, and applies its
 /// limits. Callers are identified by certificate name. Uses neither sockets nor clocks. A second book covers the other
@@ -216,7 +215,7 @@ package struct ProducerBook: Sendable {
             var sum = all.reduce(0) { $0 + $1.bytes }
             let most = limits(of: name).waitingBytes
             guard sum > most else { continue }
-            for (descriptor, bytes) in all.ordered(by: { $0.bytes > $1.bytes }) where sum > most {
+            for (descriptor, bytes) in all.sorted(by: { $0.bytes > $1.bytes }) where sum > most {
                 cut.append(descriptor)
                 refused(name, .waitingBytes)
                 sum -= bytes
@@ -308,7 +307,7 @@ package struct ProducerBook: Sendable {
 
     /// A report for each name, sorted by name.
     package var reports: [Report] {
-        accounts.ordered { $0.key < $1.key }.map { name, account in
+        accounts.sorted { $0.key < $1.key }.map { name, account in
             Report(
                 name: name, connections: account.connections,
                 refused: CallerLimit.allCases.map { ($0, account.refused[$0.index]) }.filter { $0.1 > 0 })

@@ -1,6 +1,5 @@
 internal import Codes
 internal import Delivery
-import Primitives
 internal import Telemetry
 
 /// What a loop counts for one app.
@@ -42,7 +41,7 @@ struct AppFigures: Sendable {
     /// The refusals by status and reason.
     var refusals: [APNsStatistics.AnswerCount] {
         refused.map { APNsStatistics.AnswerCount(status: $0.key.status, reason: $0.key.reason, count: $0.value) }
-            .ordered { ($0.status, $0.reason) < ($1.status, $1.reason) }
+            .sorted { ($0.status, $0.reason) < ($1.status, $1.reason) }
     }
 }
 

@@ -277,7 +277,7 @@ final class SendWorker {
     private func closeAll() {
         sender.shutDown(now: now)
         settle()
-        for link in links.values.ordered(by: { $0.tag < $1.tag }) {
+        for link in links.values.sorted(by: { $0.tag < $1.tag }) {
             end(link)
         }
         settle()

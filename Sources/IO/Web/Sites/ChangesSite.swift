@@ -1,7 +1,6 @@
 internal import API
 internal import Codes
 internal import Loops
-import Primitives
 internal import Wire
 
 /// Streams the newest state of a name to callers. The name's owner is polled once a second per token, however many
@@ -119,7 +118,7 @@ final class ChangesSite {
     func look(now: Int64, isPulse: Bool, _ isStill: (AccessTokens.Owner, HTTPExchange) -> Bool) {
         if isPulse { questions = questions.filter { all[$0.value] != nil } }
         // Where a caller's limits let only some polls through, the names take turns.
-        for (subject, followed) in all.ordered(by: { $0.value.heardAt < $1.value.heardAt }) {
+        for (subject, followed) in all.sorted(by: { $0.value.heardAt < $1.value.heardAt }) {
             for watcher in followed.watchers {
                 guard let stream = watcher.stream else { continue }
                 if !isStill(subject.owner, watcher.exchange) || now - followed.heardAt > Self.silenceMilliseconds {

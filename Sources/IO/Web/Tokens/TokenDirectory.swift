@@ -2,7 +2,6 @@ internal import API
 internal import CLinux
 internal import Codes
 internal import Loops
-import Primitives
 
 /// The accepted HTTP tokens: `NAME.token` and `NAME.next.token` in the certificate directories, reloaded when they
 /// change.
@@ -128,6 +127,6 @@ struct TokenDirectory {
                         status.st_mtim.tv_sec, status.st_mtim.tv_nsec, status.st_ctim.tv_sec, status.st_ctim.tv_nsec,
                     ]))
         }
-        return files.ordered { $0.path < $1.path }
+        return files.sorted { $0.path < $1.path }
     }
 }

@@ -1,5 +1,4 @@
 internal import Gateway
-import Primitives
 
 /// Limits audit lines per source and minute. Suppressed lines are counted, and the count is logged with the source's
 /// next line or once it has gone quiet. Uses neither the log nor a clock.
@@ -84,6 +83,6 @@ struct AuditPace {
                 if account.leftOut > 0 { told.append((source, account.leftOut)) }
             }
         }
-        return told.ordered { $0.source < $1.source }
+        return told.sorted { $0.source < $1.source }
     }
 }

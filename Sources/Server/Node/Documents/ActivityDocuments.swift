@@ -196,7 +196,7 @@ struct ActivityDocuments {
 
     private func write(startCounts: [String: Int], _ json: inout JSONWriter) {
         json.object("start_counts") { json in
-            for (state, count) in startCounts.ordered(by: { $0.key < $1.key }) { json.count(state, count) }
+            for (state, count) in startCounts.sorted(by: { $0.key < $1.key }) { json.count(state, count) }
         }
     }
 

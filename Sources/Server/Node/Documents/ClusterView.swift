@@ -84,7 +84,7 @@ struct ClusterView {
     }
 
     private func members(_ core: NodeCore) -> [MemberRow] {
-        core.members.ordered { ($0.member.name, $0.member.id) < ($1.member.name, $1.member.id) }
+        core.members.sorted { ($0.member.name, $0.member.id) < ($1.member.name, $1.member.id) }
     }
 
     // MARK: Troubles
@@ -139,7 +139,7 @@ struct ClusterView {
             write(core, copies.needed, "needed", &json)
             json.name("needed_zones")
             json.beginArray()
-            for (zone, count) in copies.neededZones.ordered(by: { $0.key < $1.key }) {
+            for (zone, count) in copies.neededZones.sorted(by: { $0.key < $1.key }) {
                 json.beginObject()
                 json.member("zone", zone)
                 json.count("shards", count)
@@ -153,7 +153,7 @@ struct ClusterView {
     private func write(_ core: NodeCore, _ shards: [NodeID: Int], _ name: String, _ json: inout JSONWriter) {
         json.name(name)
         json.beginArray()
-        for (node, count) in shards.ordered(by: { $0.key < $1.key }) {
+        for (node, count) in shards.sorted(by: { $0.key < $1.key }) {
             json.beginObject()
             json.member("node", core.knownName(of: node) ?? "\(node)")
             json.member("is_removed", !core.isPresent(node))

@@ -1,6 +1,5 @@
 internal import ActivityTypes
 internal import Delivery
-import Primitives
 internal import Wire
 
 /// The events that this node accepted most recently, with their payloads, for timelines and the busiest keys.
@@ -58,6 +57,6 @@ struct EventLog {
         let since = max(evictedAt, now - 60_000)
         var counts: [UInt64: Int] = [:]
         for case let entry? in entries where entry.atMilliseconds >= since { counts[entry.ticket, default: 0] += 1 }
-        return (max(1, now - since), counts.ordered { ($0.value, $1.key) > ($1.value, $0.key) })
+        return (max(1, now - since), counts.sorted { ($0.value, $1.key) > ($1.value, $0.key) })
     }
 }

@@ -1,5 +1,4 @@
 internal import Cluster
-import Primitives
 internal import Web
 
 /// The counts of one HTTP listener.
@@ -27,7 +26,7 @@ extension Figures {
             .counters(
                 "responses", by: "status", "HTTP responses, including refusals.",
                 metric: "carillon_http_responses_total"
-            ) { $0.counts.responses.ordered { $0.key < $1.key }.map { (String($0.key), $0.value) } },
+            ) { $0.counts.responses.sorted { $0.key < $1.key }.map { (String($0.key), $0.value) } },
         ])
 
     static let memory: FigureSection<MemoryLoad?> = FigureSection(

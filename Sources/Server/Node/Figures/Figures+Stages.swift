@@ -3,7 +3,6 @@ internal import ActivityTypes
 internal import Delivery
 internal import Gateway
 internal import Messaging
-import Primitives
 internal import Telemetry
 
 /// The figures of the six stages on the way of an event.
@@ -36,7 +35,7 @@ extension Figures {
             .counters(
                 "warnings", by: "rule", "Warnings returned with accepted events, by rule.",
                 metric: "carillon_publish_warnings_total"
-            ) { $0.gateway.warnings.ordered { $0.key < $1.key }.map { ($0.key, $0.value) } },
+            ) { $0.gateway.warnings.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } },
             .counter("credit_changes", "Flow-control credit adjustments.") { $0.gateway.creditChanges },
             .gauge("credit", "Current limit on unacknowledged events per session.") { $0.credit },
             .counter("revoked", "Sessions closed because their certificate was revoked.") { $0.gateway.revoked },

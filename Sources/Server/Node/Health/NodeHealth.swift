@@ -1,7 +1,6 @@
 import ActivityTypes
 internal import Cluster
 internal import Codes
-import Primitives
 internal import Storage
 internal import Wire
 
@@ -162,7 +161,7 @@ struct NodeHealth {
             guard awaitsNodes(facts) else { return [] }
             // Groups differ in their living nodes too, and only one trouble is kept for the same missing ones.
             let sums = Dictionary(facts.stuck.filter { !$0.missing.isEmpty }.map { ($1, $0) }, uniquingKeysWith: +)
-            return sums.ordered { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
+            return sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { missing, shards in
                 let count = shards == 1 ? "1 shard is" : "\(shards) shards are"
                 let text = "\(count) stuck: waiting for replicas on \(missing.joined(separator: ", "))"
                 return (missing.joined(separator: " and "), text)

@@ -1,5 +1,4 @@
 internal import Codes
-import Primitives
 
 /// Picks the troubles that are worth logging. It ignores those that end within seconds, as at a start or a take-over.
 struct TroubleWatch {
@@ -28,6 +27,6 @@ struct TroubleWatch {
         for trouble in begun { told[Subject(trouble)] = trouble }
         for subject in ended.keys { told[subject] = nil }
         seen = current
-        return (begun, ended.values.ordered { ($0.code.id, $0.about) < ($1.code.id, $1.about) })
+        return (begun, ended.values.sorted { ($0.code.id, $0.about) < ($1.code.id, $1.about) })
     }
 }

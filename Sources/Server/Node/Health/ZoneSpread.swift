@@ -1,4 +1,3 @@
-import Primitives
 internal import Wire
 
 /// Finds zones that hold so many of the voters, or of a shard's replicas, that the rest are no majority.
@@ -15,7 +14,7 @@ struct ZoneSpread {
 
     /// The subject and text of each warning.
     func warnings(voters: [NodeID]) -> [(String, String)] {
-        let shards: [(String, String)] = shardsByZone.ordered { $0.key < $1.key }.map { zone, count in
+        let shards: [(String, String)] = shardsByZone.sorted { $0.key < $1.key }.map { zone, count in
             (zone, "at least half the replicas of \(count) shard\(count == 1 ? "" : "s") share zone \(zone)")
         }
         guard let shared = sharedZone(of: voters) else { return shards }

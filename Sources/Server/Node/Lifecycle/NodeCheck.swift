@@ -4,7 +4,6 @@ package import Codes
 package import Configuration
 internal import Loops
 internal import Messaging
-import Primitives
 internal import Storage
 internal import Web
 
@@ -104,7 +103,7 @@ package enum NodeCheck {
             .reader: settings.keys.directory(of: .reader),
         ]
         if !node.control.isEmpty { directories[.node] = settings.keys.directory(of: .node) }
-        return directories.ordered { $0.value < $1.value }.map { ($0.key, $0.value) }
+        return directories.sorted { $0.value < $1.value }.map { ($0.key, $0.value) }
     }
 
     private static func certificateWarnings(_ settings: Settings, _ node: NodeSettings) -> [Fault] {

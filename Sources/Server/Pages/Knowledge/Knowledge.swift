@@ -1,7 +1,6 @@
 public import Codes
 public import LiveActivity
 public import Overview
-import Primitives
 internal import Wire
 
 /// The data from which a page is rendered.
@@ -47,7 +46,7 @@ public struct Knowledge: Sendable {
     func answers(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
         answers.filter { isMeant($0.key) }.compactMap { question, answer in
             (try? answer.get()).map { (question.node ?? own, $0) }
-        }.ordered { $0.node < $1.node }
+        }.sorted { $0.node < $1.node }
     }
 
     /// The nodes that answered none of the matching questions, so their data is missing.

@@ -1,5 +1,4 @@
 internal import LiveActivity
-import Primitives
 
 /// A latency histogram, merged from the nodes' pairs of upper bound (microseconds) and count.
 struct Times: Sendable {
@@ -29,7 +28,7 @@ struct Times: Sendable {
         guard total > 0 else { return nil }
         let wanted = max(1, Int64((Double(total) * share).rounded(.up)))
         var seen: Int64 = 0
-        for (upTo, times) in counts.ordered(by: { $0.key < $1.key }) {
+        for (upTo, times) in counts.sorted(by: { $0.key < $1.key }) {
             seen += times
             if seen >= wanted { return upTo }
         }

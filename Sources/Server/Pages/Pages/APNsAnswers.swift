@@ -1,6 +1,5 @@
 internal import LiveActivity
 internal import Overview
-import Primitives
 
 /// What APNs said to the requests of all nodes, by app and reason.
 struct APNsAnswers {
@@ -52,7 +51,7 @@ struct APNsAnswers {
 
     /// The accepted ones first, then refusals by how many there are.
     var table: HTML {
-        let sorted = rows.ordered { left, right in
+        let sorted = rows.sorted { left, right in
             (left.app, left.status == 200 ? 0 : 1, -left.count, left.reason)
                 < (right.app, right.status == 200 ? 0 : 1, -right.count, right.reason)
         }

@@ -1,6 +1,5 @@
 internal import LiveActivity
 internal import Overview
-import Primitives
 
 /// Connections to APNs, and what it answered.
 struct APNsPage {
@@ -13,7 +12,7 @@ struct APNsPage {
 
     private var apps: [(node: String, app: JSONValue)] {
         known.nodes.flatMap { node in (node.document?["apps"]?.array ?? []).map { (node.name, $0) } }
-            .ordered { ($0.app.text("app"), $0.node) < ($1.app.text("app"), $1.node) }
+            .sorted { ($0.app.text("app"), $0.node) < ($1.app.text("app"), $1.node) }
     }
 
     var body: HTML {
@@ -89,7 +88,7 @@ struct APNsPage {
             }
         }
         guard !counts.isEmpty else { return "" }
-        let rows = counts.ordered { $0.key.lexicographicallyPrecedes($1.key) }.map { key, count -> HTML in
+        let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, count -> HTML in
             """
             <tr><th scope="row">\(key[1].isEmpty ? "unknown" : key[1])<small>\(key[0])</small></th>
             <td class="number">\(Figure.count(count.sent))</td>
@@ -106,7 +105,7 @@ struct APNsPage {
             let name = app.text("app")
             counts[name] = max(counts[name] ?? 0, app.figure("channels"))
         }
-        let gauges = counts.ordered { $0.key < $1.key }.map { app, count -> HTML in
+        let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """
             <p>\(app) uses <strong>\(Figure.count(count))</strong> of the \(Figure.count(Self.channelsMax)) that Apple \
             allows per app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>

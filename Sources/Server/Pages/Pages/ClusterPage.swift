@@ -1,7 +1,6 @@
 internal import Codes
 internal import LiveActivity
 internal import Overview
-import Primitives
 
 /// The cluster page: nodes, their shards and copies, the links between them, and which are safe to stop.
 struct ClusterPage {
@@ -13,7 +12,7 @@ struct ClusterPage {
         health = ClusterHealth(known.nodes)
     }
 
-    private var nodes: [NodeAnswer] { known.nodes.ordered { $0.name < $1.name } }
+    private var nodes: [NodeAnswer] { known.nodes.sorted { $0.name < $1.name } }
 
     var body: HTML {
         let cluster = known.documents.first { $0["cluster"]?["coordinator"]?.string != nil }?["cluster"]

@@ -1,6 +1,5 @@
 internal import LiveActivity
 internal import Overview
-import Primitives
 internal import Wire
 
 /// One page of the names that contain a search text.
@@ -19,7 +18,7 @@ struct NamesPage {
             if case .names = $0.subject { true } else { false }
         }
         rows = answers.flatMap { node, document in (document["names"]?.array ?? []).map { NameRow($0, node: node) } }
-            .ordered { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
+            .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
         // A later page skips the nodes that have no more names, so only failures count as missing.
         let failed: [String] = known.answers.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
         let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)

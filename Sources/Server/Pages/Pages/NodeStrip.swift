@@ -1,6 +1,5 @@
 internal import LiveActivity
 internal import Overview
-import Primitives
 
 /// All nodes side by side.
 struct NodeStrip {
@@ -10,7 +9,7 @@ struct NodeStrip {
 
     var body: HTML {
         let total = known.documents.map { $0.figure("shards", "total") }.max() ?? 0
-        let nodes = known.nodes.ordered { $0.name < $1.name }.map { node -> HTML in
+        let nodes = known.nodes.sorted { $0.name < $1.name }.map { node -> HTML in
             guard let document = node.document else {
                 return "<li class=\"bad\"><strong><bdi>\(node.name)</bdi></strong> <span>not responding</span></li>"
             }

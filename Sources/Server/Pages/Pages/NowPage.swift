@@ -1,7 +1,6 @@
 internal import Codes
 internal import LiveActivity
 internal import Overview
-import Primitives
 internal import Wire
 
 /// The first screen: delivery status, charts, the busiest keys and the pipeline.
@@ -19,7 +18,7 @@ struct NowPage {
         let answers = known.answers { $0.subject == .waiting }
         waiting = answers.flatMap { node, document in
             (document["names"]?.array ?? []).map { NameRow($0, node: node) }
-        }.ordered { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
+        }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
         for stage in answers.flatMap({ $0.document["stages"]?.object ?? [] }) {
             stages[stage.name, default: Times()].add(stage.value)

@@ -1,5 +1,4 @@
 internal import LiveActivity
-import Primitives
 internal import Wire
 
 /// The charts and the busiest keys on the first screen.
@@ -32,7 +31,7 @@ struct TrafficSections {
             return (rate, row.figure("tokens"), row.text("name"))
         }
         let all: [JSONValue] = answers.flatMap { $0.document["busiest"]?.array ?? [] }
-        let rows = all.ordered { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
+        let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
             let row = NameRow(document, node: "")
             let audience: String =
                 row.kind == "channel" ? "broadcast" : Figure.count(document.figure("tokens"), "token")

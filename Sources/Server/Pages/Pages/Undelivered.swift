@@ -1,5 +1,4 @@
 internal import LiveActivity
-import Primitives
 internal import Wire
 
 /// Names whose last state did not reach their phones and is not waiting to be sent.
@@ -20,7 +19,7 @@ struct Undelivered {
             for row in document[kind.rawValue]?.array ?? [] { found.append(NameRow(row, node: node)) }
         }
         count = total
-        rows = found.ordered { $0.name < $1.name }
+        rows = found.sorted { $0.name < $1.name }
     }
 
     /// Nil when there are none.

@@ -1,6 +1,5 @@
 internal import Codes
 internal import LiveActivity
-import Primitives
 internal import Wire
 
 /// Explains why a phone is not updating: takes a token, a user, a device or an activity, and answers in words.
@@ -37,7 +36,7 @@ struct WhyPage {
         keys = names + rows.compactMap { $0["name"] }.map { NameRow($0, node: "") }
         let now: Int64 = answers.map { $0.document.figure("time_ms") }.max() ?? 0
         // The most recent activity comes first, and tokens without an activity last.
-        let sorted = rows.ordered { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
+        let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
         let found: [Finding] =
             names.map { Self.finding(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) }
             + sorted.compactMap { Self.finding($0, among: isScanned ? rows : nil, now: now) }

@@ -1,6 +1,5 @@
 internal import Codes
 internal import LiveActivity
-import Primitives
 internal import SimulatedAPNs
 
 /// Answers of the control socket as JSON.
@@ -39,7 +38,7 @@ enum ControlReport {
         ]
         let reasons = counters.refused.map { Member($0.key.rawValue, .integer(Int64($0.value))) }
         return numbers.map { Member($0.0, .integer(Int64($0.1))) } + [
-            Member("refused_by_reason", .object(reasons.ordered { $0.name < $1.name }))
+            Member("refused_by_reason", .object(reasons.sorted { $0.name < $1.name }))
         ]
     }
 

@@ -1,5 +1,3 @@
-import Primitives
-
 /// How long a phone had a card that was running and not stale, and how long it had none.
 ///
 /// The record begins with the first card. It stops when the last card is ended by a push, the app or the user, but goes
@@ -11,7 +9,7 @@ package struct Coverage: Hashable, Sendable {
     init(of cards: [CardLifetime], now: Int64) {
         guard let first = cards.map(\.startedAt).min() else { return }
         var reached = first
-        for period in cards.flatMap({ $0.activePeriods(until: now) }).ordered(by: { $0.lowerBound < $1.lowerBound }) {
+        for period in cards.flatMap({ $0.activePeriods(until: now) }).sorted(by: { $0.lowerBound < $1.lowerBound }) {
             coveredMilliseconds += max(0, period.upperBound - max(reached, period.lowerBound))
             reached = max(reached, period.upperBound)
         }

@@ -1,5 +1,4 @@
 internal import LiveActivity
-import Primitives
 
 /// Reports on what the simulated devices show, by channel, app and activity.
 extension SimulatedAPNs {
@@ -127,7 +126,7 @@ extension SimulatedAPNs {
             if isOnline, isCurrent(index) { states.currentOnline += 1 }
             if let shown = activity.shown, shown.sequence > newest?.sequence ?? 0 { newest = shown }
         }
-        let sorted = groups.values.ordered {
+        let sorted = groups.values.sorted {
             ($0.stampSeconds ?? .min, $0.stateHash) > ($1.stampSeconds ?? .min, $1.stateHash)
         }
         states.online = sorted.reduce(0) { $0 + $1.online }
