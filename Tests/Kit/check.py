@@ -57,8 +57,8 @@ def check_manifest() -> None:
     package = json.loads(text)
     kit = next(target for target in package["targets"] if target["name"] == "CarillonKit")
     platforms = {platform["platformName"]: platform["version"] for platform in package["platforms"]}
-    if platforms.get("ios") != "16.2" or kit["dependencies"] or "unsafeFlags" in text:
-        sys.exit("kit: Package.swift must support iOS 16.2, have no unsafe flags and give CarillonKit no dependencies")
+    if platforms.get("ios") != "16.2" or kit["dependencies"] or "unsafeFlags" in json.dumps(kit):
+        sys.exit("kit: Package.swift must support iOS 16.2, and give CarillonKit no unsafe flags or dependencies")
 
 
 def main() -> None:

@@ -10,8 +10,8 @@ package import Wire
 /// All instances of a name share this state: versions and stamps go on growing from one instance to the next, because
 /// on a channel they reach the same devices.
 ///
-/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what. Other modules
-/// can change it only through its methods.
+/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what.
+/// Other modules can change it only through its methods.
 package final class Name {
     /// Rarely used fields, allocated on demand to keep a name small.
     private final class Rare {
