@@ -1,5 +1,6 @@
 import LiveActivity
 import Testing
+import Wire
 
 @testable import SimulatedCluster
 

@@ -34,7 +34,8 @@ struct CardChecks {
             return "shows \(newest.number), not \(owed)"
         }
         // After a repeated start, the cluster takes the reported end of the older card for that of the newer one.
-        let mayCountAsEnded: Bool = phone.role == .missesStarts && newest.isOnChannel && cards.count > 1
+        let mayCountAsEnded: Bool =
+            phone.role == .missesStarts && cards.contains { $0.isOnChannel && phone.mayKeep($0) }
         if story.renews, !mayCountAsEnded, newest.startedAt < settled - Story.renewalMilliseconds {
             return "has not been renewed since \(newest.startedAt) ms"
         }

@@ -58,10 +58,8 @@ extension World {
     mutating func deliver(_ accepted: PushUnderWay, to story: Story) {
         let (node, address) = (nodes[accepted.node], String(decoding: accepted.destination.address, as: UTF8.self))
         let push = StoryPush(to: address, body: accepted.body, expirationSeconds: accepted.item.expirationSeconds)
-        trace(
-            node,
-            "pushes to \(story.owner(of: address)?.user ?? "channel") \(address.prefix(8)) \(Self.text(of: [accepted.body]))"
-        )
+        var user: String { story.owner(of: address)?.user ?? "channel" }
+        trace(node, "pushes to \(user) \(address.prefix(8)) \(Self.text(of: [accepted.body]))")
         story.client.now = time
         if let problem = storyChecks?.problem(with: push) { return fail(problem.0, node, problem.1) }
         story.deliver(push, apple: &apple)

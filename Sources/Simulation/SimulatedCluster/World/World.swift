@@ -80,6 +80,8 @@ struct World {
         var drawn = FaultKinds.drawn(&dice, seed: seed)
         if scheme.dice.chance(perMille: 500) { drawn.subtract(scheme.plan.disturbing) }
         if scheme.plan == .drains, scheme.dice.chance(perMille: 300) { drawn.subtract(Self.ungentle) }
+        // Without a majority of clocks, a step of hours is believed, and it fires or postpones the timers of a story.
+        if scheme.plan.isStory, nodes < 3 { drawn.subtract(.steps) }
         faults = options.faults ?? drawn
         var options = options
         if scheme.plan == .disks, scheme.dice.chance(perMille: 150) {
