@@ -31,7 +31,7 @@ import Wire
         #expect(node.gateway.requestCount == 0)
     }
 
-    @Test func anEventWhoseNameMovesGetsOneFinalReceipt() throws {
+    @Test func anEventWhoseKeyMovesGetsOneFinalReceipt() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
         guard case .publish(var publish) = try event(2) else { return }
@@ -315,7 +315,7 @@ import Wire
         #expect(answers == ["1/2 overloaded"])
     }
 
-    @Test func anEventForTwoNamesOnADetourIsNotOvertakenOnItsActivity() throws {
+    @Test func anEventForTwoKeysOnADetourIsNotOvertakenOnItsActivity() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
         guard case .publish(var both) = try event(2, kind: .channel), case .publish(let later) = try event(3)

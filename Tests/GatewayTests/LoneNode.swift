@@ -191,7 +191,7 @@ final class LoneNode {
     }
 
     func newestEventID(of key: Key) -> String? {
-        core.owner.events.keys.names[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
+        core.owner.events.keys.states[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }

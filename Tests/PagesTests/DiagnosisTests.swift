@@ -136,7 +136,7 @@ import Wire
     @Test func timelineShowsContentAlertAndPriority() {
         let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
         let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
-        let text = Timeline(document: ["events": [event]], row: NameRow(Self.ride, node: "")).body.text
+        let text = Timeline(document: ["events": [event]], row: KeyRow(Self.ride, node: "")).body.text
         for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
     }
 
@@ -160,7 +160,7 @@ import Wire
             own: "n1", nodes: [NodeAnswer(name: "n1", result: .success(["node": "n1"]))],
             answers: [Question(.names(holding: "", after: 0), of: "n1"): .failure(Fault(.overloaded))], earlier: [:],
             now: 0)
-        #expect(NamesPage(known, text: "").body.text.contains("n1 is too busy"))
+        #expect(KeyListPage(known, text: "").body.text.contains("n1 is too busy"))
         #expect(String(decoding: HTTPAnswer(page: Fault(.overloaded)).body, as: UTF8.self).contains("data-live"))
     }
 

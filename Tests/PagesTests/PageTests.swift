@@ -101,7 +101,7 @@ import Wire
 
     // MARK: The first answer
 
-    @Test func theFirstScreenNamesTheWorstNameAndWhyItWaits() throws {
+    @Test func theFirstScreenNamesTheWorstKeyAndWhyItWaits() throws {
         let text = try page("/", [Question(.waiting, of: "n1"): ["node": "n1", "names": .array(Self.names)]])
         #expect(
             text.contains("<h1>Updates are stuck</h1>") && text.contains("21 s")
@@ -132,7 +132,7 @@ import Wire
     }
 
     @Test(arguments: [0, 4097] as [Int64])
-    func aNameIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
+    func aKeyIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
         let document: JSONValue = ["is_whole": true, "shards": ["total": 4097, "active": .integer(active)]]
         let why = PlainAnswer.why("match/7", [NodeAnswer(name: "n1", result: .success(document))])
         #expect(why.text.contains("No match was found.") == (active == 4097))
@@ -146,7 +146,7 @@ import Wire
     }
 
     /// A short wait is no trouble, and showing it would make the page jump with every refresh.
-    @Test func aNameThatWaitsForItsPaceIsNoTrouble() throws {
+    @Test func aKeyThatWaitsForItsPaceIsNoHealthCondition() throws {
         let row: JSONValue = [
             "app": "shop", "kind": "channel", "name": "match/7", "event": "update", "unsent_ms": 900,
             "waits_for": "key-interval",
@@ -314,7 +314,7 @@ import Wire
     ])
     func theAdviceForAWaitFitsApplesReason(reason: String, advice: String) {
         let row: JSONValue = ["name": "a", "waits_for": "apns-trouble", "deferral": .string(reason)]
-        #expect(NameRow(row, node: "n1").waitAdvice.contains(advice))
+        #expect(KeyRow(row, node: "n1").waitAdvice.contains(advice))
     }
 
     @Test func theTerminalGetsTheSameWords() {

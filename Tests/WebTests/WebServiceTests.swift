@@ -304,7 +304,7 @@ import Wire
         #expect(lines[1].hasPrefix(#"{"status":400"#) && lines[2].hasPrefix(#"{"id":"3","status":404"#))
     }
 
-    @Test func aPayloadIsJudgedByTheTypesOfItsName() throws {
+    @Test func aPayloadIsJudgedByTheTypesOfItsKey() throws {
         let world = try World()
         defer { world.end() }
         let client = try world.client()
@@ -349,7 +349,7 @@ import Wire
         #expect(!clients[1].text.contains("id: 3-1"), "it had that one")
     }
 
-    @Test func whoMayNotSeeANameCannotFollowIt() throws {
+    @Test func whoMayNotSeeAKeyCannotFollowIt() throws {
         let world = try World()
         defer { world.end() }
         let client = try world.client()

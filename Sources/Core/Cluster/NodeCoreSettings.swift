@@ -39,9 +39,9 @@ package struct NodeCoreSettings: Sendable {
     package var adoptedTokensPerTurn = 3_000
     /// Most shards of a node that are on their way to others at once.
     package var handedShardsMax = 128
-    /// No further hand-over starts while this many names are in transit. A name is unavailable until all that move with
+    /// No further hand-over starts while this many keys are in transit. A key is unavailable until all that move with
     /// it are loaded.
-    package var handedNamesMax = 4_096
+    package var keysInTransitMax = 4_096
     /// How long a node that is to stop waits for requests in flight before it lets its shards go, in milliseconds.
     package var drainMilliseconds: Int64 = 1_500
     /// How much longer it waits for a record that APNs has put off and whose next request is out, in milliseconds.

@@ -95,7 +95,7 @@ extension Gateway {
             layout: inspection.layout, wantsReceipts: publish.receipts, conflates: publish.conflate,
             isUnstored: publish.noStore)
         let limits = limits(of: call.user)
-        (input.namesMax, input.startsMax) = (limits.names, limits.updateTokens)
+        (input.keysMax, input.startsMax) = (limits.names, limits.updateTokens)
         input.channelsMax = limits.channels
         input.lifecycle = publish.lifecycle
         input.wantsFallback = publish.fallback && inspection.event != .start && inspection.layout.hasAlert
@@ -205,7 +205,7 @@ extension Gateway {
                 destination: Destination(kind: .token, app: app, address: registration.token.digits),
                 user: Array(registration.user.utf8), device: Array(registration.device.utf8))
             input.destination.environment = Destination.Environment(registration.environment)
-            (input.producer, input.namesMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
+            (input.producer, input.keysMax, input.tokensMax) = (call.user, limits.names, limits.updateTokens)
             input.generation = registration.generation
             return .request(
                 isNew ? .register(input) : .unregister(input, end: registration.reason.map(ActivityEnd.init)))

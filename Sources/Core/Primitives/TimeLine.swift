@@ -1,16 +1,16 @@
 /// A priority queue of names by time. Entries may be added out of order, because adopted names bring their own times.
 /// Readers must skip obsolete entries.
-public struct TimeLine<Named> {
+public struct TimeLine<Item> {
     /// A value with its time.
     public struct Entry {
         /// The value.
-        public var name: Named
+        public var item: Item
         /// Its time.
         public var milliseconds: Int64
 
         /// Pairs the two.
-        @inlinable public init(name: Named, milliseconds: Int64) {
-            (self.name, self.milliseconds) = (name, milliseconds)
+        @inlinable public init(item: Item, milliseconds: Int64) {
+            (self.item, self.milliseconds) = (item, milliseconds)
         }
     }
 
@@ -70,10 +70,10 @@ public struct TimeLine<Named> {
     }
 
     /// Removes and returns the first entry if its time has come.
-    @inlinable public mutating func takeDue(_ milliseconds: Int64) -> Named? {
+    @inlinable public mutating func takeDue(_ milliseconds: Int64) -> Item? {
         guard let first, first.milliseconds <= milliseconds else { return nil }
         removeFirst()
-        return first.name
+        return first.item
     }
 
     @inlinable func earlierChild(of place: Int) -> Int? {

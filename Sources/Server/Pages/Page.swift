@@ -100,9 +100,9 @@ public struct Page: Sendable {
         case .names(let text, _):
             let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.argument(text))"
             return Frame(known, .names, title: "Names", command: command)
-                .answer(NamesPage(known, text: text).body)
+                .answer(KeyListPage(known, text: text).body)
         case .name(let target, let time, let text, let after):
-            return NamePage(known, target, at: time, text: text, after: after).answer
+            return KeyPage(known, target, at: time, text: text, after: after).answer
         case .why(let text):
             let page = WhyPage(known, text: text)
             return Frame(known, .why, title: "Why is a phone not updating?", command: page.command).answer(page.body)

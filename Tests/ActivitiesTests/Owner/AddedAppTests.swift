@@ -46,14 +46,14 @@ import Wire
         driver.settings.apps = ["chess"]
         driver.restart()
         var expected = UnknownApp(name: "shop")
-        (expected.names, expected.tokens, expected.unsent) = (2, 3, 1)
+        (expected.keyCount, expected.tokens, expected.unsent) = (2, 3, 1)
         #expect(driver.core.loader.appsWithoutSettings(now: driver.now) == [expected])
         expected.unsent = 0
         #expect(
             driver.core.loader.appsWithoutSettings(now: driver.now.advanced(byMilliseconds: 3_600_000)) == [expected])
         // Every node has the device tokens, whichever shards it owns.
         driver.core.handoff.relinquish(Array(0...Shard.registry))
-        (expected.names, expected.tokens) = (0, 1)
+        (expected.keyCount, expected.tokens) = (0, 1)
         #expect(driver.core.loader.appsWithoutSettings(now: driver.now) == [expected])
     }
 }

@@ -121,10 +121,11 @@ import Transfer
     }
 
     @Test func timeLineGivesTheEarliestFirst() {
-        var line = TimeLine<Name>()
-        let name = Name(key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
+        var line = TimeLine<KeyState>()
+        let keyState = KeyState(
+            key: CoreDriver.activity(), shard: 0, account: Account(app: 0, scope: .activity), ticket: 1)
         for time in [5, 1, 4, 4, 9, 0, 7] as [Int64] {
-            line.append(TimeLine.Entry(name: name, milliseconds: time))
+            line.append(TimeLine.Entry(item: keyState, milliseconds: time))
         }
         line.keep { $0.milliseconds != 7 }
         var times: [Int64] = []

@@ -149,7 +149,7 @@ import Wire
         #expect(driver.deliver(seconds: 8).map(\.eventName) == ["e", "n"])
     }
 
-    @Test func endedNameIsForgottenAfterItsTime() {
+    @Test func endedKeyIsForgottenAfterItsTime() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("e", .end))
         driver.wait(milliseconds: 1_000)
@@ -160,7 +160,7 @@ import Wire
         #expect(driver.publishDurably(CoreDriver.event("again")).acknowledgements.count == 1)
     }
 
-    @Test func fullNodeRefusesNewNamesOnly() {
+    @Test func fullNodeRefusesNewKeysOnly() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.keysMax = 2
         var driver = CoreDriver(settings: settings)

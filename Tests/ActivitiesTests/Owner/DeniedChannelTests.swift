@@ -84,7 +84,7 @@ import Wire
         #expect(driver.wait(milliseconds: 30_000).contains(.channelLost(key)))
     }
 
-    @Test func aChannelThatWasFoundWhileTheNameHadNoOwnerGetsTheState() {
+    @Test func aChannelThatWasFoundWhileTheKeyHadNoOwnerGetsTheState() {
         var next = owner(entry(revision: 2, also: ["B"]), after: owner(answered: .accepted))
         let offers = (next.adopt([next.shard(key)], epoch: 2) + run(&next)).offers
         #expect(offers.map(\.item.quiet) == [true] && offers.first?.destinations.count == 2)

@@ -153,7 +153,7 @@ import Transfer
         }
         #expect(outcomes == ["e failed"])
         driver.publishDurably(CoreDriver.event("n", instance: 2))
-        #expect(driver.core.events.keys.names[CoreDriver.activity()]?.beside == nil)
+        #expect(driver.core.events.keys.states[CoreDriver.activity()]?.beside == nil)
     }
 
     @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {

@@ -89,7 +89,7 @@ struct FollowerWorld {
 
     private mutating func pass(_ milliseconds: Int64, isKind: Bool) {
         take(driver.wait(milliseconds: milliseconds))
-        if (driver.core.events.keys.names[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
+        if (driver.core.events.keys.states[key]?.heldCount ?? 0) > 0 { heldBack += 1 }
         var out: [LaneEffect] = []
         lanes.tick(now: driver.now)
         out += lanes.takeEffects()
@@ -180,15 +180,17 @@ struct FollowerWorld {
     }
 
     private mutating func checkRest() {
-        guard problems.isEmpty, let name = driver.core.events.keys.names[key], let newest = name.newest else { return }
+        guard problems.isEmpty, let keyState = driver.core.events.keys.states[key], let newest = keyState.newest else {
+            return
+        }
         // An event that found no follower stays open for the first one that comes.
-        let open = acknowledged.filter { outcomes[$0] == nil && !($0 == last && name.audience(of: newest).isEmpty) }
+        let open = acknowledged.filter { outcomes[$0] == nil && !($0 == last && keyState.audience(of: newest).isEmpty) }
         if !open.isEmpty { problems.append("\(open) have no outcome") }
-        if driver.core.status.waitingCount > 0 || !name.owed.isEmpty {
+        if driver.core.status.waitingCount > 0 || !keyState.owed.isEmpty {
             problems.append("the name does not come to rest")
         }
         guard !mayExpire.contains(last) else { return }
-        for follower in name.followers.all where phones[follower.destination]?.shows != last {
+        for follower in keyState.followers.all where phones[follower.destination]?.shows != last {
             problems.append("a phone shows \(phones[follower.destination]?.shows ?? 0), not \(last)")
         }
     }

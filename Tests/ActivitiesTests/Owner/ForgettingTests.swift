@@ -103,7 +103,7 @@ import Wire
         for _ in 0..<20 { #expect(!driver.wait(milliseconds: Self.hour / 4).contains(.channelOver(key))) }
     }
 
-    @Test func aNameCanBeForgottenByHand() {
+    @Test func aKeyCanBeForgottenByHand() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.keysMax = 1
         var driver = CoreDriver(settings: settings)
@@ -123,8 +123,8 @@ import Wire
         #expect(again.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
     }
 
-    /// The phone still shows the name's former life, and drops what has no later stamp.
-    @Test func stampsGoOnWhenANameIsUsedAgainWithinASecond() throws {
+    /// The phone still shows the key's former life, and drops what has no later stamp.
+    @Test func timestampsGoOnWhenAKeyIsUsedAgainWithinASecond() throws {
         var driver = CoreDriver()
         driver.register("t1")
         let first = driver.publishDurably(CoreDriver.event("a")).offers

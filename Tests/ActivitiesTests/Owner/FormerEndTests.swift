@@ -153,7 +153,7 @@ import Wire
         #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])
     }
 
-    @Test func settledEndDoesNotHoldANameForEver() {
+    @Test func settledEndDoesNotHoldAKeyForEver() {
         var driver = endedTwice()
         driver.wait(milliseconds: 61_000)
         #expect(driver.publishDurably(CoreDriver.event("m", instance: 3)).acknowledgements.map(\.instance) == [3])

@@ -75,8 +75,8 @@ struct HandOverWorld {
     }
 
     private var time: Int64 { driver.now.bootMilliseconds }
-    private var name: Name? { driver.core.events.keys.names[key] }
-    private var records: [Sending] { [name?.beside, name?.newest].compactMap { $0 } }
+    private var keyState: KeyState? { driver.core.events.keys.states[key] }
+    private var records: [Sending] { [keyState?.beside, keyState?.newest].compactMap { $0 } }
 
     mutating func live(steps: Int) {
         for step in 0..<steps where problems.isEmpty {
@@ -99,15 +99,15 @@ struct HandOverWorld {
     // MARK: Producers and phones
 
     private mutating func publish(mayEnd: Bool) {
-        guard name?.hasEnded != true else { return }
+        guard keyState?.hasEnded != true else { return }
         published += 1
         let kind: EventKind = mayEnd && dice.chance(percent: 15) ? .end : .update
         let (rings, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
         note("publish \(published), \(kind), alert \(rings), important \(important)")
         let before = records.filter { !$0.isSettled }
-        let sequence = name?.lastSequence
+        let sequence = keyState?.lastSequence
         let effects = driver.publish(CoreDriver.event("\(published)", key, kind, rings: rings, important: important))
-        guard name?.lastSequence != sequence else {
+        guard keyState?.lastSequence != sequence else {
             note("refused")
             published -= 1
             return take(effects)
@@ -146,9 +146,9 @@ struct HandOverWorld {
         case .paused:
             (phase, stepsLeft) = (.passingOn, isRough ? dice.between(1, 12) : 30)
             _ = driver.core.handoff.passOnAlerts(of: shard)
-            let alerts = name?.passedOnAlerts ?? []
+            let alerts = keyState?.passedOnAlerts ?? []
             note("pass on \(alerts.map(\.eventNumber))")
-            for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === name?.beside) }
+            for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === keyState?.beside) }
             take(driver.endTurn())
         case .passingOn:
             note("relinquish, quiet \(isQuiet)")
@@ -281,9 +281,9 @@ struct HandOverWorld {
     private mutating func noteRelease(_ item: PushItem) {
         let number = Int(item.eventName)!
         guard judged.insert(number).inserted, number > excused, item.layout.hasAlert, !item.quiet,
-            let name, let alert = records.first(where: { $0.eventNumber == number }), alert.record.important
+            let keyState, let alert = records.first(where: { $0.eventNumber == number }), alert.record.important
         else { return }
-        owed[number] = Set(name.audience(of: alert).filter(alert.counts).map(\.destination))
+        owed[number] = Set(keyState.audience(of: alert).filter(alert.counts).map(\.destination))
     }
 
     private mutating func excuse(upTo number: Int) {
@@ -332,9 +332,9 @@ struct HandOverWorld {
     }
 
     private var shortfalls: [String] {
-        let newest = name?.newest?.eventNumber ?? 0
+        let newest = keyState?.newest?.eventNumber ?? 0
         var found = newest < acknowledged ? ["\(acknowledged) was acknowledged and is lost"] : []
-        for follower in name?.followers.all ?? [] {
+        for follower in keyState?.followers.all ?? [] {
             let shows = phones[follower.destination]?.shows ?? 0
             if shows != newest { found.append("\(follower.destination.label) shows \(shows), not \(newest)") }
         }

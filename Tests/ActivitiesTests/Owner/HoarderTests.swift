@@ -152,7 +152,7 @@ import Wire
         #expect(driver.starts() == ["d0 dismissed"] && driver.core.status.tokenCount == 1)
     }
 
-    @Test func manyNamesAtOnceAreForgottenInPieces() {
+    @Test func manyKeysAtOnceAreForgottenInPieces() {
         var driver = Self.driver(strangers: 10_000)
         for name in 0..<30 {
             driver.publishDurably(CoreDriver.event("1", CoreDriver.activity("n\(name)")))

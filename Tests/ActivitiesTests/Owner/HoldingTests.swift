@@ -10,11 +10,11 @@ import Wire
 @Suite struct HoldingTests {
     private func event(_ name: String, by producer: String, most: Int = 2) -> PublishInput {
         var event = CoreDriver.event("e", CoreDriver.activity(name))
-        (event.producer, event.namesMax) = (Array(producer.utf8), most)
+        (event.producer, event.keysMax) = (Array(producer.utf8), most)
         return event
     }
 
-    @Test func namesAreCountedForWhoeverBeganThem() {
+    @Test func keysAreCountedForWhoeverBeganThem() {
         var driver = CoreDriver()
         for name in ["a", "b"] { #expect(driver.publishDurably(event(name, by: "p1")).acknowledgements.count == 1) }
         #expect(driver.publish(event("c", by: "p1")).refusals == ["producer-limit"])
@@ -44,12 +44,12 @@ import Wire
         #expect(driver.publish(event("e", by: "p1")).refusals == ["producer-limit"])
     }
 
-    @Test func aTokenBeginsANameToo() {
+    @Test func aTokenBeginsAKeyToo() {
         var driver = CoreDriver()
         func register(_ name: String) -> RegisterInput {
             var input = RegisterInput(
                 origin: 1, key: CoreDriver.activity(name), destination: CoreDriver.token(name))
-            (input.producer, input.namesMax) = (Array("p1".utf8), 1)
+            (input.producer, input.keysMax) = (Array("p1".utf8), 1)
             return input
         }
         #expect(driver.send(.register(register("a"))).refusals.isEmpty)

@@ -43,7 +43,7 @@ import Wire
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
         #expect(driver.core.status.tokenlessCount == 1)
-        #expect(driver.core.inspector.names(called: "order", now: driver.now).map(\.isTokenless) == [true])
+        #expect(driver.core.inspector.keyRows(called: "order", now: driver.now).map(\.isTokenless) == [true])
         driver.register("t1")
         driver.wait(milliseconds: 2_000)
         #expect(driver.core.status.tokenlessCount == 0)
@@ -62,7 +62,7 @@ import Wire
     }
 
     private func shownOutcome(_ driver: CoreDriver) -> EventOutcome? {
-        driver.core.inspector.names(called: "order", now: driver.now).first?.outcome
+        driver.core.inspector.keyRows(called: "order", now: driver.now).first?.outcome
     }
 
     @Test func aRefusalIsShownUntilATrialSucceeds() {

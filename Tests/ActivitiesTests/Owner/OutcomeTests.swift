@@ -33,7 +33,7 @@ import Wire
         #expect(driver.commit().receipts.map(\.outcome) == [.unknown, .failed(reason: "channel-deleted")])
     }
 
-    @Test func anEventThatNoTokenCameForFailsWhenItsNameIsForgotten() {
+    @Test func anEventThatNoTokenCameForFailsWhenItsKeyIsForgotten() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
         let out = driver.wait(milliseconds: 13 * 3_600_000)

@@ -54,16 +54,16 @@ import Wire
         #expect(age == 0)
     }
 
-    @Test func aStampFarAheadIsToldUntilItsNameIsForgotten() {
+    @Test func aTimestampFarAheadIsToldUntilItsKeyIsForgotten() {
         var driver = CoreDriver()
         driver.now.wallMilliseconds += 86_400_000
         driver.publishDurably(CoreDriver.event("e"))
         driver.now.wallMilliseconds -= 86_400_000
         driver.restart()
-        let before = driver.core.status.stampsAhead(now: driver.now)?.names
+        let before = driver.core.status.stampsAhead(now: driver.now)?.keyCount
         driver.send(.forget(origin: 9, key: CoreDriver.activity()))
         driver.commit()
-        let after = driver.core.status.stampsAhead(now: driver.now)?.names
+        let after = driver.core.status.stampsAhead(now: driver.now)?.keyCount
         #expect(before == 1 && after == nil)
     }
 }

@@ -123,11 +123,11 @@ import Testing
     @Test func anAlertBesideTheNewestIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
         var beyond = try handOverBeside(tokensMax: 1)
         #expect(ringingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
-        #expect(beyond.core.events.keys.names[CoreDriver.activity()]?.beside == nil)
+        #expect(beyond.core.events.keys.states[CoreDriver.activity()]?.beside == nil)
         var twice = try handOverBeside()
         #expect(ringingAtNextOwner(&twice).contains("slow"))
         _ = ringingAtNextOwner(&twice)
-        #expect(twice.core.events.keys.names[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
+        #expect(twice.core.events.keys.states[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
     }
 
     @Test func aRowAboutTheRecordBesideHoldsOnlyForTheVeryNextOwner() throws {

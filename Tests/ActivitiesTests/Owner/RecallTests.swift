@@ -30,7 +30,7 @@ import Testing
             driver.starts() == [isInLane ? "phone refused" : "phone no-start-token"] && !driver.core.cards.isSending)
     }
 
-    @Test func anOfferThatWaitsForItsBatchIsWithdrawnWithItsName() {
+    @Test func anOfferThatWaitsForItsBatchIsWithdrawnWithItsKey() {
         var driver = CoreDriver()
         driver.register("t")
         driver.publish(CoreDriver.event("a"))
@@ -75,7 +75,7 @@ import Testing
         #expect(driver.starts() == ["phone pending"])
     }
 
-    @Test func forgottenNamesCostTheLanesOneScanAndNoneIfTheyHaveNothing() {
+    @Test func forgottenKeysCostTheLanesOneScanAndNoneIfTheyHaveNothing() {
         var driver = CoreDriver()
         let keys = ["a", "b", "resting"].map(CoreDriver.activity)
         driver.register("a", keys[0])
@@ -86,7 +86,7 @@ import Testing
         #expect(out.withdrawn.count == 2 && out.count { if case .withdraw = $0 { true } else { false } } == 1)
     }
 
-    @Test func theEventsOfAForgottenNameGetAFinalReceipt() {
+    @Test func theEventsOfAForgottenKeyGetAFinalReceipt() {
         var driver = CoreDriver()
         driver.register("t")
         for id in ["sent", "waiting"] { driver.publishDurably(CoreDriver.event(id)) }
@@ -94,7 +94,7 @@ import Testing
         #expect(out.outcomes == ["sent unknown", "waiting superseded"])
     }
 
-    @Test func aTokenThatMovesGetsNoRetryOfItsFormerName() throws {
+    @Test func aTokenThatMovesGetsNoRetryOfItsFormerKey() throws {
         var driver = CoreDriver()
         driver.register("t")
         let offer = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)

@@ -56,7 +56,7 @@ import Wire
         #expect(offers(&driver, minutes: 1).offers.isEmpty)
     }
 
-    @Test func aTokenIsNotTakenWhileTheShardOfItsNameIsUnread() {
+    @Test func aTokenIsNotTakenWhileTheShardOfItsKeyIsUnread() {
         var driver = CoreDriver()
         driver.core.use(Rights(users: ["p1", "p2"]), now: driver.now)
         func register(by producer: String) {
@@ -77,7 +77,7 @@ import Wire
             RowContent(kind: $0.key.kind, key: $0.key.key, value: $0.value)
         }
         _ = driver.core.loader.adopt([Adoption(shard: shard, epoch: 2, rows: rows)], now: driver.now)
-        #expect(driver.core.events.tokens.active[CoreDriver.token("t")]?.name.key == event.key)
+        #expect(driver.core.events.tokens.active[CoreDriver.token("t")]?.keyState.key == event.key)
     }
 
     @Test func aTokenOfADeviceMovesOnlyAmongOnesOwnUsers() {
@@ -117,10 +117,10 @@ import Wire
         driver.core.use(Rights(users: []), now: driver.now)
         _ = offers(&driver, minutes: 5)
         #expect(driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now).isEmpty)
-        #expect(driver.core.inspector.worstNames(atMost: 1, now: driver.now).first?.delay == .rights)
+        #expect(driver.core.inspector.worstKeys(atMost: 1, now: driver.now).first?.delay == .rights)
         let held = try #require(driver.core.status.withheldEvents(longerThan: 15_000, now: driver.now).first)
         // The event became due after one minute, and the driver looks every ten seconds.
-        #expect(held.producer == "p1" && held.names == 1 && (360_000...380_000).contains(held.millisecondsLeft))
+        #expect(held.producer == "p1" && held.keyCount == 1 && (360_000...380_000).contains(held.millisecondsLeft))
         _ = offers(&driver, minutes: 10)
         #expect(driver.core.status.withheldEvents(longerThan: 0, now: driver.now).isEmpty)
     }

@@ -165,7 +165,7 @@ import Wire
         #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
         driver.wait(milliseconds: 30_000)
         #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 20_000)
-        #expect(driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now).map(\.names) == [1])
+        #expect(driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now).map(\.keyCount) == [1])
         driver.publishDurably(CoreDriver.event("b", notBefore: CoreDriver.start + 600_000))
         #expect(driver.core.status.ageOfNewestUnsent(now: driver.now) == 0)
         driver.publishDurably(CoreDriver.event("c"))
@@ -185,7 +185,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("a", CoreDriver.activity("late")))
         driver.wait(milliseconds: 20_000)
         let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
-        #expect(late.map(\.names) == [1] && late.first?.example.name == "late")
+        #expect(late.map(\.keyCount) == [1] && late.first?.example.name == "late")
     }
 
     /// The event went back to the core for a fresh stamp, and expired before its next turn.
@@ -213,7 +213,7 @@ import Wire
         #expect(!driver.core.events.tokens.active[CoreDriver.token("t1")]!.isBehind)
     }
 
-    @Test func namesThatAreLateAreCountedByApp() {
+    @Test func keysThatAreLateAreCountedByApp() {
         var driver = CoreDriver()
         driver.register("t1")
         #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now) == [])
@@ -221,7 +221,7 @@ import Wire
         driver.wait(milliseconds: 16_000)
         #expect(driver.core.inspector.lateStates(longerThan: 16_000, now: driver.now) == [])
         let late = driver.core.inspector.lateStates(longerThan: 15_000, now: driver.now)
-        #expect(late.count == 1 && late[0].names == 1 && late[0].channels == 0 && late[0].waiting == 0)
+        #expect(late.count == 1 && late[0].keyCount == 1 && late[0].channels == 0 && late[0].waiting == 0)
         #expect(late.first?.milliseconds == 16_000 && late.first?.reason == "")
         driver.report(item, destinations[0], .deferred(reason: "TooManyRequests"))
         #expect(driver.core.inspector.lateStates(longerThan: 0, now: driver.now).first?.reason == "TooManyRequests")

@@ -73,7 +73,7 @@ import Wire
         // Everything that was acknowledged is in the rows.
         for shard in shards { run.adopt(shard) }
         for key in keys {
-            let sequence = run.driver.core.events.keys.names[key]?.lastSequence ?? 0
+            let sequence = run.driver.core.events.keys.states[key]?.lastSequence ?? 0
             #expect(sequence >= run.acknowledged[key] ?? 0)
         }
     }

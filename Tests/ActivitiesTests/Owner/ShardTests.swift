@@ -278,7 +278,7 @@ import Wire
         #expect(out.refusals == ["shard-moves"] && halves(out) == 0)
     }
 
-    @Test func eventForANameElsewhereIsTakenByNeither() {
+    @Test func eventForAKeyElsewhereIsTakenByNeither() {
         var driver = OwnerDriver()
         let channel = CoreDriver.channel()
         driver.adopt([driver.shard(channel)])

@@ -154,6 +154,6 @@ import Wire
     }
 
     private func isUnsent(_ driver: CoreDriver) -> Bool {
-        driver.core.events.keys.names[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
+        driver.core.events.keys.states[CoreDriver.activity()]?.unsentSinceMilliseconds != nil
     }
 }

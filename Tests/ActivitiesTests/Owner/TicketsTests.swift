@@ -4,7 +4,7 @@ import Testing
 @testable import Keys
 
 @Suite struct TicketsTests {
-    @Test func aNameOutlivesTheWrapOfTheSerial() {
+    @Test func aKeyOutlivesTheWrapOfTheSerial() {
         func ticket(_ serial: UInt64) -> UInt64 { serial << 32 | 7 }
         var tickets = Tickets(first: ticket(0xffff_fffe))
         tickets.renew(ticket(0x1_0000_0002))

@@ -158,6 +158,6 @@ import Wire
         driver.restart(afterMilliseconds: pause)
         driver.commit()
         for _ in 0..<70 { driver.wait(milliseconds: 1_000) }
-        #expect(driver.core.events.keys.names[CoreDriver.activity()]?.recent.outcome(ofSequence: 1) == .expired)
+        #expect(driver.core.events.keys.states[CoreDriver.activity()]?.recent.outcome(ofSequence: 1) == .expired)
     }
 }

@@ -122,7 +122,7 @@ import Wire
         #expect(offers.map(\.destinations) == [[CoreDriver.token("t3")]])
     }
 
-    @Test func nameThatBeginsAgainAndAgainGoesOnTakingTokens() {
+    @Test func keyThatBeginsAgainAndAgainGoesOnTakingTokens() {
         var driver = CoreDriver()
         for instance: UInt32 in 1...20 {
             driver.publishDurably(CoreDriver.event("a\(instance)", instance: instance))

@@ -44,22 +44,22 @@ import Wire
         #expect(
             core.status.tokenCount == 1 && core.status.tokenCounts(app: 0).all == 1
                 && core.events.tokens.tokenCount(of: producer) == 1)
-        #expect(core.events.tokens.active[CoreDriver.token("t0")]?.name.isUsed == true)
+        #expect(core.events.tokens.active[CoreDriver.token("t0")]?.keyState.isUsed == true)
     }
 
-    @Test func namesAndTokensPointIntoTheirNewestRowsAndAreFreedWithTheCore() throws {
+    @Test func keysAndTokensPointIntoTheirNewestRowsAndAreFreedWithTheCore() throws {
         let (key, destination) = (CoreDriver.activity(), CoreDriver.token("t"))
         func address(_ bytes: ArraySlice<UInt8>) -> Int { bytes.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }
         var driver = OwnerDriver()
         func check(_ rows: [RowContent]) throws {
-            let name = try #require(driver.core.events.keys.names[key])
+            let keyState = try #require(driver.core.events.keys.states[key])
             let record = try #require(rows.last { $0.kind == StoredKind.record.rawValue }).bytes
             let place = address(record[...])..<address(record[...]) + record.count
-            for part in [name.stem.bytes, name.recent.stored, name.newest!.record.payload] {
+            for part in [keyState.stem.bytes, keyState.recent.stored, keyState.newest!.record.payload] {
                 #expect(place.contains(address(part)))
             }
             let token = try #require(rows.last { $0.kind == StoredKind.token.rawValue }).bytes
-            #expect(address(name.tokens[0].destination.storage[...]) == address(token[...]))
+            #expect(address(keyState.tokens[0].destination.storage[...]) == address(token[...]))
         }
         driver.adopt([driver.shard(key)])
         var rows: [RowContent] = []
@@ -70,9 +70,9 @@ import Wire
             try check(written)
             if rows.isEmpty { rows = written }
         }
-        weak let name = driver.core.events.keys.names[key]
+        weak let keyState = driver.core.events.keys.states[key]
         driver = OwnerDriver()
-        #expect(name == nil)
+        #expect(keyState == nil)
         _ = driver.core.loader.adopt([Adoption(shard: driver.shard(key), epoch: 2, rows: rows)], now: driver.now)
         try check(rows)
     }

@@ -20,7 +20,7 @@ import Wire
     private let outbox: OwnerOutbox
     private let buffer: WriteBuffer
     private let keys: KeyStore
-    private let name: Name
+    private let keyState: KeyState
 
     init() throws {
         context.now = Moment(wallMilliseconds: CoreDriver.start, bootMilliseconds: 1_000)
@@ -29,8 +29,8 @@ import Wire
         for shard in [shards.shard(of: CoreDriver.activity()), Shard.registry] {
             _ = shards.open(Adoption(shard: shard, epoch: 1, rows: []))
         }
-        let made = keys.makeName(CoreDriver.activity(), app: 0)
-        name = try #require(made)
+        let made = keys.makeKeyState(CoreDriver.activity(), app: 0)
+        keyState = try #require(made)
     }
 
     private func makeRegistry() -> DeviceRegistry {
@@ -43,23 +43,23 @@ import Wire
     }
 
     @discardableResult private func accept(_ event: PublishInput) -> Sending {
-        name.accept(event, instance: 1, epoch: 1, rule: .next, priority: 10, now: context.now)
+        keyState.accept(event, instance: 1, epoch: 1, rule: .next, priority: 10, now: context.now)
     }
 
     @Test func closedShardReturnsItsKeysAndTakesNoMore() {
-        shards.close(name.shard)
-        #expect(keys.unlistAll(in: name.shard) == [name])
-        keys.remove(name)
-        #expect(keys.makeName(name.key, app: 0) == nil)
+        shards.close(keyState.shard)
+        #expect(keys.unlistAll(in: keyState.shard) == [keyState])
+        keys.remove(keyState)
+        #expect(keys.makeKeyState(keyState.key, app: 0) == nil)
     }
 
     @Test func writeBufferHoldsAnEffectUntilItsShardCommits() {
-        buffer.writeNamed(name, .intent, [1])
-        buffer.afterWrites(name.shard, .withdraw(tickets: [7]))
+        buffer.writeKeyRow(keyState, .intent, [1])
+        buffer.afterWrites(keyState.shard, .withdraw(tickets: [7]))
         buffer.closeBatch()
         buffer.committed(Shard.registry, upTo: 1)
         #expect(outbox.effects.withdrawn.isEmpty)
-        buffer.committed(name.shard, upTo: 1)
+        buffer.committed(keyState.shard, upTo: 1)
         #expect(outbox.effects.withdrawn == [7])
     }
 
@@ -74,9 +74,9 @@ import Wire
 
     @Test func removingAnUpdateTokenDeletesItsRowOnce() {
         let tokens = UpdateTokens(context: context, registry: makeRegistry())
-        let row = TokenRow(activity: name.rowKey, instance: 1, registeredAtMilliseconds: 0, user: [], device: [])
-        let token = tokens.addToken(CoreDriver.token("t"), name, row)
-        #expect(tokens.remove(token.destination) == name)
+        let row = TokenRow(activity: keyState.rowKey, instance: 1, registeredAtMilliseconds: 0, user: [], device: [])
+        let token = tokens.addToken(CoreDriver.token("t"), keyState, row)
+        #expect(tokens.remove(token.destination) == keyState)
         #expect(tokens.remove(token.destination) == nil)
         buffer.closeBatch()
         #expect(outbox.effects.writes.map(\.value) == [nil])
@@ -94,19 +94,19 @@ import Wire
             context: context, admission: AdmissionSettings())
         var due: [UInt64] = []
         accept(CoreDriver.event("a", notBefore: CoreDriver.start + 500))
-        scheduler.requestTurn(name)
+        scheduler.requestTurn(keyState)
         scheduler.takeDue(into: &due)
         #expect(due.isEmpty)
         context.now = context.now.advanced(byMilliseconds: 500)
         scheduler.takeDue(into: &due)
-        #expect(due == [name.tickets.first])
+        #expect(due == [keyState.tickets.first])
     }
 
     @Test func monitorMeasuresTheDelayFromTheFirstUnsentEvent() {
         let monitor = DeliveryMonitor(
             context: context, keys: keys, tokens: UpdateTokens(context: context, registry: makeRegistry()))
-        monitor.noteUnsent(name, since: 400)
-        monitor.noteUnsent(name, since: 900)
+        monitor.noteUnsent(keyState, since: 400)
+        monitor.noteUnsent(keyState, since: 900)
         #expect(monitor.ageOfNewestUnsent(now: context.now) == 600)
     }
 
@@ -116,8 +116,8 @@ import Wire
         let deduplication = Deduplication(
             context: context, cards: CardLayer(context: context, registry: registry, events: events))
         accept(CoreDriver.event("a"))
-        #expect(try deduplication.repeated(CoreDriver.event("a"), name)?.get().isRepeated == true)
-        #expect(deduplication.repeated(CoreDriver.event("b"), name) == nil)
+        #expect(try deduplication.repeated(CoreDriver.event("a"), keyState)?.get().isRepeated == true)
+        #expect(deduplication.repeated(CoreDriver.event("b"), keyState) == nil)
     }
 
     @Test func probeWindowAndItsPauseDoubleUpToTheirLimits() {

@@ -35,7 +35,7 @@ import Wire
         }
         for topic in [topics[0], topics[count - 1]] {
             let core = stadium.driver.core
-            let started = core.events.keys.names[CoreDriver.activity(topic)].flatMap {
+            let started = core.events.keys.states[CoreDriver.activity(topic)].flatMap {
                 core.cards.records[$0]?.ledger.count
             }
             #expect(started == devices)

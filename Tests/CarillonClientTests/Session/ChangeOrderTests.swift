@@ -91,7 +91,7 @@ import Wire
         #expect(sent() == [after])
     }
 
-    @Test mutating func aParkedForgetHoldsUpTheEventsOfItsNameOnly() throws {
+    @Test mutating func aParkedForgetHoldsUpTheEventsOfItsKeyOnly() throws {
         let forget = forget(try event(1).target)
         driver.nack(.shardMoves, forget, retry: 100)
         driver.submit(try event(1), tag: 1)
@@ -121,7 +121,7 @@ import Wire
         #expect(driver.session.isIdle)
     }
 
-    @Test mutating func anEventWithTwoNamesIsNotOvertakenOnTheOther() throws {
+    @Test mutating func anEventWithTwoKeysIsNotOvertakenOnTheOther() throws {
         var both = try event(1)
         both.activity = ride
         let first = forget(ride)

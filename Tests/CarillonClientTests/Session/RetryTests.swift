@@ -43,8 +43,8 @@ import Wire
         #expect(driver.sent() == [2] && driver.session.targets.isEmpty)
     }
 
-    /// The node knows sixteen of a name again: the seventeenth would make it take the first for new.
-    @Test func noMoreEventsOfANameAreUnansweredThanTheNodeKnowsAgain() throws {
+    /// The node knows sixteen of a key again: the seventeenth would make it take the first for new.
+    @Test func noMoreEventsOfAKeyAreUnansweredThanTheNodeKnowsAgain() throws {
         var driver = SessionDriver()
         driver.open(credit: 100)
         for number in 1...20 { driver.submit(try event(number), tag: UInt64(number)) }
@@ -126,7 +126,7 @@ import Wire
         #expect(driver.commands() == ["hello", "change"] && driver.results().isEmpty)
     }
 
-    @Test func anEventForTwoNamesWaitsForBothAndHoldsBothBack() throws {
+    @Test func anEventForTwoKeysWaitsForBothAndHoldsBothBack() throws {
         var driver = SessionDriver()
         driver.open(credit: 100)
         for number in 1...16 { driver.submit(try event(number), tag: UInt64(number)) }

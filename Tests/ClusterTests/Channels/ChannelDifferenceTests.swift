@@ -96,7 +96,7 @@ import Wire
         #expect(status.outcome == .apnsAccepted)
     }
 
-    @Test func lostChannelIsReplacedAndItsNameGoesOn() {
+    @Test func lostChannelIsReplacedAndItsKeyGoesOn() {
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a")
@@ -202,7 +202,7 @@ import Wire
     }
 
     @Test(arguments: [ChannelAnswer.deleted, .missing, .refused(reason: "FeatureNotEnabled")])
-    func whoeverWantsANameNoMoreNeedNotWaitForItsChannel(deleted: ChannelAnswer) throws {
+    func whoeverWantsAKeyNoMoreNeedNotWaitForItsChannel(deleted: ChannelAnswer) throws {
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
@@ -284,7 +284,7 @@ import Wire
     }
 
     /// The second one was made while the environment was wrong.
-    @Test func aNameGetsItsFormerChannelBackWhenItsOwnIsGone() throws {
+    @Test func aKeyGetsItsFormerChannelBackWhenItsOwnIsGone() throws {
         var driver = replaced()
         // The name has been doubted before, so the look waits a little.
         let looking = refused(&driver, "b").operations + driver.wait(milliseconds: 4_000).operations
@@ -329,7 +329,7 @@ import Wire
         #expect(live(&driver, seconds: 60, ["CH1"]).contains(place("CH1")[0]))
     }
 
-    @Test func anOperatorGivesANameItsChannelBack() throws {
+    @Test func anOperatorGivesAKeyItsChannelBack() throws {
         var driver = replaced()
         let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
         let out = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
@@ -341,7 +341,7 @@ import Wire
         #expect(answer(&driver, try #require(gone.first).intent, .missing).refusals == ["bad-field"])
     }
 
-    @Test func formerChannelsGoWithTheirName() throws {
+    @Test func formerChannelsGoWithTheirKey() throws {
         var driver = replaced()
         let own = (driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()).operations
         #expect(own.map(\.operation) == [.delete(channelID: Array("CH2".utf8))])
@@ -389,7 +389,7 @@ import Wire
         #expect(driver.uncommitted.isEmpty)
     }
 
-    @Test func discardingNeverHitsAChannelThatANameHas() {
+    @Test func discardingNeverHitsAChannelThatAKeyHas() {
         var driver = NodeDriver()
         driver.makeChannel(key)
         let mine = driver.manage(.discard(origin: 1, app: 0, channelID: Array("CH1".utf8)))

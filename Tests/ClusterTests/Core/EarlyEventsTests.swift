@@ -6,7 +6,7 @@ import Wire
 @testable import Cluster
 
 @Suite struct EarlyEventsTests {
-    @Test func nothingOvertakesAnEventThatWaitsOnEitherOfItsNames() {
+    @Test func nothingOvertakesAnEventThatWaitsOnEitherOfItsKeys() {
         var early = EarlyEvents()
         let both = OwnerInput.publishToBoth(
             channel: CoreDriver.event("1", CoreDriver.channel()), activity: CoreDriver.event("1"))

@@ -14,35 +14,35 @@ import Testing
 
     @Test func aShardCountsUntilItsNewOwnerServesIt() {
         var handing = draining()
-        handing.add(1, names: 200, until: 100)
-        handing.add(2, names: 300, until: 100)
-        handing.add(2, names: 300, until: 100)
-        #expect(handing.count == 2 && handing.names == 500)
+        handing.add(1, keyCount: 200, until: 100)
+        handing.add(2, keyCount: 300, until: 100)
+        handing.add(2, keyCount: 300, until: 100)
+        #expect(handing.count == 2 && handing.keyCount == 500)
         handing.moveOn(1, now: 10)
-        #expect(handing.count == 2 && handing.names == 500)
+        #expect(handing.count == 2 && handing.keyCount == 500)
         handing.noteServed(1)
         handing.noteServed(1)
-        #expect(handing.count == 1 && handing.names == 300)
+        #expect(handing.count == 1 && handing.keyCount == 300)
         handing.noteServed(2)
         #expect(handing.count == 1, "it is not let go yet")
         handing.forget(2)
-        #expect(handing.count == 0 && handing.names == 0)
+        #expect(handing.count == 0 && handing.keyCount == 0)
     }
 
     @Test func aShardOfWhichNothingIsHeardCountsForAMoment() {
         var handing = draining()
-        handing.add(1, names: 200, until: 100)
+        handing.add(1, keyCount: 200, until: 100)
         handing.moveOn(1, now: 1_000)
         #expect(looks(&handing, 1_499) && handing.count == 1)
-        #expect(looks(&handing, 1_509) && handing.count == 0 && handing.names == 0)
+        #expect(looks(&handing, 1_509) && handing.count == 0 && handing.keyCount == 0)
     }
 
     @Test func aShardThatComesBackCountsOnce() {
         var handing = draining()
-        handing.add(1, names: 200, until: 100)
+        handing.add(1, keyCount: 200, until: 100)
         handing.moveOn(1, now: 10)
-        handing.add(1, names: 210, until: 200)
-        #expect(handing.count == 1 && handing.names == 210)
+        handing.add(1, keyCount: 210, until: 200)
+        #expect(handing.count == 1 && handing.keyCount == 210)
     }
 
     @Test func whatIsWantedWaitsForRoom() {
@@ -53,7 +53,7 @@ import Testing
         #expect(handing.wanted[1]?.epoch == 5 && handing.wanted[1]?.since == 1 && handing.count == 0)
         #expect(looks(&handing, 10) && !looks(&handing, 15))
         handing.removeRequest(1)
-        handing.add(1, names: 7, until: 100)
+        handing.add(1, keyCount: 7, until: 100)
         handing.want(1, epoch: 5, now: 2)
         #expect(handing.wanted.isEmpty, "it is under way already")
         handing.moveOn(1, now: 16)
@@ -63,7 +63,7 @@ import Testing
 
     @Test func aServedShardMakesRoomAtOnce() {
         var handing = draining()
-        handing.add(1, names: 200, until: 100)
+        handing.add(1, keyCount: 200, until: 100)
         handing.moveOn(1, now: 10)
         #expect(looks(&handing, 10) && !looks(&handing, 11))
         handing.noteServed(1)

@@ -14,8 +14,8 @@ import Testing
         return Int(unsafeBitCast(type, to: UnsafeRawPointer.self).load(fromByteOffset: offset, as: UInt32.self))
     }
 
-    @Test func theObjectsOfNamesAndTokensStayInTheirSizeClasses() {
-        #expect((193...224).contains(size(of: Name.self)))
+    @Test func theObjectsOfKeysAndTokensStayInTheirSizeClasses() {
+        #expect((193...224).contains(size(of: KeyState.self)))
         #expect((97...112).contains(size(of: Sending.self)))
         #expect((81...96).contains(size(of: TokenEntry.self)))
         #expect(MemoryLayout<ShardTable.Row>.stride == 32)

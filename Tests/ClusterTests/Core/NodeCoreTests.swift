@@ -126,7 +126,7 @@ import Wire
 
     /// However much there is to hand over, each name waits only for the few that are under way with it.
     @Test func aNodeThatIsToStopLetsGoNoFasterThanOthersTakeOver() throws {
-        var net = NodeNet(["n1", "n2", "n3"], handedNamesMax: 3)
+        var net = NodeNet(["n1", "n2", "n3"], keysInTransitMax: 3)
         #expect(net.until(30_000) { $0.isWhole })
         try publishAll(&net, keys: 120)
         net.give("n2", .drain(isFinal: false))

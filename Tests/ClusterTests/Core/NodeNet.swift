@@ -78,8 +78,8 @@ struct NodeNet {
     var seeds: [String]
     /// Nodes that take no shards.
     let weightless: Set<String>
-    /// Names that a node has under way to others before it waits; nil: the default.
-    let handedNamesMax: Int?
+    /// Keys that a node has under way to others before it waits; nil: the default.
+    let keysInTransitMax: Int?
     /// How often directories are marked.
     let markMilliseconds: Int64
     /// The only shards that are placed, which saves time; nil: all, as `isWhole` requires.
@@ -87,14 +87,14 @@ struct NodeNet {
 
     init(
         _ names: [String], voters: [String]? = nil, seeds: [String]? = nil, weightless: Set<String> = [],
-        handedNamesMax: Int? = nil, markMilliseconds: Int64 = 60_000, placedOnly: Set<UInt16>? = nil
+        keysInTransitMax: Int? = nil, markMilliseconds: Int64 = 60_000, placedOnly: Set<UInt16>? = nil
     ) {
         self.placedOnly = placedOnly
         self.markMilliseconds = markMilliseconds
         self.voters = voters ?? names
         self.seeds = seeds ?? self.voters
         self.weightless = weightless
-        self.handedNamesMax = handedNamesMax
+        self.keysInTransitMax = keysInTransitMax
         for name in names { start(name) }
     }
 
@@ -107,7 +107,7 @@ struct NodeNet {
         var settings = NodeCoreSettings(
             core: OwnerSettings(apps: ["cricket"]), clusterName: "test", voters: voters,
             seeds: seeds.filter { $0 != names[name] ?? name }.map { Seed(name: $0, control: Self.control($0)) })
-        if let handedNamesMax { settings.handedNamesMax = handedNamesMax }
+        if let keysInTransitMax { settings.keysInTransitMax = keysInTransitMax }
         settings.markMilliseconds = markMilliseconds
         settings.adoptedTokensPerTurn = 8
         settings.coordinator.placedOnly = placedOnly
@@ -269,7 +269,7 @@ struct NodeNet {
     private mutating func endTurn(_ name: String) {
         if let budget = budgets[name] { nodes[name]!.core.measureDemand(in: budget, now: moment(name)) }
         nodes[name]!.core.endTurn(now: moment(name))
-        mostHanded = max(mostHanded, nodes[name]!.core.run?.handoff.namesInTransit ?? 0)
+        mostHanded = max(mostHanded, nodes[name]!.core.run?.handoff.keysInTransit ?? 0)
         carryOut(name)
     }
 

@@ -12,7 +12,7 @@ import Wire
 
     /// Publishes an event that stays in its lane.
     private func sendGoal(rings: Bool = true) throws -> (net: NodeNet, key: Key, goal: PushItem) {
-        var net = NodeNet(["n1", "n2", "n3"], handedNamesMax: 1, placedOnly: Set(0..<256).union([Shard.registry]))
+        var net = NodeNet(["n1", "n2", "n3"], keysInTransitMax: 1, placedOnly: Set(0..<256).union([Shard.registry]))
         try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
         let key = try #require(net.key(ownedBy: "n1"))
         net.answersOffers = false

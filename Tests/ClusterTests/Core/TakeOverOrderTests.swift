@@ -10,15 +10,15 @@ import Wire
 
 /// A node that has many rows to read serves the shards that callers ask for first.
 @Suite struct TakeOverOrderTests {
-    private static let names = (0..<3_000).map { CoreDriver.activity("n\($0)") }
+    private static let keys = (0..<3_000).map { CoreDriver.activity("n\($0)") }
 
     /// A node that has just restarted, and a name that it has not read yet.
     private func restarted() throws -> (NodeDriver, Key) {
         var node = NodeDriver()
-        for key in Self.names { node.core.handle(.request(.publish(CoreDriver.event("a", key))), now: node.now) }
+        for key in Self.keys { node.core.handle(.request(.publish(CoreDriver.event("a", key))), now: node.now) }
         node.wait(milliseconds: 100)
         node.restart()
-        return (node, try #require(Self.names.last { !node.core.owner.owns(node.core.owner.shard(of: $0)) }))
+        return (node, try #require(Self.keys.last { !node.core.owner.owns(node.core.owner.shard(of: $0)) }))
     }
 
     @Test func requestsWaitForTheirShardAndKeepTheirOrder() throws {
@@ -29,7 +29,7 @@ import Wire
         #expect(answers.map(\.version.sequence) == [2, 3] && answers.map(\.eventID) == [[98], [99]])
     }
 
-    @Test func noDocumentSaysThatAnUnreadNameIsUnknown() throws {
+    @Test func noDocumentSaysThatAnUnreadKeyIsUnknown() throws {
         let (node, unread) = try restarted()
         guard case .nowhere(let fault) = node.core.routeLook(unread, now: node.now) else {
             Issue.record("the document would be made here")

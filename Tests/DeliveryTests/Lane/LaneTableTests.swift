@@ -327,7 +327,7 @@ struct LaneBench {
         #expect(bench.reports() == ["1: accepted"])
     }
 
-    @Test func anEndWhoseAnswerWasLostIsSentAgainAlthoughTheNameWasStartedAgain() throws {
+    @Test func anEndWhoseResponseWasLostIsSentAgainAlthoughTheKeyWasStartedAgain() throws {
         var bench = LaneBench()
         bench.offer(item(4, .end, important: true, ticket: 1))
         let first = try bench.sent()
@@ -379,7 +379,7 @@ struct LaneBench {
         #expect(bench.reports() == ["1: expired", "2: expired"])
     }
 
-    @Test func aNameStartedAgainOnItsChannel() throws {
+    @Test func aKeyStartedAgainOnItsChannel() throws {
         var bench = LaneBench()
         bench.offer(item(9, .end, important: true, ticket: 1))
         bench.offer(item(1, ticket: 2))

@@ -59,7 +59,7 @@ extension EndToEnd {
             await admin.close()
         }
 
-        @Test(.timeLimit(.minutes(1))) func requestsASecondAndNamesAreLimited() async throws {
+        @Test(.timeLimit(.minutes(1))) func requestsASecondAndKeysAreLimited() async throws {
             let trial = try Trial(setting("REQUESTS_PER_SECOND", 20).merging(setting("NAMES", 2)) { $1 })
             defer { trial.end() }
             let raw = try RawProducer(trial)

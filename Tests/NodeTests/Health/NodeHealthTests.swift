@@ -28,12 +28,12 @@ import Wire
 
     private static func unknownApp(unsent: Int) -> NodeFacts {
         var app = UnknownApp(name: "shop")
-        (app.names, app.channels, app.unsent) = (2, 1, unsent)
+        (app.keyCount, app.channels, app.unsent) = (2, 1, unsent)
         return facts { $0.unknownApps = [app] }
     }
 
     private static let withheld = facts {
-        $0.withheld = [WithheldEvents(producer: "scores", names: 2, millisecondsLeft: 540_000)]
+        $0.withheld = [WithheldEvents(producer: "scores", keyCount: 2, millisecondsLeft: 540_000)]
     }
 
     /// For every row of the table that a node can see, what makes it true, and whom it is about.

@@ -19,7 +19,7 @@ struct ImportTable: Sendable {
     let dependencies: [String: Set<String>]
 
     /// Reads the calls `module("Name", ["A", "B"])`, the executable's declaration, and the rows
-    /// `| `Name` | kind | … |`.
+    /// `| `KeyState` | kind | … |`.
     init(manifest: String, architecture: String) {
         var layers: [String: Int] = [:]
         for row in architecture.split(separator: "\n") where row.hasPrefix("| `") {

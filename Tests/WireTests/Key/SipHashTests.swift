@@ -32,7 +32,7 @@ import Wire
         }
     }
 
-    @Test func allInstancesAndPartitionsOfANameShareAShard() throws {
+    @Test func allInstancesAndPartitionsOfAKeyShareAShard() throws {
         let key = try Samples.key()
         let other = try #require(
             Key(app: key.app, kind: key.kind, name: key.name, instance: 12, partition: 3))

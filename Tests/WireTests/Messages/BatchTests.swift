@@ -57,7 +57,7 @@ import Wire
         #expect(fault(frames) == .malformed)
     }
 
-    @Test func twoNamesLeaveTheInstanceOut() throws {
+    @Test func twoKeysLeaveTheInstanceOut() throws {
         let header = #"{"command":"publish","seq":1,"app":"a","channel":"c","activity":"x","instance":2,"id":"i"}"#
         #expect(fault([ProducerProtocol.tag, Array(header.utf8), []]) == .badField)
     }

@@ -123,7 +123,7 @@ struct SimulationBatch {
             .init("expired", .integer(Int64(sum(\.expired)))),
             .init("fallbacks", .integer(Int64(sum(\.fallbacks)))),
             .init("limits_met", .integer(Int64(sum(\.limitsMet)))),
-            .init("names_forgotten", .integer(Int64(sum(\.namesForgotten)))),
+            .init("names_forgotten", .integer(Int64(sum(\.keysForgotten)))),
             .init("shards_recovered", .integer(Int64(sum(\.shardsRecovered)))),
             .init("events", .integer(Int64(sum(\.events)))), .init("milliseconds", .integer(milliseconds)),
             .init("trace", .string(fingerprint)),

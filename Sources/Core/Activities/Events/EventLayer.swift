@@ -49,17 +49,17 @@ package final class EventLayer {
     /// A node may begin anew within its process, and names, their tokens and their starts hold each other.
     deinit {
         tokens.active.dissolve()
-        for name in keys.names.slots { name?.vacate() }
+        for keyState in keys.states.slots { keyState?.vacate() }
     }
 
     /// Drops a key from the tables; later reports on it are ignored. Its shard's list, its tokens and its rows are
     /// left to the caller.
-    package func vacate(_ name: Name) {
-        scheduler.remove(name)
-        monitor.remove(name)
-        idleEnds.remove(name)
-        settler.unwatchExpiry(of: name)
-        keys.remove(name)
-        name.vacate()
+    package func vacate(_ keyState: KeyState) {
+        scheduler.remove(keyState)
+        monitor.remove(keyState)
+        idleEnds.remove(keyState)
+        settler.unwatchExpiry(of: keyState)
+        keys.remove(keyState)
+        keyState.vacate()
     }
 }

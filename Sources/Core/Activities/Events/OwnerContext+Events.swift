@@ -7,26 +7,28 @@ import Wire
 
 /// What the callers' current rights and the settings say about an event that was accepted earlier.
 extension OwnerContext {
-    package func mayPublish(_ name: Name, _ producer: [UInt8]) -> Bool {
+    package func mayPublish(_ keyState: KeyState, _ producer: [UInt8]) -> Bool {
         // Without certificates, producers are anonymous.
         guard let rights, !producer.isEmpty else { return true }
         return rights.allowsForwarded(
-            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(name.account.app)],
-            name: name.stem.ownNameBytes)
+            user: String(decoding: producer, as: UTF8.self), app: settings.apps[Int(keyState.account.app)],
+            name: keyState.stem.ownNameBytes)
     }
 
-    package func mayLeave(_ record: Record, _ name: Name) -> Bool { mayPublish(name, record.producer) }
+    package func mayLeave(_ record: Record, _ keyState: KeyState) -> Bool { mayPublish(keyState, record.producer) }
 
-    /// Whether the name's creator or `registrant` may use the name, and `producer` may not.
-    package func isOfOtherProducer(_ name: Name, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
-        guard rights != nil, name.isUsed, !mayPublish(name, producer) else { return false }
-        return [name.creator, registrant ?? []].contains { !$0.isEmpty && $0 != producer && mayPublish(name, $0) }
+    /// Whether the key's creator or `registrant` may use the key, and `producer` may not.
+    package func isOfOtherProducer(_ keyState: KeyState, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
+        guard rights != nil, keyState.isUsed, !mayPublish(keyState, producer) else { return false }
+        return [keyState.creator, registrant ?? []].contains {
+            !$0.isEmpty && $0 != producer && mayPublish(keyState, $0)
+        }
     }
 
     /// The feedback on an outcome; nil if none is due.
-    package func feedback(on outcome: EventOutcome, of sending: Sending, _ name: Name) -> OwnerEffect? {
+    package func feedback(on outcome: EventOutcome, of sending: Sending, _ keyState: KeyState) -> OwnerEffect? {
         guard outcome.isFailure || outcome == .expired, settings.emitsFeedback else { return nil }
-        return .notice(.feedback(.eventFailed(name.receipt(for: sending, outcome))))
+        return .notice(.feedback(.eventFailed(keyState.receipt(for: sending, outcome))))
     }
 
     /// The rule itself, unless the simulation has switched its fault on.

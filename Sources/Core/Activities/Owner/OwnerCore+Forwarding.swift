@@ -66,7 +66,7 @@ extension OwnerCore {
         context.shards.renew(shard, epoch: epoch, copies: copies)
     }
     package func releases(_ shard: UInt16) -> Bool { context.shards.releases(shard) }
-    package func nameCount(of shard: UInt16) -> Int { owns(shard) ? events.keys.names(in: shard).count : 0 }
+    package func keyCount(of shard: UInt16) -> Int { owns(shard) ? events.keys.states(in: shard).count : 0 }
 
     // MARK: WriteBuffer
 

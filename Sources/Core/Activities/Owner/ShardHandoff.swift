@@ -26,7 +26,7 @@ package final class ShardHandoff {
         self.retention = retention
     }
 
-    /// Stops serving these shards: their names, tokens and starts are dropped from memory, waiting callers are told to
+    /// Stops serving these shards: their keys, tokens and starts are dropped from memory, waiting callers are told to
     /// retry, and nothing more is sent for them. The registry's tokens remain readable.
     package func relinquish(_ numbers: [UInt16]) {
         var tickets: [UInt64] = []
@@ -35,7 +35,7 @@ package final class ShardHandoff {
         for number in numbers where context.shards.owns(number) {
             gone.insert(number)
             context.shards.close(number)
-            let dropped: [Name] = events.keys.unlistAll(in: number)
+            let dropped: [KeyState] = events.keys.unlistAll(in: number)
             context.unread.letGo(of: number)
             for effect in context.buffer.takeHeldEffects(of: number) {
                 if case .receipt(let held) = effect,
@@ -46,7 +46,7 @@ package final class ShardHandoff {
                     context.buffer.drop(effect)
                 }
             }
-            for name in dropped { letGo(name, &tickets, &receipts) }
+            for keyState in dropped { letGo(keyState, &tickets, &receipts) }
             events.tokens.uncount(shard: number)
         }
         guard !gone.isEmpty else { return }
@@ -58,16 +58,18 @@ package final class ShardHandoff {
         if !tickets.isEmpty { context.outbox.emit(.withdraw(tickets: tickets)) }
     }
 
-    private func letGo(_ name: Name, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
-        for sending in cards.unsettledEvents(of: name) where sending.wantsReceipts {
-            guard context.shards.isAcknowledged(sending.origin, sending.firstBatch, in: name.shard) else { continue }
-            let isFollowed = sending.isStart || !name.audience(of: sending).isEmpty
-            receipts.add(name.receipt(for: sending, .accepted), isFollowed: isFollowed)
+    private func letGo(_ keyState: KeyState, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
+        for sending in cards.unsettledEvents(of: keyState) where sending.wantsReceipts {
+            guard context.shards.isAcknowledged(sending.origin, sending.firstBatch, in: keyState.shard) else {
+                continue
+            }
+            let isFollowed = sending.isStart || !keyState.audience(of: sending).isEmpty
+            receipts.add(keyState.receipt(for: sending, .accepted), isFollowed: isFollowed)
         }
-        tickets += name.ticketsInLanes
-        events.tokens.unload(name)
-        cards.unload(name)
-        events.vacate(name)
+        tickets += keyState.ticketsInLanes
+        events.tokens.unload(keyState)
+        cards.unload(keyState)
+        events.vacate(keyState)
     }
 
     /// Gives this owner's last receipts, because the next owner does not know where receipts go. Only an acceptance by
@@ -100,7 +102,7 @@ package final class ShardHandoff {
             return false
         }
         guard context.shards[shard].putBack <= context.shards[shard].committed else { return false }
-        return events.keys.names(in: shard).allSatisfy {
+        return events.keys.states(in: shard).allSatisfy {
             !$0.awaitsReports && !$0.settlementIsDirty && $0.owedBeforeHandOver == nil
         }
     }

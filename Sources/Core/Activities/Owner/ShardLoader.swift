@@ -104,11 +104,12 @@ package final class ShardLoader {
 
     /// Returns false if the row is unusable.
     private func restoreRecord(_ shard: UInt16, _ row: RowContent) -> Bool {
-        guard let (record, recent) = Record.decode(row), let name = events.keys.name(for: row.key, in: shard) else {
+        guard let (record, recent) = Record.decode(row), let keyState = events.keys.keyState(for: row.key, in: shard)
+        else {
             return false
         }
-        name.restore(record, recent: recent, from: row)
-        cards.noteCreator(name, record.producer)
+        keyState.restore(record, recent: recent, from: row)
+        cards.noteCreator(keyState, record.producer)
         return true
     }
 
@@ -126,14 +127,14 @@ package final class ShardLoader {
         }
         let orphans: [CardRemains] = cards.load(rows.cards, &summary)
         for adoption in adoptions where context.shards.owns(adoption.shard) {
-            for name in events.keys.names(in: adoption.shard) where Int(name.account.app) >= firstApp {
-                summary.tokens += name.followers.tokenCount
-                cards.resume(name, isPartial: adoption.isPartial)
-                events.recovery.resume(name, adoption, rows.events.unrung[adoption.shard] ?? [:], &summary)
-                events.monitor.resumeMiss(name)
-                events.keys.resumeChannelDoubt(of: name)
-                retention.watchAge(name)
-                name.resumeRepetitions(now: now)
+            for keyState in events.keys.states(in: adoption.shard) where Int(keyState.account.app) >= firstApp {
+                summary.tokens += keyState.followers.tokenCount
+                cards.resume(keyState, isPartial: adoption.isPartial)
+                events.recovery.resume(keyState, adoption, rows.events.unrung[adoption.shard] ?? [:], &summary)
+                events.monitor.resumeMiss(keyState)
+                events.keys.resumeChannelDoubt(of: keyState)
+                retention.watchAge(keyState)
+                keyState.resumeRepetitions(now: now)
             }
         }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)

@@ -10,7 +10,7 @@ struct EarlyEvents: Sendable {
     static let countMax = 1_000
 
     private struct Early: Sendable {
-        let names: [Key]
+        let keys: [Key]
         let until: Int64
         let event: OwnerInput
     }
@@ -18,19 +18,19 @@ struct EarlyEvents: Sendable {
     /// In the order in which they came.
     private var waiting: [Early] = []
     /// The names of all events that wait.
-    private var names: Set<Key> = []
+    private var keys: Set<Key> = []
 
     /// When the oldest event times out, in milliseconds since boot.
     var nextDeadline: Int64? { waiting.first?.until }
 
-    /// Whether an event has a name in common with one that waits, which it must not overtake.
-    func holdsUp(_ event: OwnerInput) -> Bool { !names.isEmpty && !names.isDisjoint(with: event.publishedNames) }
+    /// Whether an event has a key in common with one that waits, which it must not overtake.
+    func holdsUp(_ event: OwnerInput) -> Bool { !keys.isEmpty && !keys.isDisjoint(with: event.publishedKeys) }
 
     /// Lets an event wait; false when too many do.
     mutating func add(_ event: OwnerInput, now: Int64) -> Bool {
         guard waiting.count < Self.countMax else { return false }
-        waiting.append(Early(names: event.publishedNames, until: now + Self.patienceMilliseconds, event: event))
-        names.formUnion(event.publishedNames)
+        waiting.append(Early(keys: event.publishedKeys, until: now + Self.patienceMilliseconds, event: event))
+        keys.formUnion(event.publishedKeys)
         return true
     }
 
@@ -38,10 +38,10 @@ struct EarlyEvents: Sendable {
     /// behind another event.
     mutating func takeDue(now: Int64, lacksChannel: (OwnerInput) -> Bool) -> [OwnerInput] {
         var due: [OwnerInput] = []
-        names = []
+        keys = []
         waiting.removeAll { early in
-            let isDue = early.until <= now || !lacksChannel(early.event) && names.isDisjoint(with: early.names)
-            if isDue { due.append(early.event) } else { names.formUnion(early.names) }
+            let isDue = early.until <= now || !lacksChannel(early.event) && keys.isDisjoint(with: early.keys)
+            if isDue { due.append(early.event) } else { keys.formUnion(early.keys) }
             return isDue
         }
         return due
@@ -58,7 +58,7 @@ extension OwnerInput {
         }
     }
 
-    fileprivate var publishedNames: [Key] {
+    fileprivate var publishedKeys: [Key] {
         if case .publishToBoth(let channel, let activity) = self { return [channel.key.base, activity.key.base] }
         return firstKey.map { [$0.base] } ?? []
     }

@@ -16,7 +16,7 @@ struct Handing: Sendable {
         /// The deadline, in milliseconds since boot. In `shards`, the shard is then released despite requests in
         /// flight; in `unserved`, it is then assumed to be served.
         let until: Int64
-        let names: Int
+        let keyCount: Int
         /// Until when the shard waits for the alerts that it passes on; nil before they are recalled.
         var passesOnUntil: Int64?
     }
@@ -53,9 +53,9 @@ struct Handing: Sendable {
     /// Shards that are under way.
     var count: Int { shards.count + unserved.count }
 
-    /// The number of names in the shards that are under way.
-    var names: Int {
-        shards.values.reduce(0) { $0 + $1.names } + unserved.values.reduce(0) { $0 + $1.names }
+    /// The number of keys in the shards that are under way.
+    var keyCount: Int {
+        shards.values.reduce(0) { $0 + $1.keyCount } + unserved.values.reduce(0) { $0 + $1.keyCount }
     }
 
     /// Queues the coordinator's request to release a shard, replacing any earlier request for it.
@@ -66,10 +66,10 @@ struct Handing: Sendable {
     /// Removes a request that was started or is obsolete.
     mutating func removeRequest(_ shard: UInt16) { wanted[shard] = nil }
 
-    mutating func add(_ shard: UInt16, names: Int, until: Int64) {
+    mutating func add(_ shard: UInt16, keyCount: Int, until: Int64) {
         guard shards[shard] == nil else { return }
         noteServed(shard)
-        shards[shard] = Item(until: until, names: names)
+        shards[shard] = Item(until: until, keyCount: keyCount)
     }
 
     mutating func notePassingOn(_ shard: UInt16, until: Int64) { shards[shard]?.passesOnUntil = until }
@@ -77,7 +77,7 @@ struct Handing: Sendable {
     /// Records that the shard has a new owner, and waits for that owner to confirm that it serves the shard.
     mutating func moveOn(_ shard: UInt16, now: Int64) {
         guard let item = shards.removeValue(forKey: shard) else { return }
-        unserved[shard] = Item(until: now + Self.unservedMilliseconds, names: item.names)
+        unserved[shard] = Item(until: now + Self.unservedMilliseconds, keyCount: item.keyCount)
     }
 
     /// Cancels the hand-over of a shard.

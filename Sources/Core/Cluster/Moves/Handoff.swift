@@ -38,7 +38,7 @@ final class Handoff {
 
     var nextDeadline: Int64? { handing.nextDeadline }
     var shardsInTransit: Int { handing.count }
-    var namesInTransit: Int { handing.names }
+    var keysInTransit: Int { handing.keyCount }
 
     /// Whether the shard is paused for its handoff.
     func contains(_ shard: UInt16) -> Bool { handing.contains(shard) }
@@ -165,7 +165,7 @@ final class Handoff {
     /// The limits do not apply to a hindered node, whose shards are not being served anyway, nor to the last seconds of
     /// a drain: a shard that is left over is not served until the lease lapses.
     private func hasRoom(now: Moment) -> Bool {
-        health.isHindered || shardsInTransit < settings.handedShardsMax && namesInTransit < settings.handedNamesMax
+        health.isHindered || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
             || now.bootMilliseconds >= handing.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
@@ -175,6 +175,6 @@ final class Handoff {
         let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)
         let patience = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
-        handing.add(shard, names: owner.nameCount(of: shard), until: now.bootMilliseconds + patience)
+        handing.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + patience)
     }
 }

@@ -58,7 +58,7 @@ final class DeviceCall {
         var input = RegisterInput(
             origin: origin, key: target.name, instance: target.instance,
             destination: Destination(kind: .token, app: app, address: []), user: name.user, device: name.device)
-        (input.producer, input.namesMax, input.tokensMax) = (
+        (input.producer, input.keysMax, input.tokensMax) = (
             Array(rights.caller.utf8), limits.names, limits.updateTokens
         )
         input.generation = request.generation

@@ -13,7 +13,7 @@ struct SourcePlace: Hashable {
 
 /// A type as it is spelled.
 indirect enum TypeSpelling {
-    /// `Name`, `Outer.Inner`, `Name<Argument>`.
+    /// `KeyState`, `Outer.Inner`, `Name<Argument>`.
     case named([String], arguments: [TypeSpelling], SourcePlace)
     case optional(TypeSpelling)
     case array(TypeSpelling)
@@ -22,7 +22,7 @@ indirect enum TypeSpelling {
     case other(String, SourcePlace)
     /// The type of the initial value `Name(…)`.
     case call(TypeSpelling, hasArguments: Bool)
-    /// The type of the initial value `Name.member`.
+    /// The type of the initial value `KeyState.member`.
     case member(String, of: TypeSpelling)
 
     /// The name of the outermost type, ignoring optionals.

@@ -65,7 +65,7 @@ extension SourceParser {
         return property
     }
 
-    /// Reads a literal, `Name(…)` or `Name.member`. The result holds only if that is the whole expression.
+    /// Reads a literal, `Name(…)` or `KeyState.member`. The result holds only if that is the whole expression.
     private mutating func inferredType() -> TypeSpelling? {
         let start = place
         _ = take("-")

@@ -13,8 +13,8 @@ internal import Wire
 
 /// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.
 struct ActivityDocuments {
-    /// Most names in a list.
-    private static let namesShown = 50
+    /// Most keys in a list.
+    private static let keysShown = 50
     /// Most followers on a page.
     private static let followersShown = 20
 
@@ -35,13 +35,13 @@ struct ActivityDocuments {
     /// The names whose devices have lacked their newest state for longest.
     func waitingDocument(now: Moment) -> [UInt8] {
         document { json in
-            json.array("names", core.owner.inspector.worstNames(atMost: 20, now: now)) { write($0, &$1) }
+            json.array("names", core.owner.inspector.worstKeys(atMost: 20, now: now)) { write($0, &$1) }
             let missed = core.owner.inspector.recentMisses(atMost: 8, now: now)
             json.count("missed_count", missed.count)
             json.count("missed_earlier_count", core.owner.status.missedCount - missed.count)
             json.array("missed", missed.rows) { write($0, &$1) }
             json.count("tokenless_count", core.owner.status.tokenlessCount)
-            json.array("tokenless", core.owner.inspector.tokenlessNames(atMost: 8, now: now)) { write($0, &$1) }
+            json.array("tokenless", core.owner.inspector.tokenlessKeys(atMost: 8, now: now)) { write($0, &$1) }
             writeBusiest(&json, now: now)
             history.traffic.write(&json)
             json.object("stages") { json in
@@ -54,7 +54,7 @@ struct ActivityDocuments {
 
     private func writeBusiest(_ json: inout JSONWriter, now: Moment) {
         let busiest = history.eventLog.busiest(now: now.wallMilliseconds)
-        var rows: [(view: NameView, events: Int)] = []
+        var rows: [(view: KeyView, events: Int)] = []
         for (ticket, events) in busiest.counts where rows.count < 8 {
             guard let key = core.owner.inspector.key(ofTicket: ticket),
                 let view = core.owner.inspector.view(of: key, now: now)
@@ -71,10 +71,10 @@ struct ActivityDocuments {
         }
     }
 
-    /// One page of the names that contain `text`; the member `next` is the cursor for the following page.
-    func namesDocument(holding text: String, after: Int64, now: Moment) -> [UInt8] {
-        let found = core.owner.inspector.names(
-            holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.namesShown, now: now)
+    /// One page of the keys that contain `text`; the member `next` is the cursor for the following page.
+    func keyListDocument(holding text: String, after: Int64, now: Moment) -> [UInt8] {
+        let found = core.owner.inspector.keyRows(
+            holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.keysShown, now: now)
         return document { json in
             json.array("names", found.rows) { write($0, &$1) }
             if let next = found.next { json.count("next", next) }
@@ -82,8 +82,8 @@ struct ActivityDocuments {
         }
     }
 
-    /// One name.
-    func nameDocument(
+    /// One key.
+    func keyDocument(
         of name: Key, at time: Int64?, holding text: String, after: Int64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
         document { json in
@@ -121,7 +121,7 @@ struct ActivityDocuments {
         let found = core.owner.lookup.phones(text, now: now)
         // Counting scans a key's starts, and many rows may have the same key.
         var startCounts: [Key: [String: Int]] = [:]
-        func writeName(_ row: NameRow, _ json: inout JSONWriter) {
+        func writeKey(_ row: KeyRow, _ json: inout JSONWriter) {
             let starts = startCounts[row.key] ?? core.owner.inspector.startCounts(of: row.key)
             startCounts[row.key] = starts
             writeJudged(row, starts: starts, &json)
@@ -131,10 +131,10 @@ struct ActivityDocuments {
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
-            json.array("names", core.owner.inspector.names(called: text, now: now)) { writeName($0, &$1) }
+            json.array("names", core.owner.inspector.keyRows(called: text, now: now)) { writeKey($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
-                if let name = row.name { json.object("name") { json in writeName(name, &json) } }
+                if let name = row.name { json.object("name") { json in writeKey(name, &json) } }
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
@@ -152,9 +152,9 @@ struct ActivityDocuments {
         return json.bytes
     }
 
-    private func write(_ row: NameRow, _ json: inout JSONWriter) { writeFields(of: row, &json) }
+    private func write(_ row: KeyRow, _ json: inout JSONWriter) { writeFields(of: row, &json) }
 
-    private func writeFields(of row: NameRow, _ json: inout JSONWriter) {
+    private func writeFields(of row: KeyRow, _ json: inout JSONWriter) {
         json.member("app", row.key.app)
         json.member("kind", row.key.kind.name)
         json.member("name", row.key.name)
@@ -172,8 +172,8 @@ struct ActivityDocuments {
         if row.isPartial { json.member("is_partial", row.isPartial) }
     }
 
-    /// A name, and whether the app's type decodes its newest state.
-    private func writeJudged(_ row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
+    /// A key, and whether the app's type decodes its newest state.
+    private func writeJudged(_ row: KeyRow, starts: [String: Int], _ json: inout JSONWriter) {
         writeFields(of: row, &json)
         if let record = core.owner.inspector.newestRecord(of: row.key) {
             json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
@@ -201,7 +201,7 @@ struct ActivityDocuments {
     }
 
     /// The reasons why an activity's devices can lack a state although no event has failed.
-    private func writeAudience(of row: NameRow, starts: [String: Int], _ json: inout JSONWriter) {
+    private func writeAudience(of row: KeyRow, starts: [String: Int], _ json: inout JSONWriter) {
         write(startCounts: starts, &json)
         if let fault = core.owner.inspector.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
         if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
@@ -248,7 +248,7 @@ struct ActivityDocuments {
     }
 
     /// What the phones showed before, as far as that is remembered.
-    private func write(states view: NameView, at time: Int64?, showsPayloads: Bool, _ json: inout JSONWriter) {
+    private func write(states view: KeyView, at time: Int64?, showsPayloads: Bool, _ json: inout JSONWriter) {
         let states = history.sentStates.states(of: view.ticket)
         json.name("states")
         json.beginArray()
@@ -264,7 +264,7 @@ struct ActivityDocuments {
         json.raw(state.payload)
     }
 
-    private func write(events view: NameView, showsPayloads: Bool, _ json: inout JSONWriter) {
+    private func write(events view: KeyView, showsPayloads: Bool, _ json: inout JSONWriter) {
         let times = history.trace.times(of: view.row.key)
         let records =
             (view.record.map { [$0] } ?? []) + history.eventLog.records(of: view.row.key, atMost: view.events.count)

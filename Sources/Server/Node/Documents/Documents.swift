@@ -53,9 +53,9 @@ final class Documents {
         case .trace(let id): history.traceDocument(of: id, nodeName: nodeName)
         case .keys(let name): keys.bytes(of: name, asker: asker, nodeName: nodeName)
         case .waiting: activities.waitingDocument(now: now)
-        case .names(let text, let after): activities.namesDocument(holding: text, after: after, now: now)
+        case .names(let text, let after): activities.keyListDocument(holding: text, after: after, now: now)
         case .name(let target, let time, let text, let after):
-            activities.nameDocument(
+            activities.keyDocument(
                 of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)
         case .phone(let text): activities.phoneDocument(of: text, now: now)
         }

@@ -201,8 +201,8 @@ final class HealthMonitor {
             }
             fact.startsDoubted = core.owner.status.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
-            (fact.late, fact.lateChannels, fact.waiting) = (late.names, late.channels, late.waiting)
-            if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.names }
+            (fact.late, fact.lateChannels, fact.waiting) = (late.keyCount, late.channels, late.waiting)
+            if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.keyCount }
             (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.status.tokenCount)
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)

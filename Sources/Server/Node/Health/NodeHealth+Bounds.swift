@@ -58,7 +58,7 @@ extension NodeHealth {
 
     static let leaptStamps = Rule(.stampsAhead) { facts in
         guard let ahead = facts.stampsAhead else { return [] }
-        let others = ahead.names > 1 ? ", as are those of at least \(ahead.names - 1) more" : ""
+        let others = ahead.keyCount > 1 ? ", as are those of at least \(ahead.keyCount - 1) more" : ""
         return [(facts.name, "the timestamp of \(ahead.first) is \(ahead.seconds / 3_600) h in the future\(others)")]
     }
 

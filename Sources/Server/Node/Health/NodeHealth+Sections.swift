@@ -7,7 +7,8 @@ extension NodeHealth {
         Rule(code) { facts in
             facts.unknownApps.filter { ($0.unsent > 0) == haveUnsent }.map { app in
                 let counts = [
-                    (app.unsent, "unsent event"), (app.names, "key"), (app.tokens, "token"), (app.channels, "channel"),
+                    (app.unsent, "unsent event"), (app.keyCount, "key"), (app.tokens, "token"),
+                    (app.channels, "channel"),
                 ]
                 let kept = counts.filter { $0.0 > 0 }.map { counted($0.0, $0.1) }.joined(separator: ", ")
                 return (
@@ -20,7 +21,7 @@ extension NodeHealth {
 
     static let withheld = Rule(.eventsWithheld) { facts in
         facts.withheld.map { held in
-            let events = "\(facts.name) is holding events for \(counted(held.names, "key"))"
+            let events = "\(facts.name) is holding events for \(counted(held.keyCount, "key"))"
             let reason = "no [producer.\(held.producer)] section authorizes them"
             let text = "\(events): \(reason); the first fails in \(held.millisecondsLeft / 1000) s"
             return ("\(facts.name) \(held.producer)", text)

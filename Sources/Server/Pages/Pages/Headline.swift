@@ -19,7 +19,7 @@ struct Headline {
     let word: String
     let sentence: HTML
 
-    init(_ known: Knowledge, _ waiting: [NameRow], _ health: ClusterHealth) {
+    init(_ known: Knowledge, _ waiting: [KeyRow], _ health: ClusterHealth) {
         let worst = waiting.first(where: \.isLate)
         let used = known.sum("stages", "route", "tokens")
         let refused = known.sum("stages", "route", "tokens_quarantined")

@@ -7,8 +7,8 @@ internal import Wire
 struct NowPage {
     let known: Knowledge
     private let health: ClusterHealth
-    /// The names that wait, the worst first.
-    private let waiting: [NameRow]
+    /// The keys that wait, the worst first.
+    private let waiting: [KeyRow]
     private let stages: [String: Times]
     let verdict: Headline
 
@@ -17,7 +17,7 @@ struct NowPage {
         health = ClusterHealth(known.nodes)
         let answers = known.answers { $0.subject == .waiting }
         waiting = answers.flatMap { node, document in
-            (document["names"]?.array ?? []).map { NameRow($0, node: node) }
+            (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
         for stage in answers.flatMap({ $0.document["stages"]?.object ?? [] }) {

@@ -3,12 +3,12 @@ internal import LiveActivity
 /// Two cards for a name: the delivered state beside the pending one, or a past state beside the newest.
 struct PhoneStates {
     private let document: JSONValue
-    private let row: NameRow
+    private let row: KeyRow
     private let time: Int64?
     /// When APNs took each state that is remembered, oldest first.
     private let times: [Int64]
 
-    init(_ document: JSONValue, _ row: NameRow, at time: Int64?) {
+    init(_ document: JSONValue, _ row: KeyRow, at time: Int64?) {
         (self.document, self.row, self.time) = (document, row, time)
         times = (document["states"]?.array ?? []).compactMap(\.integer)
     }

@@ -3,7 +3,7 @@ internal import LiveActivity
 /// The recent events of a channel or activity, newest first, with content, alert, priority and outcome.
 struct Timeline {
     let document: JSONValue
-    let row: NameRow
+    let row: KeyRow
 
     var body: HTML {
         let events: [JSONValue] = (document["events"]?.array ?? []).reversed()

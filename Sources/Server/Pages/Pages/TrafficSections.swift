@@ -32,12 +32,12 @@ struct TrafficSections {
         }
         let all: [JSONValue] = answers.flatMap { $0.document["busiest"]?.array ?? [] }
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
-            let row = NameRow(document, node: "")
+            let row = KeyRow(document, node: "")
             let audience: String =
                 row.kind == "channel" ? "broadcast" : Figure.count(document.figure("tokens"), "token")
             return """
                 <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td><td class="wide">\(audience)</td>
-                <td>\(NamesPage.state(of: row))</td><td class="number">\(Figure.count(document.figure("events"))) in \
+                <td>\(KeyListPage.state(of: row))</td><td class="number">\(Figure.count(document.figure("events"))) in \
                 \(Figure.duration(document.figure("window_ms")))</td></tr>
                 """
         }

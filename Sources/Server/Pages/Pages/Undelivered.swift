@@ -8,15 +8,15 @@ struct Undelivered {
     }
 
     private let count: Int64
-    /// A sample: each node lists only a few of these names.
-    private let rows: [NameRow]
+    /// A sample: each node lists only a few of these keys.
+    private let rows: [KeyRow]
 
     init(_ known: Knowledge, _ kind: Kind) {
         var total: Int64 = 0
-        var found: [NameRow] = []
+        var found: [KeyRow] = []
         for (node, document) in known.answers(where: { $0.subject == .waiting }) {
             total += document.figure(kind.rawValue + "_count")
-            for row in document[kind.rawValue]?.array ?? [] { found.append(NameRow(row, node: node)) }
+            for row in document[kind.rawValue]?.array ?? [] { found.append(KeyRow(row, node: node)) }
         }
         count = total
         rows = found.sorted { $0.name < $1.name }

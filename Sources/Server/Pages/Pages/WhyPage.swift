@@ -7,7 +7,7 @@ struct WhyPage {
     private let text: String
     let findings: [Finding]
     /// The channels and activities that the search led to.
-    private let keys: [NameRow]
+    private let keys: [KeyRow]
     let isWhole: Bool
     /// Names the nodes that did not answer; empty if all did.
     private let silence: String
@@ -15,7 +15,7 @@ struct WhyPage {
     private let unserved: Int64
 
     /// `timeline` fetches the recent events of an activity that has no update token.
-    init(_ known: Knowledge, text: String, timeline: (NameRow) -> [JSONValue] = { _ in [] }) {
+    init(_ known: Knowledge, text: String, timeline: (KeyRow) -> [JSONValue] = { _ in [] }) {
         self.text = text
         let answers = known.answers { $0.subject == .phone(text) }
         let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
@@ -24,21 +24,21 @@ struct WhyPage {
         let shards = answers.compactMap { $0.document["shards"] }
         let total = shards.count == answers.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
         unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.figure("active"))) }
-        let names: [NameRow] = answers.flatMap { node, document in
-            (document["names"]?.array ?? []).map { NameRow($0, node: node) }
+        let keyRows: [KeyRow] = answers.flatMap { node, document in
+            (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }
         // Keys and update tokens are found by index, however large the tables are.
         let isUpdateToken: Bool =
             rows.count == 1 && rows[0]["name"] != nil
             && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
         let isScanned: Bool = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
-        isWhole = isScanned || isUpdateToken || !names.isEmpty
-        keys = names + rows.compactMap { $0["name"] }.map { NameRow($0, node: "") }
+        isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
+        keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
         let now: Int64 = answers.map { $0.document.figure("time_ms") }.max() ?? 0
         // The most recent activity comes first, and tokens without an activity last.
         let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
         let found: [Finding] =
-            names.map { Self.finding(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) }
+            keyRows.map { Self.finding(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) }
             + sorted.compactMap { Self.finding($0, among: isScanned ? rows : nil, now: now) }
         findings = found.filter(\.isCause) + found.filter { !$0.isCause }
     }
@@ -141,7 +141,7 @@ struct WhyPage {
 
     /// `all` has every row of a complete search, and is nil after an incomplete one.
     private static func finding(_ row: JSONValue, among all: [JSONValue]?, now: Int64) -> Finding? {
-        let key = row["name"].map { NameRow($0, node: "") }
+        let key = row["name"].map { KeyRow($0, node: "") }
         if let token = row["token"] {
             var found = Finding(token: token, key: key, app: row.text("app"), now: now)
             found.about = about(
@@ -158,7 +158,7 @@ struct WhyPage {
         return found
     }
 
-    private static func finding(of key: NameRow, events: [JSONValue], now: Int64) -> Finding {
+    private static func finding(of key: KeyRow, events: [JSONValue], now: Int64) -> Finding {
         let event: String = key.eventID.isEmpty ? "" : ", last event ID \(key.eventID)"
         var found = Finding(key: key, events: events, now: now)
         found.about = "\(key.link)<small>\(key.kind), app \(key.app)\(event)</small>"

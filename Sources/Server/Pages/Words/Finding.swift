@@ -14,7 +14,7 @@ extension Finding {
     private static let activitiesOff: String = "activities-off"
 
     /// The status of a channel or activity as a whole. `events` is its timeline, if that was fetched.
-    init(key: NameRow, events: [JSONValue], now: Int64) {
+    init(key: KeyRow, events: [JSONValue], now: Int64) {
         if let problem = Self.failedStart(of: key, events: events) ?? Self.problem(of: key)
             ?? Self.audienceProblem(of: key)
         {
@@ -31,7 +31,7 @@ extension Finding {
     }
 
     /// The status of a token. `key` is nil for a token that belongs to the device.
-    init(token: JSONValue, key: NameRow?, app: String, now: Int64) {
+    init(token: JSONValue, key: KeyRow?, app: String, now: Int64) {
         if let rejection = Self.rejection(token.text("quarantine"), app: app) {
             self = rejection
         } else if let key {
@@ -47,7 +47,7 @@ extension Finding {
     }
 
     /// The status of a push-to-start. `lacksToken` means that a complete search found no update token for it.
-    init(start: JSONValue, key: NameRow, lacksToken: Bool) {
+    init(start: JSONValue, key: KeyRow, lacksToken: Bool) {
         let state: String = start.text("reason") == Self.activitiesOff ? Self.activitiesOff : start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
             self = problem
@@ -99,7 +99,7 @@ extension Finding {
     }
 
     /// An earlier start that reached no device, which explains why a later event has no update token.
-    private static func failedStart(of key: NameRow, events: [JSONValue]) -> Finding? {
+    private static func failedStart(of key: KeyRow, events: [JSONValue]) -> Finding? {
         guard key.isTokenless, key.event != "start" else { return nil }
         let state: String = "no-start-token"
         let count: Int64 = key.details.figure("start_counts", state)
@@ -111,7 +111,7 @@ extension Finding {
     }
 
     /// A pending event that is late, or that APNs refuses because of the app's settings.
-    private static func stall(of key: NameRow) -> Finding? {
+    private static func stall(of key: KeyRow) -> Finding? {
         guard let unsent = key.unsent else { return nil }
         if let advice = Words.settingsAdvice(key.deferral) {
             return Finding(
@@ -125,7 +125,7 @@ extension Finding {
     }
 
     /// A problem with the key's latest event.
-    private static func problem(of key: NameRow) -> Finding? {
+    private static func problem(of key: KeyRow) -> Finding? {
         if let found = stall(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
@@ -167,7 +167,7 @@ extension Finding {
     }
 
     /// A problem with some of the key's devices, which the outcome of its latest event does not show.
-    private static func audienceProblem(of key: NameRow) -> Finding? {
+    private static func audienceProblem(of key: KeyRow) -> Finding? {
         if let found = channelProblem(of: key) ?? rejection(key.details.text("quarantine"), app: key.app) {
             return found
         }
@@ -178,7 +178,7 @@ extension Finding {
         return nil
     }
 
-    private static func starts(of key: NameRow, in state: String) -> Finding? {
+    private static func starts(of key: KeyRow, in state: String) -> Finding? {
         let unsent: Int64 = state == "refused" ? key.details.figure("start_counts", activitiesOff) : 0
         let count: Int64 = key.details.figure("start_counts", state) - unsent
         guard count > 0 else { return nil }
@@ -186,21 +186,21 @@ extension Finding {
         return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)
     }
 
-    private static func channelProblem(of key: NameRow) -> Finding? {
+    private static func channelProblem(of key: KeyRow) -> Finding? {
         guard key.details["is_input_channel_unknown"]?.bool == true else { return nil }
         return Finding(
             fact: "The start of \(key.link) names a channel that this cluster does not know.",
             advice: "Set `input-push-channel` to an ID from `carillon channel list --app \(key.app)`.")
     }
 
-    private static func channelHint(_ key: NameRow) -> String {
+    private static func channelHint(_ key: KeyRow) -> String {
         guard key.details.figure("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
             return ""
         }
         return "Updates for this activity must be published to its channel. Check that channel by its name, too."
     }
 
-    private static func progress(of key: NameRow, now: Int64) -> Finding {
+    private static func progress(of key: KeyRow, now: Int64) -> Finding {
         guard !key.event.isEmpty else { return Finding(isCause: false, fact: "\(key.link) has no events yet.") }
         let event: HTML = "\(key.latest) of \(key.link)"
         let age: String =

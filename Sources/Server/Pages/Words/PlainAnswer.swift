@@ -40,8 +40,8 @@ public enum PlainAnswer {
 
     /// App, kind, name and state of a name in a node's list.
     public static func cells(ofName document: JSONValue) -> [String] {
-        let row = NameRow(document, node: "")
-        return [printable(row.app), printable(row.kind), printable(row.name), NamesPage.state(of: row).plain]
+        let row = KeyRow(document, node: "")
+        return [printable(row.app), printable(row.kind), printable(row.name), KeyListPage.state(of: row).plain]
     }
 
     /// Escaping takes out the control characters that a terminal would obey.

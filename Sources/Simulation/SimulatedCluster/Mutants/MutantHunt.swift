@@ -154,7 +154,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.ringsOnce], hint: 3),
         MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
-        MutantHunt(.eventIsNoUse, .memory, [.namesAreKept], hint: 1),
+        MutantHunt(.eventIsNoUse, .memory, [.keysAreKept], hint: 1),
     ]
 
     private static let gateway = [

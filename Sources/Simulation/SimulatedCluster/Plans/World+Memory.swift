@@ -19,8 +19,8 @@ extension World {
         }
     }
 
-    /// The names that a node could forget at the end of this turn: those of its shards.
-    func forgettableNames(_ node: SimulatedNode) -> [Producer] {
+    /// The keys that a node could forget at the end of this turn: those of its shards.
+    func forgettableKeys(_ node: SimulatedNode) -> [Producer] {
         guard scheme.plan == .memory else { return [] }
         return producers.filter { node.core.owner.owns(shardNumber(ofProducer: $0.index)) }
     }
@@ -52,9 +52,9 @@ extension World {
         defer { producer.loseAnswers(at: time) }
         guard let usedAt = producer.usedAt else { return }
         trace(node, "has forgotten name \(producer.index)")
-        report.namesForgotten += 1
+        report.keysForgotten += 1
         guard mayBeForgotten(producer) else {
-            return fail(.namesAreKept, node, "forgets name \(producer.index), which was used \(time - usedAt) ms ago")
+            return fail(.keysAreKept, node, "forgets name \(producer.index), which was used \(time - usedAt) ms ago")
         }
         for phone in phones where phone.producer == producer.index {
             if isCalm { checkShown(phone) }
@@ -82,7 +82,7 @@ extension World {
                 home.core.owner.inspector.view(of: producer.key, now: home.now(time)) != nil
                     || home.disk.newest(producer) != nil
             else { continue }
-            return fail(.namesAreKept, home, "keeps name \(producer.index), unused since \(producer.askedAt) ms")
+            return fail(.keysAreKept, home, "keeps name \(producer.index), unused since \(producer.askedAt) ms")
         }
     }
 }

@@ -32,8 +32,8 @@ package struct SimulationReport: Sendable {
     package var fallbacks = 0
     /// Requests that were refused at a limit of names or tokens.
     package var limitsMet = 0
-    /// Times that a name in use was forgotten because of its age.
-    package var namesForgotten = 0
+    /// Times that a key in use was forgotten because of its age.
+    package var keysForgotten = 0
     /// Times that a follower was sent an important event which nothing newer was allowed to pass.
     package var importantsOwed = 0
     /// Shards whose loss an operator accepted.

@@ -60,8 +60,8 @@ package struct Violation: Hashable, Sendable {
         case nothingIsEarly = "I29"
         /// Nothing is sent after its expiry.
         case nothingIsLate = "I30"
-        /// A name is kept for its time, and not much longer.
-        case namesAreKept = "I31"
+        /// A key is kept for its time, and not much longer.
+        case keysAreKept = "I31"
         /// A follower gets an important event before anything newer, and a slow follower holds up no other.
         case followersAreServed = "I32"
         /// A start reaches its audience in a way that each device supports, and nobody else.

@@ -79,7 +79,7 @@ extension World {
 
     mutating func endTurn(_ node: SimulatedNode, _ now: Moment) {
         if scheme.plan == .limits { measureMemory(node, now) }
-        let forgettable = forgettableNames(node)
+        let forgettable = forgettableKeys(node)
         node.core.measureDemand(in: node.loop.budget, now: now)
         node.core.endTurn(now: now)
         carryOutCore(node, now)

@@ -82,7 +82,7 @@ struct GoalsBenchmark {
         case .names: try names(&report)
         case .debt: try debt(&report)
         case .memory:
-            try memoryPerName(&report)
+            try memoryPerKey(&report)
             try memoryPerToken(&report)
             try memoryInUse(&report)
         case .start: try start(&report)

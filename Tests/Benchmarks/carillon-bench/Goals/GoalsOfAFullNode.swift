@@ -3,7 +3,7 @@ import LocalCluster
 
 /// The rows about one node with a million names, which compare with nothing else.
 extension GoalsBenchmark {
-    private var nameCount: Int { scaled(1_000_000) }
+    private var keyCount: Int { scaled(1_000_000) }
 
     /// Publishes one event for each of the load's next names.
     private func fill(_ load: AckLoad, _ count: Int) throws(Fault) {
@@ -14,14 +14,14 @@ extension GoalsBenchmark {
         let bench = try GoalCluster()
         defer { bench.end() }
         report.notes = [
-            "one node, CURVE, \(nameCount) new names: CPU from the last ack until it is quiet, less the empty node's",
+            "one node, CURVE, \(keyCount) new names: CPU from the last ack until it is quiet, less the empty node's",
             "an event is published every 50 ms meanwhile; an ack 10 ms slower than the empty node's counts as delayed",
         ]
         let probe = try AckLoad([bench.settings], keys: 1, from: 1_000_000_000)
-        let load = try AckLoad([bench.settings], keys: nameCount)
+        let load = try AckLoad([bench.settings], keys: keyCount)
         try bench.rest()
         let empty = try watch(bench, probe)
-        try fill(load, nameCount)
+        try fill(load, keyCount)
         let full = try watch(bench, probe)
         let debt = max(0, full.cpu - empty.cpu * full.seconds / empty.seconds)
         report.add("CPU s after the last ack", [debt], goal: .atMost(3 * Double(scale) / 100))
@@ -45,19 +45,19 @@ extension GoalsBenchmark {
         return ((bench.cpuMicroseconds - cpu) / 1e6, GoalCluster.now - start, Double(slowest) / 1e6)
     }
 
-    func memoryPerName(_ report: inout GoalReport) throws(Fault) {
+    func memoryPerKey(_ report: inout GoalReport) throws(Fault) {
         let bench = try GoalCluster()
         defer { bench.end() }
         // The first names also pay for buffers and caches, so they are not counted.
         let first = 10_000
         report.notes.append(
-            "a node's resident memory 12 s after the load: growth by \(nameCount) names of 300 bytes, after \(first)"
+            "a node's resident memory 12 s after the load: growth by \(keyCount) names of 300 bytes, after \(first)"
         )
-        let load = try AckLoad([bench.settings], keys: first + nameCount, noteBytes: 50)
+        let load = try AckLoad([bench.settings], keys: first + keyCount, noteBytes: 50)
         try fill(load, first)
         let before = try bench.restingKilobytes()
-        try fill(load, nameCount)
-        report.add("KB/name", [max(0, try bench.restingKilobytes() - before) / Double(nameCount)], goal: .atMost(1))
+        try fill(load, keyCount)
+        report.add("KB/name", [max(0, try bench.restingKilobytes() - before) / Double(keyCount)], goal: .atMost(1))
     }
 
     func memoryPerToken(_ report: inout GoalReport) throws(Fault) {
@@ -100,8 +100,8 @@ extension GoalsBenchmark {
     func start(_ report: inout GoalReport) throws(Fault) {
         let bench = try GoalCluster()
         defer { bench.end() }
-        report.notes = ["one node, \(nameCount) names, after kill -9, warm page cache; includes connecting with CURVE"]
-        try fill(try AckLoad([bench.settings], keys: nameCount), nameCount)
+        report.notes = ["one node, \(keyCount) names, after kill -9, warm page cache; includes connecting with CURVE"]
+        try fill(try AckLoad([bench.settings], keys: keyCount), keyCount)
         try bench.rest()
         var times: [Double] = []
         for round in 0..<rounds {

@@ -51,9 +51,9 @@ package struct PublishInput: Hashable, Sendable {
     package var lifecycle: LifecycleOptions = LifecycleOptions()
     /// Set by `LifecyclePolicy`.
     package var storedLifecycle: StoredLifecycle?
-    /// Most names that the producer may have begun here.
-    package var namesMax = Int.max
-    /// Most starts on devices that may be remembered here for the names that the producer has begun.
+    /// Most keys that the producer may have begun here.
+    package var keysMax = Int.max
+    /// Most starts on devices that may be remembered here for the keys that the producer has begun.
     package var startsMax = Int.max
 
     /// Makes an event; what is left out is absent or has the protocol's default.

@@ -21,8 +21,8 @@ package struct RegisterInput: Hashable, Sendable {
     package var device: [UInt8]
     /// Name of the producer that registers the token. A registration may create the activity's name.
     package var producer: [UInt8] = []
-    /// Most names that the producer may have begun here.
-    package var namesMax = Int.max
+    /// Most keys that the producer may have begun here.
+    package var keysMax = Int.max
     /// Most update tokens that the producer may have registered here.
     package var tokensMax = Int.max
 

@@ -6,7 +6,7 @@ import Wire
 /// The callers' rights under the current configuration. The gateway checks them when a request arrives; the owner
 /// checks again where much time may have passed since.
 package protocol CallerRights: Sendable {
-    /// Whether `user` may publish to a name and register tokens for it.
+    /// Whether `user` may publish to a key and register tokens for it.
     func allowsForwarded(user: String, app: String, name: ArraySlice<UInt8>) -> Bool
     /// Whether `user` may start activities on the devices of `owner`.
     func allowsForwarded(user: String, app: String, startsFor owner: [UInt8]) -> Bool
@@ -20,15 +20,15 @@ package protocol CallerRights: Sendable {
 package struct WithheldEvents: Hashable, Sendable {
     /// The producer's name.
     package var producer: String
-    /// How many names have such an event.
-    package var names: Int
+    /// How many keys have such an event.
+    package var keyCount: Int
     /// The time until the first of them fails, in milliseconds.
     package var millisecondsLeft: Int64
 
     /// Makes the figures of one producer.
-    package init(producer: String, names: Int, millisecondsLeft: Int64) {
+    package init(producer: String, keyCount: Int, millisecondsLeft: Int64) {
         self.producer = producer
-        self.names = names
+        self.keyCount = keyCount
         self.millisecondsLeft = millisecondsLeft
     }
 }

@@ -2,13 +2,13 @@
 package struct UnknownApp: Hashable, Sendable {
     /// The app's name.
     package var name: String
-    /// Names with an event, in the shards that the node owns.
-    package var names = 0
+    /// Keys with an event, in the shards that the node owns.
+    package var keyCount = 0
     /// Update tokens in those shards, and the device tokens of the whole cluster.
     package var tokens = 0
     /// Channels of the whole cluster.
     package var channels = 0
-    /// Names whose newest event has no outcome, has not expired, and became due within the last hour.
+    /// Keys whose newest event has no outcome, has not expired, and became due within the last hour.
     package var unsent = 0
 
     /// Makes the figures of an app of which nothing is kept.

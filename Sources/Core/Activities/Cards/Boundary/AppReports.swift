@@ -31,7 +31,7 @@ package final class AppReports {
     /// second activity, so it is recalled.
     package func noteToken(_ token: TokenEntry, of instance: UInt32, _ input: RegisterInput) {
         guard input.deviceName.isNamed else { return }
-        let (plan, isCertain) = (records[token.name], input.instance != nil || instance == 1)
+        let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
         if input.instance != nil, instance > 1 { token.markForestallingStart() }
         guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
         let state = plan.ledger.status(at: place).state
@@ -44,25 +44,25 @@ package final class AppReports {
     }
 
     /// `known` is the owner of the token just removed; nil if the token was unknown.
-    func noteEnd(_ end: ActivityEnd, of name: Name, _ input: RegisterInput, _ known: TokenOwner?) {
-        if end == .dismissed, context.settings.emitsFeedback { emitDismissal(of: name, input, known) }
+    func noteEnd(_ end: ActivityEnd, of keyState: KeyState, _ input: RegisterInput, _ known: TokenOwner?) {
+        if end == .dismissed, context.settings.emitsFeedback { emitDismissal(of: keyState, input, known) }
         // An app may report a dismissal hours after the end, so an unknown token need not be of the newest instance.
-        guard (known?.instance ?? input.instance ?? 1) == name.instance else { return }
+        guard (known?.instance ?? input.instance ?? 1) == keyState.instance else { return }
         var device = input.deviceName
         if let known, !known.device.isEmpty {
             device.device = known.device
             if !known.user.isEmpty { device.user = known.user }
         }
-        guard device.isNamed, device.isShort, end == .dismissed || records[name] != nil else { return }
-        let plan = records.plan(of: name)
-        guard plan.instance == name.instance else { return }
+        guard device.isNamed, device.isShort, end == .dismissed || records[keyState] != nil else { return }
+        let plan = records.plan(of: keyState)
+        guard plan.instance == keyState.instance else { return }
         defer { records.flush(plan) }
         if let place = plan.place(meantBy: device) {
             if plan.ledger.status(at: place).state == .sending || plan.ledger.hasCards { recall(place, in: plan) }
             return records.set(end == .dismissed ? .dismissed : .ended, at: place, in: plan)
         }
         guard end == .dismissed else { return }
-        guard limits.hasRoom(in: plan), mayAddDismissal(name, input, hadToken: known != nil) else {
+        guard limits.hasRoom(in: plan), mayAddDismissal(keyState, input, hadToken: known != nil) else {
             return context.outbox.counters.startsDropped += 1
         }
         records.put(StartLedger.Status(state: .dismissed), of: device, at: nil, in: plan)
@@ -70,27 +70,27 @@ package final class AppReports {
 
     /// A sign-out takes the card off the phone, so the device may be started again if its user returns.
     package func noteSignOutEnd(of owner: TokenOwner) {
-        guard let plan = records[owner.name], plan.instance == owner.instance,
+        guard let plan = records[owner.keyState], plan.instance == owner.instance,
             let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
         if plan.ledger.status(at: place).state == .joined { records.set(.signedOut, at: place, in: plan) }
     }
 
     /// Reports a dismissal, unless it is recorded already.
-    private func emitDismissal(of name: Name, _ input: RegisterInput, _ known: TokenOwner?) {
+    private func emitDismissal(of keyState: KeyState, _ input: RegisterInput, _ known: TokenOwner?) {
         let instance: UInt32 = known?.instance ?? input.instance ?? 1
         var device: DeviceName = input.deviceName
         if let known, !known.device.isEmpty { device.device = known.device }
         if let known, !known.user.isEmpty { device.user = known.user }
-        guard known != nil || device.isNamed && instance == name.instance else { return }
+        guard known != nil || device.isNamed && instance == keyState.instance else { return }
         // After an end, iOS removes the card by itself, and the app cannot always tell that from a swipe.
-        guard instance >= name.instance else { return }
-        if instance == name.instance, let last = name.newest, last.isEnd, last.isReleased { return }
-        if let plan = records[name], plan.instance == instance, let place = plan.place(meantBy: device) {
+        guard instance >= keyState.instance else { return }
+        if instance == keyState.instance, let last = keyState.newest, last.isEnd, last.isReleased { return }
+        if let plan = records[keyState], plan.instance == instance, let place = plan.place(meantBy: device) {
             guard known != nil || plan.ledger.status(at: place).state != .dismissed else { return }
             if device.user.isEmpty { device = plan.ledger.device(at: place) }
         }
-        context.outbox.emit(.notice(.feedback(.dismissed(name.key.with(instance: instance), device))))
+        context.outbox.emit(.notice(.feedback(.dismissed(keyState.key.with(instance: instance), device))))
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {
@@ -99,14 +99,16 @@ package final class AppReports {
         }
     }
 
-    /// Bounds dismissals, which are kept as long as the name. One that replaces a token counts against the token limit.
+    /// Bounds dismissals, which are kept as long as the key. One that replaces a token counts against the token limit.
     /// Those of unknown devices have their own limit, because a producer could invent any number.
-    private func mayAddDismissal(_ name: Name, _ input: RegisterInput, hadToken: Bool) -> Bool {
-        guard !context.shards.hasReached(input.tokensMax, records.countsByCreator[name.creator]) else { return false }
-        let count = records.dismissalsByCreator[name.creator]
+    private func mayAddDismissal(_ keyState: KeyState, _ input: RegisterInput, hadToken: Bool) -> Bool {
+        guard !context.shards.hasReached(input.tokensMax, records.countsByCreator[keyState.creator]) else {
+            return false
+        }
+        let count = records.dismissalsByCreator[keyState.creator]
         guard hadToken || registry.table.hasProfile(input.deviceName) else {
             return count < context.settings.unknownDeviceDismissalsMax
         }
-        return !context.shards.hasReached(input.tokensMax, tokens.tokenCount(of: name.creator) + count)
+        return !context.shards.hasReached(input.tokensMax, tokens.tokenCount(of: keyState.creator) + count)
     }
 }

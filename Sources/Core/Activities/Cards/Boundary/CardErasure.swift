@@ -15,7 +15,7 @@ package final class CardErasure {
         /// Further tables to scan, the last one first.
         case tables([Table])
         /// An entry of an erased user. The caller runs `removal`, or forgets the whole activity.
-        case erased(in: Name, removal: () -> Void)
+        case erased(in: KeyState, removal: () -> Void)
     }
 
     fileprivate enum Kind {
@@ -64,10 +64,10 @@ package final class CardErasure {
             let request: StartRequest = plan.requests.entry(at: position).value
             let kept: [StartTargets.Recipient] = request.targets.recipients.filter { !covers($0, of: request) }
             guard kept.count < request.targets.recipients.count else { return nil }
-            return .erased(in: plan.name) { self.narrow(request, to: kept) }
+            return .erased(in: plan.keyState) { self.narrow(request, to: kept) }
         case .ledger(let plan):
             guard covers(plan.ledger[position]) else { return nil }
-            return .erased(in: plan.name) { self.records.erase(at: position, in: plan) }
+            return .erased(in: plan.keyState) { self.records.erase(at: position, in: plan) }
         case .startTimes:
             let device: DeviceName = limits.history.times.entry(at: position).key
             guard let time = registry.erasureTime(of: device) else { return nil }
@@ -77,8 +77,8 @@ package final class CardErasure {
     }
 
     /// Whether the activity's starts involve nobody but erased users.
-    package func coversAllStarts(of name: Name) -> Bool {
-        guard let plan = records[name] else { return true }
+    package func coversAllStarts(of keyState: KeyState) -> Bool {
+        guard let plan = records[keyState] else { return true }
         return plan.requests.all.allSatisfy { _, request in
             !request.hasTopics && request.targets.recipients.allSatisfy { covers($0, of: request) }
         } && plan.ledger.allSatisfy { !$0.name.isNamed || covers($0) }
@@ -98,7 +98,7 @@ package final class CardErasure {
     /// Takes the other recipients out of a request and all rows that hold it.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
-        if request.name.newest === request.sending { writer.touchRecord(request.name) }
-        if request.name.beside === request.sending { writer.writeBeside(request.name) }
+        if request.keyState.newest === request.sending { writer.touchRecord(request.keyState) }
+        if request.keyState.beside === request.sending { writer.writeBeside(request.keyState) }
     }
 }

@@ -18,9 +18,9 @@ package final class CardExporter {
     package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
 
     /// The audiences and start records of an instance.
-    package func sections(of name: Name, instance: UInt32, firstID: UInt64) -> [ExportSection] {
-        guard let plan = records[name], plan.instance == instance else { return [] }
-        let key: Key = name.key
+    package func sections(of keyState: KeyState, instance: UInt32, firstID: UInt64) -> [ExportSection] {
+        guard let plan = records[keyState], plan.instance == instance else { return [] }
+        let key: Key = keyState.key
         return [
             ExportSection(id: firstID, count: 1) { _ in plan.anchor.map { TransferRecord($0) } },
             ExportSection(id: firstID + 1, count: plan.requests.count) { index in
@@ -37,7 +37,7 @@ package final class CardExporter {
 extension TransferRecord {
     fileprivate init(_ request: StartRequest) {
         var record = TransferRecord.Audience()
-        (record.key, record.event) = (request.name.key, Event(request.sending.record, request.outcome))
+        (record.key, record.event) = (request.keyState.key, Event(request.sending.record, request.outcome))
         (record.topics, record.channelStorage) = (request.targets.topics, request.targets.channelStorage)
         record.recipients = request.targets.recipients.map { recipient in
             var entry = Recipient()

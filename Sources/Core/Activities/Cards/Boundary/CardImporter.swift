@@ -34,12 +34,12 @@ package final class CardImporter {
     private var now: Moment { context.now }
 
     /// Whether the first audience of the activity is stored, on which its start records depend.
-    package func hasAudience(_ name: Name) -> Bool { records[name]?.anchor?.storage == .ownRow }
+    package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
 
     /// Whether the line completes a known start; nil if the start is unknown. A state that is a start has a request
     /// without targets.
-    package func completes(_ audience: TransferRecord.Audience, of name: Name, opens: Bool) -> Bool? {
-        request(for: audience, of: name).map {
+    package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
+        request(for: audience, of: keyState).map {
             $0.sending.isRetired && $0.sending.record.acceptedAtMilliseconds == audience.event.acceptedAt
                 && (opens || $0.storage != .ownRow)
         }
@@ -47,32 +47,32 @@ package final class CardImporter {
 
     package func add(
         _ audience: TransferRecord.Audience, _ fields: RecordFields, options: StartAudience, outcome: EventOutcome,
-        to name: Name
+        to keyState: KeyState
     ) {
-        let known: StartRequest? = request(for: audience, of: name)
+        let known: StartRequest? = request(for: audience, of: keyState)
         var fields: RecordFields = fields
-        fields.born = known?.sending.born ?? freeSequence(for: audience.event, in: name)
+        fields.born = known?.sending.born ?? freeSequence(for: audience.event, in: keyState)
         fields.version.sequence = fields.born
         let request: StartRequest = StartRequest(
-            Sending(loaded: Record(fields), ticket: name.tickets.current), options: options,
-            targets: StartTargets(audience), in: records.plan(of: name))
+            Sending(loaded: Record(fields), ticket: keyState.tickets.current), options: options,
+            targets: StartTargets(audience), in: records.plan(of: keyState))
         request.outcome = outcome
         install(request, replacing: known)
     }
 
     /// Returns false if the record needs an audience that has not been imported.
-    package func add(_ start: TransferRecord.Start, as state: StartState, to name: Name) throws(Fault) -> Bool {
+    package func add(_ start: TransferRecord.Start, as state: StartState, to keyState: KeyState) throws(Fault) -> Bool {
         let status: StartLedger.Status = StartLedger.Status(
             state: state == .sending ? .unknown : state, marks: StartLedger.Marks(rawValue: start.marks),
             reason: start.reason)
-        let plan: StartPlan = records.plan(of: name)
+        let plan: StartPlan = records.plan(of: keyState)
         if status.marks.contains(.ofTopic) {
-            guard hasAudience(name) else { return false }
+            guard hasAudience(keyState) else { return false }
         } else if !limits.hasRoom(in: plan) {
             let most: Int = context.settings.startsPerActivityMax
             throw Fault(.producerLimit, "\(start.key.name) has its maximum of \(most) starts")
         }
-        let device: DeviceName = DeviceName(app: name.account.app, user: start.user, device: start.device)
+        let device: DeviceName = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
         let place: Int = records.put(status, of: device, at: nil, in: plan, since: start.since)
         overdue.watch(place, in: plan, attributesType: [])
         if let card = start.card { records.setCard(Card(card), at: place, in: plan) }
@@ -81,10 +81,10 @@ package final class CardImporter {
 
     package func isLinked(_ channel: Key) -> Bool { channels.isLinked(channel) }
 
-    package func link(_ channel: Key, _ row: ActivityChannelRow, in shard: UInt16, to name: Name?) {
+    package func link(_ channel: Key, _ row: ActivityChannelRow, in shard: UInt16, to keyState: KeyState?) {
         context.buffer.write(shard, .activityChannel, Array(channel.nameBytes), row.bytes)
         channels.load(row, of: channel, in: shard)
-        if let name, name.hasEnded { channels.noteEnd(of: name) }
+        if let keyState, keyState.hasEnded { channels.noteEnd(of: keyState) }
     }
 
     /// Writes what was added in this batch.
@@ -93,36 +93,36 @@ package final class CardImporter {
         records.flushIfDue()
     }
 
-    private func request(for audience: TransferRecord.Audience, of name: Name) -> StartRequest? {
-        records[name]?.requests[EventID.mark(of: audience.event.id)]
+    private func request(for audience: TransferRecord.Audience, of keyState: KeyState) -> StartRequest? {
+        records[keyState]?.requests[EventID.mark(of: audience.event.id)]
     }
 
     /// Only the start that began the instance keeps its version, since the key may have used the others by now.
-    private func freeSequence(for event: TransferRecord.Event, in name: Name) -> UInt64 {
+    private func freeSequence(for event: TransferRecord.Event, in keyState: KeyState) -> UInt64 {
         let isOwn: Bool =
-            name.recent.find(id: event.id, instance: event.instance)?.sequence == event.version
-            || name.recent.items.allSatisfy { $0.sequence > event.version }
-        if isOwn, records[name]?.anchor == nil, name.sending(born: event.version) == nil {
+            keyState.recent.find(id: event.id, instance: event.instance)?.sequence == event.version
+            || keyState.recent.items.allSatisfy { $0.sequence > event.version }
+        if isOwn, records[keyState]?.anchor == nil, keyState.sending(born: event.version) == nil {
             return event.version
         }
-        return name.nextSequence()
+        return keyState.nextSequence()
     }
 
     private func install(_ request: StartRequest, replacing known: StartRequest?) {
-        let (name, plan, sending) = (request.name, request.plan, request.sending)
+        let (keyState, plan, sending) = (request.keyState, request.plan, request.sending)
         if let known { reconciler.stop(known, as: .expired) }
         if let anchor = plan.anchor, anchor !== known {
             if anchor.storage != .ownRow { records.store(anchor) }
         } else {
             plan.anchor = request
         }
-        if name.restore(importedStart: sending, outcome: request.outcome, replacing: known?.sending) {
-            events.writer.touchRecord(name)
-            events.writer.touchSettlement(name)
+        if keyState.restore(importedStart: sending, outcome: request.outcome, replacing: known?.sending) {
+            events.writer.touchRecord(keyState)
+            events.writer.touchSettlement(keyState)
         }
-        events.idleEnds.watch(loaded: name, now: now)
+        events.idleEnds.watch(loaded: keyState, now: now)
         request.loadedAt = now.wallMilliseconds
-        name.noteUse(stored: request.dueAt)
+        keyState.noteUse(stored: request.dueAt)
         records.store(request)
         reconciler.open(request)
         if sending.isRetired { reconciler.stop(request, as: .expired) }

@@ -16,8 +16,8 @@ extension CardLayer {
     // MARK: Checks
 
     /// The refusal of a start at a limit; nil below the limits.
-    package func limitFault(for event: PublishInput, _ name: Name?) -> Fault? {
-        if limits.hasReached(event.startsMax, producer: event.producer, name) {
+    package func limitFault(for event: PublishInput, _ keyState: KeyState?) -> Fault? {
+        if limits.hasReached(event.startsMax, producer: event.producer, keyState) {
             let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
@@ -41,12 +41,12 @@ extension CardLayer {
     }
 
     /// The refusal of a start for a running activity; nil if it adds to the audience.
-    package func refusal(toAdd event: PublishInput, to name: Name) -> Fault? {
+    package func refusal(toAdd event: PublishInput, to keyState: KeyState) -> Fault? {
         let running = Fault(.superseded, "the activity is already running; send an update, or end it first")
         guard let audience = event.audience else { return running }
-        let (targets, plan) = (event.targets ?? StartTargets(audience), records[name])
+        let (targets, plan) = (event.targets ?? StartTargets(audience), records[keyState])
         if context.featureLevel.supports(.audiences),
-            selector.addsAnybody(targets, attributesType: audience.attributesType, to: name)
+            selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
             guard let plan,
                 plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
@@ -63,11 +63,11 @@ extension CardLayer {
     }
 
     /// The start of the running instance that has the event's ID.
-    package func earlierStart(withIDOf event: PublishInput, _ name: Name) -> (
+    package func earlierStart(withIDOf event: PublishInput, _ keyState: KeyState) -> (
         entry: RecentEvents.Entry, targets: StartTargets
     )? {
-        guard let plan = records[name], event.instance ?? name.instance == name.instance,
-            !name.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
+        guard let plan = records[keyState], event.instance ?? keyState.instance == keyState.instance,
+            !keyState.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
             let start = plan.requests[EventID.mark(of: event.eventID)]
         else { return nil }
         let record: Record = start.sending.record
@@ -78,25 +78,25 @@ extension CardLayer {
     }
 
     /// Whether the event is a start that adds to the running instance although its end is scheduled.
-    package func joinsInstance(_ event: PublishInput, _ name: Name) -> Bool {
-        event.audience != nil && records[name]?.isJoined(by: event, now: context.now) == true
+    package func joinsInstance(_ event: PublishInput, _ keyState: KeyState) -> Bool {
+        event.audience != nil && records[keyState]?.isJoined(by: event, now: context.now) == true
     }
 
     /// Whether phones would miss the end or its notification if the next instance began now.
-    package func isStillEnding(_ name: Name) -> Bool {
-        records[name].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
+    package func isStillEnding(_ keyState: KeyState) -> Bool {
+        records[keyState].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
     }
 
-    package func hasScheduledStart(_ name: Name) -> Bool {
-        records[name]?.anchor?.sending.isDue(now: context.now) == false
+    package func hasScheduledStart(_ keyState: KeyState) -> Bool {
+        records[keyState]?.anchor?.sending.isDue(now: context.now) == false
     }
 
     // MARK: Changes
 
     /// Adds an accepted start to the plan of its instance.
-    package func add(_ sending: Sending, _ event: PublishInput, to name: Name) {
+    package func add(_ sending: Sending, _ event: PublishInput, to keyState: KeyState) {
         guard let options = event.audience else { return }
-        let plan = records.plan(of: name)
+        let plan = records.plan(of: keyState)
         let request = StartRequest(sending, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.channelsMax
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
@@ -107,30 +107,30 @@ extension CardLayer {
 
     /// Keeps a start durable whose only row is the newest record, which is about to be replaced. That happens only
     /// during and right after an upgrade from 0.2.
-    package func preserveStart(of name: Name) {
-        guard let start = records[name]?.anchor, start.storage == .newestRecord else { return }
+    package func preserveStart(of keyState: KeyState) {
+        guard let start = records[keyState]?.anchor, start.storage == .newestRecord else { return }
         guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
-        guard !start.outcome.isFinal, start.sending.isDue(now: context.now), name.beside == nil else { return }
-        context.buffer.write(name.shard, name.moveIntoBesideRow(start.sending))
+        guard !start.outcome.isFinal, start.sending.isDue(now: context.now), keyState.beside == nil else { return }
+        context.buffer.write(keyState.shard, keyState.moveIntoBesideRow(start.sending))
         start.storage = .besideRecord
     }
 
     /// The newest record is an end, which was just accepted or has become due.
-    package func noteEnd(of name: Name) {
-        guard let plan = records[name] else { return }
-        channels.noteEnd(of: name)
+    package func noteEnd(of keyState: KeyState) {
+        guard let plan = records[keyState] else { return }
+        channels.noteEnd(of: keyState)
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
     }
 
-    /// Records the producer that created the name, unless one is recorded already.
-    package func noteCreator(_ name: Name, _ producer: [UInt8]) {
-        guard name.creator.isEmpty, !producer.isEmpty else { return }
-        let plan = records[name]
+    /// Records the producer that created the key, unless one is recorded already.
+    package func noteCreator(_ keyState: KeyState, _ producer: [UInt8]) {
+        guard keyState.creator.isEmpty, !producer.isEmpty else { return }
+        let plan = records[keyState]
         if let plan { records.count(plan, -1) }
-        _ = events.keys.setCreator(producer, of: name)
+        _ = events.keys.setCreator(producer, of: keyState)
         if let plan { records.count(plan, 1) }
     }
 
     /// Sends the alert of an event that was just released to the devices without a card.
-    package func beginFallbacks(of event: Sending, _ name: Name) { eventFallbacks.begin(event, of: name) }
+    package func beginFallbacks(of event: Sending, _ keyState: KeyState) { eventFallbacks.begin(event, of: keyState) }
 }

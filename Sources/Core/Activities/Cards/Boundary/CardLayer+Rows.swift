@@ -18,10 +18,10 @@ extension CardLayer {
     }
 
     /// Call it before the key's events are resumed. With `isPartial`, rows may have been lost.
-    package func resume(_ name: Name, isPartial: Bool) {
-        guard name.newest != nil else { return }
-        loader.loadFromRecords(of: name)
-        if let plan = records[name] { loader.retire(plan, before: isPartial ? .max : context.retiresBefore) }
+    package func resume(_ keyState: KeyState, isPartial: Bool) {
+        guard keyState.newest != nil else { return }
+        loader.loadFromRecords(of: keyState)
+        if let plan = records[keyState] { loader.retire(plan, before: isPartial ? .max : context.retiresBefore) }
     }
 
     // MARK: Handoff
@@ -40,16 +40,17 @@ extension CardLayer {
         !sender.isSending(in: shard) && !fallbacks.inFlight.hasAny(of: shard) && !records.hasUnwritten(in: shard)
     }
 
-    /// The name's events without an outcome, including the starts that were added to it.
-    package func unsettledEvents(of name: Name) -> [Sending] {
-        let added = records[name]?.requests.all.map(\.value.sending) ?? []
-        return name.unsettled + added.filter { start in !start.isSettled && !name.unsettled.contains { $0 === start } }
+    /// The key's events without an outcome, including the starts that were added to it.
+    package func unsettledEvents(of keyState: KeyState) -> [Sending] {
+        let added = records[keyState]?.requests.all.map(\.value.sending) ?? []
+        return keyState.unsettled
+            + added.filter { start in !start.isSettled && !keyState.unsettled.contains { $0 === start } }
     }
 
-    /// Drops what is in memory of a name that is forgotten or has moved.
-    package func unload(_ name: Name) {
-        if let plan = records[name] { remove(plan) }
-        sender.abandon(name)
+    /// Drops what is in memory of a key that is forgotten or has moved.
+    package func unload(_ keyState: KeyState) {
+        if let plan = records[keyState] { remove(plan) }
+        sender.abandon(keyState)
     }
 
     /// Call it after unloading the keys of these shards.
@@ -65,30 +66,31 @@ extension CardLayer {
     // MARK: Deletion
 
     /// Whether a card of the activity is still to be renewed.
-    package func isRenewing(_ name: Name) -> Bool { renewer.isRenewing(name) }
+    package func isRenewing(_ keyState: KeyState) -> Bool { renewer.isRenewing(keyState) }
 
     /// Fallback alerts are not kept by key, and may outlast the starts of their instance.
-    package func mayHaveOffers(of name: Name) -> Bool {
-        !fallbacks.inFlight.isEmpty && (records[name] != nil || name.instance > 1) || sender.isSending(for: name)
+    package func mayHaveOffers(of keyState: KeyState) -> Bool {
+        !fallbacks.inFlight.isEmpty && (records[keyState] != nil || keyState.instance > 1)
+            || sender.isSending(for: keyState)
     }
 
     /// Drops the cards and channels of a key. The caller must `delete` or `abandon` the rows that are returned.
-    package func forget(_ name: Name) -> CardRemains? {
-        let rest: CardRemains? = records[name].map(delete)
-        channels.forget(name)
-        unload(name)
+    package func forget(_ keyState: KeyState) -> CardRemains? {
+        let rest: CardRemains? = records[keyState].map(delete)
+        channels.forget(keyState)
+        unload(keyState)
         return rest
     }
 
     /// The same for the cards of an earlier instance.
-    package func forget(_ name: Name, before instance: UInt32) -> CardRemains? {
-        guard let plan = records[name], plan.instance != instance else { return nil }
+    package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
+        guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
         return delete(plan)
     }
 
     package func delete(_ rest: inout CardRemains, atMost left: inout Int) {
-        let plan: StartPlan? = events.keys.name(stored: rest.rowKey, in: rest.shard).flatMap { records[$0] }
+        let plan: StartPlan? = events.keys.keyState(stored: rest.rowKey, in: rest.shard).flatMap { records[$0] }
         while left > 0, let key = rest.startRows.popLast() {
             left -= 1
             context.buffer.write(rest.shard, .startPlan, key.bytes, nil)
@@ -107,9 +109,9 @@ extension CardLayer {
 
     private func delete(_ plan: StartPlan) -> CardRemains {
         var rest: CardRemains = CardRemains(
-            rowKey: plan.name.rowKey, shard: plan.name.shard, creator: plan.name.creator)
+            rowKey: plan.keyState.rowKey, shard: plan.keyState.shard, creator: plan.keyState.creator)
         if let anchor = plan.anchor, anchor.storage == .ownRow {
-            context.buffer.write(plan.name, .startPlan, StartRowKey(anchor).bytes, nil)
+            context.buffer.write(plan.keyState, .startPlan, StartRowKey(anchor).bytes, nil)
         }
         rest.starts = Array(plan.ledger.prefix(plan.pages.firstPlace))
         rest.startRows = plan.requests.all.map(\.value).filter { $0 !== plan.anchor }.map(StartRowKey.init)

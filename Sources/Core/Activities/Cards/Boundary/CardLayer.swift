@@ -127,9 +127,9 @@ package final class CardLayer {
 
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
     package func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
-        guard let name = known?.name ?? events.keys.names[input.key], name.isUsed else { return }
-        noteCreator(name, input.producer)
-        reports.noteEnd(end, of: name, input, known)
+        guard let keyState = known?.keyState ?? events.keys.states[input.key], keyState.isUsed else { return }
+        noteCreator(keyState, input.producer)
+        reports.noteEnd(end, of: keyState, input, known)
     }
 
     /// Stops the starts and fallback alerts that are still being tried for tokens that their users have lost.

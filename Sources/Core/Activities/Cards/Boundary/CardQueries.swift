@@ -38,36 +38,36 @@ package final class CardQueries {
         index.waitingCount(app: app, in: registry.table, now: now)
     }
 
-    package func starts(of name: Name) -> StartList {
-        StartList(records[name]?.ledger ?? StartLedger(app: name.account.app, instance: name.instance))
+    package func starts(of keyState: KeyState) -> StartList {
+        StartList(records[keyState]?.ledger ?? StartLedger(app: keyState.account.app, instance: keyState.instance))
     }
 
     /// Up to `count` of the activities that have starts.
-    package func activities(atMost count: Int) -> [Name] { records.plans.last(count).map(\.key) }
+    package func activities(atMost count: Int) -> [KeyState] { records.plans.last(count).map(\.key) }
 
     /// Whether a start was published for the newest instance.
-    package func wasStarted(_ name: Name) -> Bool { records[name]?.anchor != nil }
+    package func wasStarted(_ keyState: KeyState) -> Bool { records[keyState]?.anchor != nil }
 
     /// The started device that a registration means, which may leave out the user.
-    package func startedDevice(meantBy device: DeviceName, in name: Name) -> DeviceName? {
-        records[name].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
+    package func startedDevice(meantBy device: DeviceName, in keyState: KeyState) -> DeviceName? {
+        records[keyState].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
     }
 
     /// The instances whose start is scheduled or queued, and so has no record of the device yet.
-    package func instances(awaitedBy device: DeviceName) -> [(name: Name, instance: UInt32)] {
-        index.plans(awaitedBy: device, in: registry.table).map { ($0.name, $0.instance) }
+    package func instances(awaitedBy device: DeviceName) -> [(keyState: KeyState, instance: UInt32)] {
+        index.plans(awaitedBy: device, in: registry.table).map { ($0.keyState, $0.instance) }
     }
 
-    package func funnel(of name: Name) -> StartFunnel? { records[name]?.funnel }
+    package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }
 
     /// Nil if no start has this event ID.
-    package func status(of eventID: [UInt8], instance: UInt32?, in name: Name) -> StatusAnswer? {
-        records[name]?.status(of: eventID, instance: instance)
+    package func status(of eventID: [UInt8], instance: UInt32?, in keyState: KeyState) -> StatusAnswer? {
+        records[keyState]?.status(of: eventID, instance: instance)
     }
 
     /// What the newest event waits for, if it is a start that waits.
-    package func delay(of name: Name) -> Delay? {
-        guard let start = records[name]?.anchor, start.sending === name.newest else { return nil }
+    package func delay(of keyState: KeyState) -> Delay? {
+        guard let start = records[keyState]?.anchor, start.sending === keyState.newest else { return nil }
         switch start.wait {
         case .timer(let delay): return delay
         case .budget: return .budget(.app)

@@ -29,16 +29,16 @@ package struct CardSuccession {
     }
 
     /// A token without a generation is taken for the newest card's.
-    package func role(of input: RegisterInput, in name: Name?, instance: UInt32) -> Role {
-        guard let (_, _, card) = find(input.deviceName, name, instance) else { return .ordinary }
+    package func role(of input: RegisterInput, in keyState: KeyState?, instance: UInt32) -> Role {
+        guard let (_, _, card) = find(input.deviceName, keyState, instance) else { return .ordinary }
         let generation: UInt16 = input.generation ?? card.generation
         if generation > 0, generation < card.confirmed { return .outdated }
         return card.isRenewing && generation > card.confirmed ? .successor : .ordinary
     }
 
     /// Records a successor, in the same batch as its token. Returns the token that it replaces.
-    package func confirm(_ input: RegisterInput, in name: Name) -> TokenEntry? {
-        guard let (plan, place, known) = find(input.deviceName, name, name.instance) else { return nil }
+    package func confirm(_ input: RegisterInput, in keyState: KeyState) -> TokenEntry? {
+        guard let (plan, place, known) = find(input.deviceName, keyState, keyState.instance) else { return nil }
         var (card, status) = (known, plan.ledger.status(at: place))
         card.confirm(input.generation ?? card.generation)
         records.setCard(card, at: place, in: plan)
@@ -47,16 +47,17 @@ package struct CardSuccession {
             records.set(status, at: place, in: plan)
         }
         records.flushSoon()
-        return tokens.reportedToken(of: plan.ledger[place], name).flatMap { tokens.active[$0] }
+        return tokens.reportedToken(of: plan.ledger[place], keyState).flatMap { tokens.active[$0] }
     }
 
     /// Whether a removal is only that of a card with a successor. Until the successor is confirmed, a dismissal of the
     /// old card is the user's and counts.
-    package func isOfOldCard(_ input: RegisterInput, _ end: ActivityEnd?, in name: Name?) -> Bool {
-        guard let name, records[name]?.ledger.hasCards == true else { return false }
+    package func isOfOldCard(_ input: RegisterInput, _ end: ActivityEnd?, in keyState: KeyState?) -> Bool {
+        guard let keyState, records[keyState]?.ledger.hasCards == true else { return false }
         let row: TokenRow? = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
-        guard let (plan, place, card) = find(device, name, row?.instance ?? input.instance ?? name.instance) else {
+        guard let (plan, place, card) = find(device, keyState, row?.instance ?? input.instance ?? keyState.instance)
+        else {
             return false
         }
         if end == .ended, card.isRenewing, input.generation ?? (row == nil ? .max : 0) < card.generation { return true }
@@ -67,7 +68,7 @@ package struct CardSuccession {
         if end == .dismissed, card.isOnChannel, isNewestListed(input.generation, at: place, in: plan) { return false }
         if let generation = input.generation { return generation < card.confirmed }
         return card.confirmed > 0 && !input.destination.place.isEmpty
-            && tokens.reportedToken(of: plan.ledger[place], name) != nil
+            && tokens.reportedToken(of: plan.ledger[place], keyState) != nil
     }
 
     /// APNs may have accepted a channel's renewal that never arrived, and only the phone's list of cards shows that.
@@ -75,14 +76,15 @@ package struct CardSuccession {
         guard let generation, let profile = registry.table.profileWithoutTopics(of: plan.ledger.device(at: place)),
             profile.cardsReportedAt > 0
         else { return false }
-        let name: [UInt8] = Array(plan.name.stem.ownNameBytes)
+        let name: [UInt8] = Array(plan.keyState.stem.ownNameBytes)
         return !profile.cards.contains { (card: ReportedCard) in
             card.activity == name && card.instance == plan.instance && card.generation > generation
         }
     }
 
-    private func find(_ device: DeviceName, _ name: Name?, _ instance: UInt32) -> (StartPlan, Int, Card)? {
-        guard let name, let plan = records[name], plan.ledger.hasCards, plan.instance == instance, device.isNamed,
+    private func find(_ device: DeviceName, _ keyState: KeyState?, _ instance: UInt32) -> (StartPlan, Int, Card)? {
+        guard let keyState, let plan = records[keyState], plan.ledger.hasCards, plan.instance == instance,
+            device.isNamed,
             let place = plan.place(meantBy: device), let card = plan.ledger.card(at: place)
         else { return nil }
         return (plan, place, card)

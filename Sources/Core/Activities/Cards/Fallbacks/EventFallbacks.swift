@@ -41,7 +41,7 @@ final class EventFallbacks {
     private var waiting: TimeLine<Pass> = TimeLine()
     /// The records that wait for the app's budget, by ticket.
     private var chunks: [UInt64: (pass: Pass, places: [Int])] = [:]
-    private var passCounts: [Name: Int] = [:]
+    private var passCounts: [KeyState: Int] = [:]
     private var serial: UInt64 = 0
 
     private let context: OwnerContext
@@ -68,24 +68,24 @@ final class EventFallbacks {
 
     /// Whether notifications would be lost if the next instance replaced the plan now.
     func needs(_ plan: StartPlan) -> Bool {
-        guard passCounts[plan.name] == nil else { return true }
-        guard let end = plan.name.newest, end.record.flags.contains(.fallback) else { return false }
+        guard passCounts[plan.keyState] == nil else { return true }
+        guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
         return !end.isReleased && end.isDue(now: now) && plan.ledger.totals.contains(where: \.status.state.hasFailed)
     }
 
     /// Begins the pass of an event that has just been released for the first time.
-    func begin(_ sending: Sending, of name: Name) {
-        guard let plan = records[name], plan.instance == sending.record.instance, !plan.ledger.isEmpty,
+    func begin(_ sending: Sending, of keyState: KeyState) {
+        guard let plan = records[keyState], plan.instance == sending.record.instance, !plan.ledger.isEmpty,
             let payload = FallbackPayload(start: Array(sending.record.payload))
         else { return }
-        if !name.hasIntent(for: sending) {
-            events.writer.writeIntent(for: sending, of: name)
-            name.queueOffer(after: context.buffer.batchNumber)
+        if !keyState.hasIntent(for: sending) {
+            events.writer.writeIntent(for: sending, of: keyState)
+            keyState.queueOffer(after: context.buffer.batchNumber)
         }
-        let pass = Pass(FallbackEvent(sending, of: name), plan, payload)
+        let pass = Pass(FallbackEvent(sending, of: keyState), plan, payload)
         // The pass counts as a notification until it is over, so that the event is not settled before.
         pass.event.open()
-        passCounts[name, default: 0] += 1
+        passCounts[keyState, default: 0] += 1
         resume(pass)
     }
 
@@ -101,7 +101,7 @@ final class EventFallbacks {
         guard isWanted(pass) else { return }
         let storedSeconds: Int64 = context.settings.storedSeconds
         var item = PushItem(
-            pass.event.sending, of: pass.event.name, payload: pass.payload.bytes, layout: pass.payload.layout,
+            pass.event.sending, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
             stamp: now.wallSeconds, storedSeconds: storedSeconds)
         // In a lane, an end would replace the notification before it.
         (item.event, item.important, item.isBulk) = (.update, true, pass.plan.ledger.count > Self.recordsPerStep)
@@ -120,9 +120,9 @@ final class EventFallbacks {
 
     /// Returns how many records it has checked.
     private func step(_ pass: Pass) -> Int {
-        let name: Name = pass.event.name
+        let keyState: KeyState = pass.event.keyState
         guard isWanted(pass), !pass.places.isEmpty else {
-            passCounts[name] = passCounts[name].flatMap { $0 > 1 ? $0 - 1 : nil }
+            passCounts[keyState] = passCounts[keyState].flatMap { $0 > 1 ? $0 - 1 : nil }
             sender.close(pass.event, as: nil)
             return 0
         }
@@ -140,12 +140,12 @@ final class EventFallbacks {
         serial += 1
         let ticket: UInt64 = ChunkKind.fallbacks.ticket(serial: serial)
         chunks[ticket] = (pass, found)
-        events.scheduler.request(ticket: ticket, for: name, cost: found.count, isUrgent: false)
+        events.scheduler.request(ticket: ticket, for: keyState, cost: found.count, isUrgent: false)
         return checked.count
     }
 
     private func resume(_ pass: Pass, after milliseconds: Int64 = 0) {
-        waiting.append(TimeLine.Entry(name: pass, milliseconds: now.bootMilliseconds + milliseconds))
+        waiting.append(TimeLine.Entry(item: pass, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
     private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.sending.isExpired(now: now) }
@@ -175,12 +175,12 @@ final class EventFallbacks {
     }
 
     private func hasReportedCard(_ device: DeviceName, _ profile: DeviceProfile?, in plan: StartPlan) -> Bool {
-        for card in profile?.cards ?? [] where card.activity[...] == plan.name.stem.ownNameBytes {
+        for card in profile?.cards ?? [] where card.activity[...] == plan.keyState.stem.ownNameBytes {
             // A card that the app started itself, perhaps on a channel, does not know its instance.
             if card.generation == 0 || card.instance == plan.instance { return true }
         }
         return [device.user, []].contains { user in
-            let owner = TokenOwner(name: plan.name, instance: plan.instance, user: user, device: device.device)
+            let owner = TokenOwner(keyState: plan.keyState, instance: plan.instance, user: user, device: device.device)
             return events.tokens.active[owner] != nil
         }
     }

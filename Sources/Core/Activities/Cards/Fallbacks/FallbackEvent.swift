@@ -6,15 +6,15 @@ import Keys
 /// For an update or end they are destinations like any other. The outcome of a start says whether a card was started,
 /// so there they count only in `Tally.fallbacks`.
 final class FallbackEvent {
-    let name: Name
+    let keyState: KeyState
     let sending: Sending
     /// Set for a start.
     let request: StartRequest?
     /// How many notifications have no result yet.
     private(set) var openCount: Int = 0
 
-    init(_ sending: Sending, of name: Name, request: StartRequest? = nil) {
-        (self.name, self.sending, self.request) = (name, sending, request)
+    init(_ sending: Sending, of keyState: KeyState, request: StartRequest? = nil) {
+        (self.keyState, self.sending, self.request) = (keyState, sending, request)
     }
 
     func open() {

@@ -42,7 +42,7 @@ final class FallbackSender {
         status.marks.insert(.hadFallback)
         records.set(status, at: place, in: request.plan)
         if due.last?.event.request !== request {
-            let event = FallbackEvent(request.sending, of: request.name, request: request)
+            let event = FallbackEvent(request.sending, of: request.keyState, request: request)
             // This holds the start's outcome back until `sendQueued` has counted the alerts.
             event.open()
             due.append((event, []))
@@ -82,8 +82,8 @@ final class FallbackSender {
             event.open()
         }
         context.outbox.counters.fallbacks += UInt64(tokens.count)
-        event.name.queueOffer(after: context.buffer.batchNumber)
-        context.buffer.afterWrites(event.name.shard, .offer(item, tokens))
+        event.keyState.queueOffer(after: context.buffer.batchNumber)
+        context.buffer.afterWrites(event.keyState.shard, .offer(item, tokens))
     }
 
     func close(_ event: FallbackEvent, as outcome: LaneReport.Outcome?) {
@@ -94,11 +94,11 @@ final class FallbackSender {
     /// Lets the events settle that waited for their notifications.
     func reviewFinished(_ reviewStart: (StartRequest) -> Void) {
         while let event = finished.popLast() {
-            guard event.name.isUsed else { continue }
+            guard event.keyState.isUsed else { continue }
             if let request = event.request {
                 reviewStart(request)
             } else {
-                settler.noteFallbacksDone(of: event.sending, event.name)
+                settler.noteFallbacksDone(of: event.sending, event.keyState)
             }
         }
     }
@@ -106,7 +106,7 @@ final class FallbackSender {
     /// Offers alerts again that their lanes had no room for.
     func retry() {
         for fallback in inFlight.takeDue(now: context.now.bootMilliseconds) {
-            context.buffer.afterWrites(fallback.name.shard, .offer(fallback.item, [fallback.destination]))
+            context.buffer.afterWrites(fallback.keyState.shard, .offer(fallback.item, [fallback.destination]))
         }
     }
 
@@ -114,14 +114,14 @@ final class FallbackSender {
         for fallback in inFlight.remove(token) {
             close(fallback.event, as: .unknown)
             context.buffer.afterWrites(
-                fallback.name.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
+                fallback.keyState.shard, .offer(PushItem(recalling: fallback.item.ticket, upTo: .max), [token]))
         }
     }
 
     func settle(_ report: LaneReport) {
         guard let event = inFlight.settle(report) else { return }
         guard case .deferred(let reason) = report.outcome else { return close(event, as: report.outcome) }
-        if !event.sending.isSettled { settler.noteDeferred(event.sending, reason, event.name) }
+        if !event.sending.isSettled { settler.noteDeferred(event.sending, reason, event.keyState) }
     }
 
     func dropUnserved() { inFlight.dropUnserved() }

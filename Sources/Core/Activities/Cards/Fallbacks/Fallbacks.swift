@@ -9,7 +9,7 @@ struct Fallbacks {
         var destination: Destination
         var item: PushItem
 
-        var name: Name { event.name }
+        var keyState: KeyState { event.keyState }
 
         fileprivate func isMeant(by report: LaneReport) -> Bool {
             item.ticket == report.ticket && item.offer == report.offer
@@ -44,7 +44,7 @@ struct Fallbacks {
     }
 
     /// Whether an alert of the shard is in a lane, or waits for room there.
-    func hasAny(of shard: UInt16) -> Bool { byToken.values.contains { $0.contains { $0.name.shard == shard } } }
+    func hasAny(of shard: UInt16) -> Bool { byToken.values.contains { $0.contains { $0.keyState.shard == shard } } }
 
     /// What is to be offered again now.
     mutating func takeDue(now: Int64) -> [Fallback] {
@@ -57,10 +57,10 @@ struct Fallbacks {
     /// Drops and returns the alerts for a token.
     mutating func remove(_ token: Destination) -> [Fallback] { byToken.removeValue(forKey: token) ?? [] }
 
-    /// Drops the alerts of names that this node no longer serves.
+    /// Drops the alerts of keys that this node no longer serves.
     mutating func dropUnserved() {
         byToken = byToken.compactMapValues { alerts in
-            let kept = alerts.filter(\.name.isUsed)
+            let kept = alerts.filter(\.keyState.isUsed)
             return kept.isEmpty ? nil : kept
         }
     }

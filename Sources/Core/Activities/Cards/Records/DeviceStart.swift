@@ -14,7 +14,7 @@ struct DeviceStart: Hashable, Sendable {
 }
 
 extension UpdateTokens {
-    func reportedToken(of start: DeviceStart, _ name: Name) -> Destination? {
-        reportedToken(of: start.name, instance: start.instance, name)
+    func reportedToken(of start: DeviceStart, _ keyState: KeyState) -> Destination? {
+        reportedToken(of: start.name, instance: start.instance, keyState)
     }
 }

@@ -45,27 +45,27 @@ final class StartLoader {
             activities.change(row.key.activity, from: Rows(shard: row.shard)) { $0.parts.append((row.key, row.value)) }
         }
         return activities.all.compactMap { activity, rows in
-            let name = keys.name(stored: activity, in: rows.shard)
-            let id = name?.newest == nil ? nil : rows.parts.first { $0.key.part == .anchor }?.key.plan
+            let keyState = keys.keyState(stored: activity, in: rows.shard)
+            let id = keyState?.newest == nil ? nil : rows.parts.first { $0.key.part == .anchor }?.key.plan
             var rest = CardRemains(rowKey: activity, shard: rows.shard)
-            rest.starts = rows.starts.filter { $0.instance != name?.instance }
+            rest.starts = rows.starts.filter { $0.instance != keyState?.instance }
             rest.startRows = rows.parts.map(\.key).filter { $0.plan != id }
-            if let name { load(rows, into: records.plan(of: name, id: id), &summary) }
+            if let keyState { load(rows, into: records.plan(of: keyState, id: id), &summary) }
             return rest.starts.isEmpty && rest.startRows.isEmpty ? nil : rest
         }
     }
 
-    /// Takes over a start that is stored only as one of the name's records, as in 0.2.
-    func loadFromRecords(of name: Name) {
-        let beside = name.beside?.isPushToStart == true ? name.takeLoadedBeside() : nil
-        guard let sending = name.newest?.isPushToStart == true ? name.newest : beside else { return }
+    /// Takes over a start that is stored only as one of the key's records, as in 0.2.
+    func loadFromRecords(of keyState: KeyState) {
+        let beside = keyState.beside?.isPushToStart == true ? keyState.takeLoadedBeside() : nil
+        guard let sending = keyState.newest?.isPushToStart == true ? keyState.newest : beside else { return }
         var request: StartRequest?
-        if sending.record.instance == name.instance, records[name]?.anchor == nil {
-            let outcome = name.recent.outcome(ofSequence: sending.sequence) ?? .accepted
-            request = open(sending, nil, outcome, in: records.plan(of: name), isAnchor: true)
+        if sending.record.instance == keyState.instance, records[keyState]?.anchor == nil {
+            let outcome = keyState.recent.outcome(ofSequence: sending.sequence) ?? .accepted
+            request = open(sending, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
         }
         guard beside != nil else { return }
-        guard let request, sending === beside else { return context.buffer.writeNamed(name, .beside, nil) }
+        guard let request, sending === beside else { return context.buffer.writeKeyRow(keyState, .beside, nil) }
         request.storage = .besideRecord
         records.store(request)
     }
@@ -79,8 +79,8 @@ final class StartLoader {
             reconciler.stop(request, as: .expired)
             if !request.outcome.isFinal {
                 request.outcome = .unknown
-                plan.name.settle(request.sending, .unknown)
-                keys.writer.touchSettlement(plan.name)
+                plan.keyState.settle(request.sending, .unknown)
+                keys.writer.touchSettlement(plan.keyState)
             }
             records.leaveBesideRow(request)
             records.store(request)
@@ -113,7 +113,7 @@ final class StartLoader {
             lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
         }
         records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
-        followStarts(of: plan.name, sentUpTo: lastSent)
+        followStarts(of: plan.keyState, sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
         }
@@ -125,10 +125,10 @@ final class StartLoader {
 
     /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a
     /// broadcast that may have overtaken it.
-    private func followStarts(of name: Name, sentUpTo time: Int64) {
-        name.resumeStarts(sentUpTo: time)
-        for case let event? in [name.beside, name.newest] where !event.isStart {
-            if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(name) }
+    private func followStarts(of keyState: KeyState, sentUpTo time: Int64) {
+        keyState.resumeStarts(sentUpTo: time)
+        for case let event? in [keyState.beside, keyState.newest] where !event.isStart {
+            if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(keyState) }
         }
     }
 
@@ -152,7 +152,8 @@ final class StartLoader {
         guard let row = StartRequestRow(value), let record = row.record, record.instance == plan.instance else {
             return false
         }
-        let sending = plan.name.sending(born: record.born) ?? Sending(loaded: record, ticket: plan.name.tickets.current)
+        let sending =
+            plan.keyState.sending(born: record.born) ?? Sending(loaded: record, ticket: plan.keyState.tickets.current)
         if record.expiresAtMilliseconds != sending.record.expiresAtMilliseconds { sending.expire() }
         guard let request = open(sending, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
         (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
@@ -163,13 +164,13 @@ final class StartLoader {
         _ sending: Sending, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
     ) -> StartRequest? {
         guard let options = StartAudience(packed: sending.record.audience) else { return nil }
-        let (name, request) = (plan.name, StartRequest(sending, options: options, targets: targets, in: plan))
+        let (keyState, request) = (plan.keyState, StartRequest(sending, options: options, targets: targets, in: plan))
         if isAnchor { plan.anchor = request }
         request.loadedAt = context.now.wallMilliseconds
         request.outcome = outcome
         let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
-        name.restore(start: sending, outcome: outcome, mayHaveArrived: wasSent)
-        name.noteUse(stored: request.dueAt)
+        keyState.restore(start: sending, outcome: outcome, mayHaveArrived: wasSent)
+        keyState.noteUse(stored: request.dueAt)
         reconciler.open(request)
         return request
     }

@@ -37,7 +37,7 @@ final class StartPlan {
         func hash(into hasher: inout Hasher) { hasher.combine(mark) }
     }
 
-    let name: Name
+    let keyState: KeyState
     /// Distinguishes the plan's rows from those that an earlier activity of the same name has left.
     let id: UInt64
     var ledger: StartLedger
@@ -56,15 +56,15 @@ final class StartPlan {
     /// Whether a device subscribed to the activity's channel after a broadcast that its start did not include.
     var hasMissedBroadcast: Bool = false
 
-    init(name: Name, instance: UInt32, id: UInt64) {
-        self.name = name
+    init(keyState: KeyState, instance: UInt32, id: UInt64) {
+        self.keyState = keyState
         self.id = id
-        ledger = StartLedger(app: name.account.app, instance: instance)
+        ledger = StartLedger(app: keyState.account.app, instance: instance)
     }
 
     var instance: UInt32 { ledger.instance }
 
-    func hasEnded(now: Moment) -> Bool { !isCurrent || name.hasEnded && name.newest?.isDue(now: now) == true }
+    func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 
     /// The record that a registration means. One without a user is looked for only among the first records, since
     /// device names need not be unique in a large audience.
@@ -81,14 +81,14 @@ final class StartPlan {
         guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
         let isDeferred = !request.outcome.isFinal && request.sending.isDeferred
         return StatusAnswer(
-            eventID: eventID, key: name.instanceKey, sequence: request.sending.sequence,
+            eventID: eventID, key: keyState.instanceKey, sequence: request.sending.sequence,
             outcome: isDeferred ? .deferred : request.outcome, tally: request.sending.tally)
     }
 
     /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins
     /// the next instance instead.
     func isJoined(by event: PublishInput, now: Moment) -> Bool {
-        guard let audience = event.audience, let anchor, name.hasEnded, !hasEnded(now: now), !event.begins,
+        guard let audience = event.audience, let anchor, keyState.hasEnded, !hasEnded(now: now), !event.begins,
             event.instance ?? instance == instance
         else { return false }
         return !anchor.isSingle || audience.user != anchor.options.user || requests.count > 1
@@ -114,7 +114,7 @@ final class StartPlan {
         }
         funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
         funnel.topics = Set(requests.all.flatMap(\.value.targets.topics)).sorted { $0.lexicographicallyPrecedes($1) }
-        funnel.channelID = name.followers.channels.first { $0.instance == instance }?.destination.address
+        funnel.channelID = keyState.followers.channels.first { $0.instance == instance }?.destination.address
         return funnel
     }
 }

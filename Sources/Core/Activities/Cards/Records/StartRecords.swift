@@ -10,7 +10,7 @@ final class StartRecords {
     /// How long a changed page may wait for further changes before it is written, in milliseconds.
     private static let flushMilliseconds: Int64 = 250
 
-    private(set) var plans: LargeMap<Name, StartPlan> = LargeMap()
+    private(set) var plans: LargeMap<KeyState, StartPlan> = LargeMap()
     /// How many records the activities of each producer have, and how many are dismissals. Topic starts are left out.
     private(set) var countsByCreator: Holdings = Holdings()
     private(set) var dismissalsByCreator: Holdings = Holdings()
@@ -20,7 +20,7 @@ final class StartRecords {
     /// When changed pages are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
     let schedule: CardSchedule = CardSchedule()
-    private var dirty: LargeMap<Name, StartPlan> = LargeMap()
+    private var dirty: LargeMap<KeyState, StartPlan> = LargeMap()
     private var serial: UInt64 = 0
 
     private let context: OwnerContext
@@ -33,22 +33,22 @@ final class StartRecords {
         for (_, plan) in plans.all { (plan.requests, plan.anchor, plan.attempts) = (LargeMap(), nil, LargeMap()) }
     }
 
-    subscript(name: Name) -> StartPlan? { plans[name] }
+    subscript(keyState: KeyState) -> StartPlan? { plans[keyState] }
 
-    /// The plan of the name's newest instance, which is created if need be.
-    func plan(of name: Name, id: UInt64? = nil) -> StartPlan {
-        if let known = plans[name] { return known }
+    /// The plan of the key's newest instance, which is created if need be.
+    func plan(of keyState: KeyState, id: UInt64? = nil) -> StartPlan {
+        if let known = plans[keyState] { return known }
         serial += 1
         let fresh = UInt64(truncatingIfNeeded: context.now.wallMilliseconds) << 20 &+ serial
-        let plan = StartPlan(name: name, instance: name.instance, id: id ?? fresh)
-        plans.updateValue(plan, forKey: name)
+        let plan = StartPlan(keyState: keyState, instance: keyState.instance, id: id ?? fresh)
+        plans.updateValue(plan, forKey: keyState)
         return plan
     }
 
     /// Drops a plan from memory. Its rows stay.
     func remove(_ plan: StartPlan) {
-        plans.removeValue(forKey: plan.name)
-        dirty.removeValue(forKey: plan.name)
+        plans.removeValue(forKey: plan.keyState)
+        dirty.removeValue(forKey: plan.keyState)
         count(plan, -1)
         plan.ledger = StartLedger(app: plan.ledger.app, instance: plan.instance)
         (plan.isCurrent, plan.requests, plan.anchor, plan.pages) = (false, LargeMap(), nil, StartPages())
@@ -97,7 +97,7 @@ final class StartRecords {
         plan.ledger.eraseName(at: place)
         set(.ended, at: place, in: plan)
         guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
-        context.buffer.write(plan.name, .start, DeviceStartRows.startKey(plan.name.rowKey, device), nil)
+        context.buffer.write(plan.keyState, .start, DeviceStartRows.startKey(plan.keyState.rowKey, device), nil)
     }
 
     // MARK: Cards
@@ -131,8 +131,8 @@ final class StartRecords {
     private func count(_ status: StartLedger.Status, _ change: Int, _ plan: StartPlan) {
         if status.awaitsToken { awaitedCount += change }
         guard !status.marks.contains(.ofTopic) else { return topicCount += change }
-        countsByCreator.add(plan.name.creator, change)
-        if status.state == .dismissed { dismissalsByCreator.add(plan.name.creator, change) }
+        countsByCreator.add(plan.keyState.creator, change)
+        if status.state == .dismissed { dismissalsByCreator.add(plan.keyState.creator, change) }
     }
 
     // MARK: Rows
@@ -146,30 +146,30 @@ final class StartRecords {
         request.storage = .ownRow
         let row = StartRequestRow(
             request.sending.record, request.targets, request.outcome, channelsMax: request.channelsMax)
-        context.buffer.write(request.name, .startPlan, StartRowKey(request).bytes, row.bytes)
+        context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, row.bytes)
     }
 
     func leaveBesideRow(_ request: StartRequest) {
         guard request.storage == .besideRecord else { return }
         request.storage = .newestRecord
-        if request.name.beside?.isStored != true { context.buffer.writeNamed(request.name, .beside, nil) }
+        if request.keyState.beside?.isStored != true { context.buffer.writeKeyRow(request.keyState, .beside, nil) }
     }
 
     func hasUnwritten(in shard: UInt16) -> Bool { dirty.all.contains { $0.key.shard == shard } }
 
     /// Writes the changed pages of a plan in this batch.
     func flush(_ plan: StartPlan) {
-        guard dirty.removeValue(forKey: plan.name) != nil else { return }
+        guard dirty.removeValue(forKey: plan.keyState) != nil else { return }
         if dirty.isEmpty { flushAt = .max }
         for page in plan.pages.takeDirty() {
             if page.hasNewNames {
                 let names = StartPageRows.encodeNames(page.places, of: plan.ledger)
-                context.buffer.write(plan.name, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
+                context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
             }
             let states = StartPageRows.encodeStates(page.places, of: plan.ledger)
-            context.buffer.write(plan.name, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
+            context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
-        holdHandoff(plan.name.shard)
+        holdHandoff(plan.keyState.shard)
     }
 
     func flushSoon() { if !dirty.isEmpty { flushAt = context.now.bootMilliseconds } }
@@ -181,18 +181,18 @@ final class StartRecords {
     }
 
     private func write(_ place: Int, _ plan: StartPlan) {
-        let name = plan.name
+        let keyState = plan.keyState
         guard place < plan.pages.firstPlace else {
-            if !plan.pages.isDirty { dirty.updateValue(plan, forKey: name) }
+            if !plan.pages.isDirty { dirty.updateValue(plan, forKey: keyState) }
             plan.pages.touch(place)
-            let delay = context.shards[name.shard].isPaused ? 0 : Self.flushMilliseconds
+            let delay = context.shards[keyState.shard].isPaused ? 0 : Self.flushMilliseconds
             return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
         }
         let start = plan.ledger[place]
         guard start.name.isNamed else { return }
         let value = start.state == .wanted ? nil : DeviceStartRows.startValue(start)
-        context.buffer.write(name, .start, DeviceStartRows.startKey(name.rowKey, start.name), value)
-        holdHandoff(name.shard)
+        context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
+        holdHandoff(keyState.shard)
     }
 
     /// A handoff waits for this batch, or the next owner would take starts that came back for `unknown`.

@@ -38,7 +38,7 @@ extension StartRowKey {
     }
 
     init(_ plan: StartPlan, _ part: Part, _ number: UInt64) {
-        self.init(activity: plan.name.rowKey, plan: plan.id, part: part, number: number)
+        self.init(activity: plan.keyState.rowKey, plan: plan.id, part: part, number: number)
     }
 
     init(_ request: StartRequest) {

@@ -17,7 +17,7 @@ final class CardSchedule {
         guard time < plan.cardChecks[block] else { return }
         plan.cardChecks[block] = time
         if timers.hasDoubled { timers.keep(where: Self.isValid) }
-        timers.append(TimeLine.Entry(name: (plan, block), milliseconds: time))
+        timers.append(TimeLine.Entry(item: (plan, block), milliseconds: time))
     }
 
     func checkAll(of plan: StartPlan, at time: Int64) {
@@ -34,6 +34,6 @@ final class CardSchedule {
     }
 
     private static func isValid(_ timer: TimeLine<(plan: StartPlan, block: Int)>.Entry) -> Bool {
-        timer.name.plan.isCurrent && timer.name.plan.cardChecks[timer.name.block] == timer.milliseconds
+        timer.item.plan.isCurrent && timer.item.plan.cardChecks[timer.item.block] == timer.milliseconds
     }
 }

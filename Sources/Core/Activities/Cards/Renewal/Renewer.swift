@@ -86,9 +86,9 @@ final class Renewer {
     }
 
     /// Whether a card of the activity is still to be renewed.
-    func isRenewing(_ name: Name) -> Bool {
-        guard let plan = records[name], records.policy(of: plan)?.renews == true else { return false }
-        return !plan.hasEnded(now: context.now) && !isAbandoned(name) && plan.cardChecks.contains { $0 < .max }
+    func isRenewing(_ keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], records.policy(of: plan)?.renews == true else { return false }
+        return !plan.hasEnded(now: context.now) && !isAbandoned(keyState) && plan.cardChecks.contains { $0 < .max }
     }
 
     func noteChanged(_ devices: [DeviceName]) {
@@ -119,7 +119,7 @@ final class Renewer {
     /// Starts the devices that are due and schedules the others. Returns how many records it has looked at.
     @discardableResult private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
         guard !places.isEmpty, !plan.hasEnded(now: context.now), let policy = records.policy(of: plan) else { return 0 }
-        guard context.shards.releases(plan.name.shard), context.knowsDevices, context.featureLevel.supports(.cards),
+        guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
             plan.attempts.count < Self.inFlightMax, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spreading the blocks over a second lets them use the room as it appears.
@@ -160,22 +160,23 @@ final class Renewer {
             return nil
         }
         // Without a live token, the user has probably removed the card or never had it.
-        let isShown: Bool = card.isOnChannel || tokens.reportedToken(of: plan.ledger[place], plan.name) != nil
+        let isShown: Bool = card.isOnChannel || tokens.reportedToken(of: plan.ledger[place], plan.keyState) != nil
         return isShown || card.isRenewing ? renewal : nil
     }
 
     private func maySend(_ request: StartRequest) -> Bool {
-        let name: Name = request.name
-        guard let state = name.current, !state.isRetired, !isAbandoned(name), context.mayStart(request),
-            state.isReleased || context.mayLeave(state.record, name)
+        let keyState: KeyState = request.keyState
+        guard let state = keyState.current, !state.isRetired, !isAbandoned(keyState), context.mayStart(request),
+            state.isReleased || context.mayLeave(state.record, keyState)
         else { return false }
         // The updates and the end may go only to the producer's own channel, which this activity knows nothing about.
         if request.options.followsChannel, state.isStart { return false }
-        return CardLabel.fits(Array(request.sending.record.payload), activity: name.key.name, targets: request.targets)
+        return CardLabel.fits(
+            Array(request.sending.record.payload), activity: keyState.key.name, targets: request.targets)
     }
 
-    private func isAbandoned(_ name: Name) -> Bool {
-        guard let newest = name.newest?.record else { return true }
+    private func isAbandoned(_ keyState: KeyState) -> Bool {
+        guard let newest = keyState.newest?.record else { return true }
         return now - max(newest.acceptedAtMilliseconds, newest.notBeforeMilliseconds ?? 0) > Self.idleMillisecondsMax
     }
 

@@ -43,7 +43,7 @@ extension DeviceProfile {
             cards.count < ReportedCard.countMax
         else { return false }
         return !cards.contains { listed in
-            guard listed.activity[...] == plan.name.stem.ownNameBytes else { return false }
+            guard listed.activity[...] == plan.keyState.stem.ownNameBytes else { return false }
             // The app has started the card itself, and need not know its instance.
             if listed.generation == 0 { return !card.isRenewing }
             return listed.instance == plan.instance && listed.generation >= card.generation

@@ -34,12 +34,12 @@ final class ActivityChannels {
 
     private var bindings: [Key: Binding] = [:]
     /// The channel of each activity's latest instance that had one.
-    private var latest: [Name: Binding] = [:]
+    private var latest: [KeyState: Binding] = [:]
     /// By the wall clock.
     private var deletions: TimeLine<Binding> = TimeLine()
     /// By the boot clock, each with the last version at the time.
-    private var repeats: TimeLine<(Name, UInt64)> = TimeLine()
-    private var repeating: Set<Name> = []
+    private var repeats: TimeLine<(KeyState, UInt64)> = TimeLine()
+    private var repeating: Set<KeyState> = []
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -62,7 +62,7 @@ final class ActivityChannels {
 
     /// Asks for the channel of the request's instance if need be. Returns whether it is worth waiting for.
     func awaitsChannel(for request: StartRequest) -> Bool {
-        guard let binding = binding(of: request.name) ?? bind(request.plan), !binding.isRefused,
+        guard let binding = binding(of: request.keyState) ?? bind(request.plan), !binding.isRefused,
             now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
         else { return false }
         if let entry = keys.channels[binding.key] { return entry.state == .intended }
@@ -85,57 +85,65 @@ final class ActivityChannels {
 
     /// Broadcasts the newest state again, without its alert, for phones that subscribed just after it.
     func repeatBroadcast(for plan: StartPlan) {
-        guard plan.attempts.isEmpty || !repeating.contains(plan.name) else { return }
+        guard plan.attempts.isEmpty || !repeating.contains(plan.keyState) else { return }
         plan.hasMissedBroadcast = false
-        if plan.attempts.isEmpty { repeatBroadcast(of: plan.name) } else { repeatSoon(plan.name) }
+        if plan.attempts.isEmpty { repeatBroadcast(of: plan.keyState) } else { repeatSoon(plan.keyState) }
     }
 
-    private func repeatBroadcast(of name: Name) {
-        guard let binding = binding(of: name), let state = name.current else { return }
+    private func repeatBroadcast(of keyState: KeyState) {
+        guard let binding = binding(of: keyState), let state = keyState.current else { return }
         // A broadcast without a response may already have passed those phones by.
-        guard !name.followers.channels.contains(where: { $0.hasUnderWay(state) }) else { return repeatSoon(name) }
+        guard !keyState.followers.channels.contains(where: { $0.hasUnderWay(state) }) else {
+            return repeatSoon(keyState)
+        }
         subscribe(binding, repeats: true)
     }
 
     /// Repeats the broadcast in a moment, unless a newer state has come by then.
-    func repeatSoon(_ name: Name) {
-        repeating.insert(name)
+    func repeatSoon(_ keyState: KeyState) {
+        repeating.insert(keyState)
         let time: Int64 = now.bootMilliseconds + Self.repeatMilliseconds
-        repeats.append(TimeLine.Entry(name: (name, name.lastSequence), milliseconds: time))
+        repeats.append(TimeLine.Entry(item: (keyState, keyState.lastSequence), milliseconds: time))
     }
 
     /// In milliseconds since boot.
     var deadline: Int64 { repeats.first?.milliseconds ?? .max }
 
     func repeatDue() {
-        var done: Set<Name> = []
-        while let (name, last) = repeats.takeDue(now.bootMilliseconds) {
-            if !done.contains(name) { repeating.remove(name) }
-            if name.isUsed, name.current?.born ?? .max <= last, done.insert(name).inserted { repeatBroadcast(of: name) }
+        var done: Set<KeyState> = []
+        while let (keyState, last) = repeats.takeDue(now.bootMilliseconds) {
+            if !done.contains(keyState) { repeating.remove(keyState) }
+            if keyState.isUsed, keyState.current?.born ?? .max <= last, done.insert(keyState).inserted {
+                repeatBroadcast(of: keyState)
+            }
         }
     }
 
     /// Whether the end may have to be repeated for starts that it has overtaken. The next instance would replace it,
     /// and those phones would keep their card.
     func needsEnd(of plan: StartPlan) -> Bool {
-        let name = plan.name
-        guard let end = name.newest, end.isEnd, !end.isExpired(now: now),
+        let keyState = plan.keyState
+        guard let end = keyState.newest, end.isEnd, !end.isExpired(now: now),
             now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds),
-            let channel = name.followers.channels.first(where: { $0.instance == plan.instance })
+            let channel = keyState.followers.channels.first(where: { $0.instance == plan.instance })
         else { return false }
-        return !plan.attempts.isEmpty || repeating.contains(name)
+        return !plan.attempts.isEmpty || repeating.contains(keyState)
             || end.isReleased && !end.counts(channel) && channel.lacks(end)
     }
 
-    func noteEnd(of name: Name) {
-        guard let binding = binding(of: name), binding.row.deleteAt == nil, let end = name.newest else { return }
+    func noteEnd(of keyState: KeyState) {
+        guard let binding = binding(of: keyState), binding.row.deleteAt == nil, let end = keyState.newest else {
+            return
+        }
         delete(binding, at: max(now.wallMilliseconds, end.dueAtMilliseconds) + Self.keepMilliseconds)
     }
 
-    func forget(_ name: Name) {
+    func forget(_ keyState: KeyState) {
         guard !bindings.isEmpty else { return }
-        let subscribed = name.followers.channels.compactMap { ($0 as? ChannelFollower).flatMap { bindings[$0.key] } }
-        for case let binding? in subscribed + [latest.removeValue(forKey: name)] {
+        let subscribed = keyState.followers.channels.compactMap {
+            ($0 as? ChannelFollower).flatMap { bindings[$0.key] }
+        }
+        for case let binding? in subscribed + [latest.removeValue(forKey: keyState)] {
             // A later activity of the same name must not take the channel for its own.
             binding.row.instance = 0
             delete(binding, at: binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds)
@@ -151,7 +159,7 @@ final class ActivityChannels {
                 continue
             }
             context.buffer.afterWrites(binding.shard, .channelUnwanted(binding.key))
-            deletions.append(TimeLine.Entry(name: binding, milliseconds: now.wallMilliseconds + Self.retryMilliseconds))
+            deletions.append(TimeLine.Entry(item: binding, milliseconds: now.wallMilliseconds + Self.retryMilliseconds))
         }
     }
 
@@ -159,48 +167,49 @@ final class ActivityChannels {
     func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16) {
         let binding = Binding(key: key, shard: shard, row: row)
         bindings[key] = binding
-        let name = name(of: binding)
-        if let name {
-            name.restore(channels: followers(of: binding, name))
-            if row.instance == name.instance { latest[name] = binding }
+        let keyState = keyState(of: binding)
+        if let keyState {
+            keyState.restore(channels: followers(of: binding, keyState))
+            if row.instance == keyState.instance { latest[keyState] = binding }
         }
-        guard row.deleteAt != nil || row.instance != name?.instance else { return }
+        guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
         let time = row.deleteAt ?? now.wallMilliseconds + Self.keepMilliseconds
-        deletions.append(TimeLine.Entry(name: binding, milliseconds: time))
+        deletions.append(TimeLine.Entry(item: binding, milliseconds: time))
     }
 
     /// Drops the channels of shards that have moved away.
     func unloadMoved() {
         bindings = bindings.filter { context.shards.owns($0.value.shard) }
         latest = latest.filter { $0.key.isUsed }
-        deletions.keep { context.shards.owns($0.name.shard) }
+        deletions.keep { context.shards.owns($0.item.shard) }
     }
 
-    private func binding(of name: Name) -> Binding? {
-        latest[name].flatMap { $0.row.instance == name.instance ? $0 : nil }
+    private func binding(of keyState: KeyState) -> Binding? {
+        latest[keyState].flatMap { $0.row.instance == keyState.instance ? $0 : nil }
     }
 
-    private func name(of binding: Binding) -> Name? {
-        binding.row.instance == 0 ? nil : keys.name(stored: binding.row.activity, in: binding.shard)
+    private func keyState(of binding: Binding) -> KeyState? {
+        binding.row.instance == 0 ? nil : keys.keyState(stored: binding.row.activity, in: binding.shard)
     }
 
     private func bind(_ plan: StartPlan) -> Binding? {
-        let (name, activity) = (plan.name, plan.name.key)
+        let (keyState, activity) = (plan.keyState, plan.keyState.key)
         var label = activity.name
         while label.utf8.count > 160 { label.unicodeScalars.removeLast() }
         let id = String(SipHash.hash(activity.nameBytes, seed: (plan.id, 0)), radix: 16)
         guard let key = Key(app: activity.app, kind: .channel, name: "auto/\(label)/\(id)") else { return nil }
-        let row = ActivityChannelRow(activity: name.rowKey, instance: plan.instance, createdAt: now.wallMilliseconds)
-        let binding = Binding(key: key, shard: name.shard, row: row)
-        (bindings[key], latest[name]) = (binding, binding)
+        let row = ActivityChannelRow(
+            activity: keyState.rowKey, instance: plan.instance, createdAt: now.wallMilliseconds)
+        let binding = Binding(key: key, shard: keyState.shard, row: row)
+        (bindings[key], latest[keyState]) = (binding, binding)
         write(binding)
-        if name.hasEnded { noteEnd(of: name) }
+        if keyState.hasEnded { noteEnd(of: keyState) }
         return binding
     }
 
     private func delete(_ binding: Binding, at time: Int64) {
         guard bindings[binding.key] === binding else { return }
-        if binding.row.deleteAt == nil { deletions.append(TimeLine.Entry(name: binding, milliseconds: time)) }
+        if binding.row.deleteAt == nil { deletions.append(TimeLine.Entry(item: binding, milliseconds: time)) }
         binding.row.deleteAt = time
         write(binding)
     }
@@ -209,18 +218,18 @@ final class ActivityChannels {
         context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), binding.row.bytes)
     }
 
-    private func followers(of binding: Binding, _ name: Name) -> [Follower] {
-        let account = keys.channels.account(of: binding.key, app: name.account.app)
+    private func followers(of binding: Binding, _ keyState: KeyState) -> [Follower] {
+        let account = keys.channels.account(of: binding.key, app: keyState.account.app)
         return keys.channels.destinations(of: binding.key, app: account.app).map {
             ChannelFollower(
-                $0, key: binding.key, account: account, instance: binding.row.instance, since: name.offerCount)
+                $0, key: binding.key, account: account, instance: binding.row.instance, since: keyState.offerCount)
         }
     }
 
     /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
     private func subscribe(_ binding: Binding, repeats: Bool) {
-        guard let name = name(of: binding) else { return }
-        name.setChannels(followers(of: binding, name), of: binding.row.instance, repeats: repeats, now: now)
-        settler.review(name)
+        guard let keyState = keyState(of: binding) else { return }
+        keyState.setChannels(followers(of: binding, keyState), of: binding.row.instance, repeats: repeats, now: now)
+        settler.review(keyState)
     }
 }

@@ -61,7 +61,7 @@ final class AudienceIndex {
     }
 
     private func change(_ request: StartRequest, by count: Int, _ body: (inout [StartRequest]) -> Void) {
-        let app = request.name.account.app
+        let app = request.keyState.account.app
         if request.hasTopics { topicRequestCount += count }
         for topic in request.targets.topics.map({ Topic(app: app, name: $0) }) {
             byTopic.change(topic, from: [], body)

@@ -27,7 +27,7 @@ final class OverdueStarts {
         let status = plan.ledger.status(at: place)
         guard status.awaitsToken else { return }
         let time = context.now.bootMilliseconds(ofStored: status.since)
-        waits.append(TimeLine.Entry(name: (plan, place, status.since, attributesType), milliseconds: time))
+        waits.append(TimeLine.Entry(item: (plan, place, status.since, attributesType), milliseconds: time))
     }
 
     func reportDue() {
@@ -38,12 +38,12 @@ final class OverdueStarts {
             let waited = now.bootMilliseconds - first.milliseconds
             guard waited >= context.settings.startTokenWaitMilliseconds else { return }
             waits.removeFirst()
-            let (plan, place, since, type) = first.name
+            let (plan, place, since, type) = first.item
             guard plan.isCurrent, plan.ledger.status(at: place).awaitsToken,
                 plan.ledger.status(at: place).since == since
             else { continue }
             // Pages are written after the token's row, so a crash may have lost the report.
-            if place >= plan.pages.firstPlace, tokens.reportedToken(of: plan.ledger[place], plan.name) != nil {
+            if place >= plan.pages.firstPlace, tokens.reportedToken(of: plan.ledger[place], plan.keyState) != nil {
                 records.set(.joined, adding: .tokenReported, at: place, in: plan)
                 continue
             }

@@ -43,10 +43,10 @@ final class RecentTopicStarts {
     /// How many running activities of a producer have started the device by topic within the hour.
     func count(on device: DeviceName, of producer: UInt32) -> Int {
         let started: [StartRequest] = (kept(for: device) ?? search(device)).filter { request in
-            (request.name.payer == producer || request.name.creator.isEmpty)
+            (request.keyState.payer == producer || request.keyState.creator.isEmpty)
                 && status(of: device, in: request)?.marks.contains(.sent) == true
         }
-        return started.count < 2 ? started.count : Set(started.map(\.name)).count
+        return started.count < 2 ? started.count : Set(started.map(\.keyState)).count
     }
 
     /// Does the search of a later `count` now, and charges its lookups to the turn's `Effort`.

@@ -44,14 +44,14 @@ struct StartComposer {
 
     /// `update` is the event whose state the start carries; nil for its own.
     init(_ request: StartRequest, update: Sending?, storedSeconds: Int64, now: Moment) {
-        let name = request.name
+        let keyState = request.keyState
         (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
-        let own = request.wantsChannel ? name.followers.channels.first { $0.instance == name.instance } : nil
+        let own = request.wantsChannel ? keyState.followers.channels.first { $0.instance == keyState.instance } : nil
         // An older event that the channel still waits for would take the phone back, so the phone gets a token.
-        let isBehind = name.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
+        let isBehind = keyState.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
-        stamp = name.startTimestamp(now: now)
+        stamp = keyState.startTimestamp(now: now)
         self.now = now
     }
 
@@ -79,9 +79,9 @@ struct StartComposer {
         // The published alert must not ring again, even if APNs then refuses the start.
         item.quiet = built == nil && variant.isQuiet
         item.collapseID = SipHash.hash(
-            request.name.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
+            request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born
-        request.name.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
+        request.keyState.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
         if variant.subscription == .token { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)
@@ -113,16 +113,16 @@ struct StartComposer {
         let isOnChannel: Bool =
             variant.subscription == .unchanged ? request.options.followsChannel : variant.subscription != .token
         let label = CardLabel(
-            activity: request.name.key.name, instance: request.plan.instance, generation: variant.generation,
+            activity: request.keyState.key.name, instance: request.plan.instance, generation: variant.generation,
             isOnChannel: isOnChannel)
         return label.added(to: start, isQuiet: variant.isQuiet)
     }
 
     private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
         var item = PushItem(
-            request.sending, of: request.name, payload: payload, layout: layout, stamp: stamp,
+            request.sending, of: request.keyState, payload: payload, layout: layout, stamp: stamp,
             storedSeconds: storedSeconds)
-        (item.ticket, item.registrant, item.important) = (request.name.tickets.current, variant.registrant, true)
+        (item.ticket, item.registrant, item.important) = (request.keyState.tickets.current, variant.registrant, true)
         return item
     }
 }

@@ -57,7 +57,7 @@ final class StartConditions {
         guard !request.walk.hasBegun else { return .send }
         if request.wantsChannel, channels.awaitsChannel(for: request) { return .wait(.channel) }
         // The end of the previous instance goes first.
-        if let end = request.name.beside, end.isEnd, !end.isReleased { return .wait(.turn) }
+        if let end = request.keyState.beside, end.isEnd, !end.isReleased { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
@@ -71,7 +71,7 @@ final class StartConditions {
 
     /// Whether the first pass would fail only because this node has not heard of a token yet.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
-        let (record, app) = (request.sending.record, request.name.account.app)
+        let (record, app) = (request.sending.record, request.keyState.account.app)
         if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
         guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
@@ -83,7 +83,7 @@ final class StartConditions {
 
     /// Whether trials have yet to show if APNs accepts refused tokens again.
     private func awaitsTrials(_ request: StartRequest) -> Bool {
-        let app = request.name.account.app
+        let app = request.keyState.account.app
         return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
             && request.sending.tally.offered == 0 && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
             && registry.hasRefusedDevice(request.sending.record, app)
@@ -111,9 +111,9 @@ extension OwnerContext {
         let producer = start.sending.record.producer
         guard let rights, !producer.isEmpty else { return true }
         let (user, app) = (
-            String(decoding: producer, as: UTF8.self), settings.apps[Int(start.name.account.app)]
+            String(decoding: producer, as: UTF8.self), settings.apps[Int(start.keyState.account.app)]
         )
-        return mayPublish(start.name, producer)
+        return mayPublish(start.keyState, producer)
             && start.targets.recipients.allSatisfy { rights.allowsForwarded(user: user, app: app, startsFor: $0.user) }
             && start.targets.topics.allSatisfy { rights.allowsForwarded(user: user, app: app, startsTopic: $0) }
     }

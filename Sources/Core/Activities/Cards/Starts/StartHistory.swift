@@ -38,14 +38,14 @@ struct StartHistory {
     mutating func takeDue(now: Moment) -> DeviceName? {
         guard let first = line.first, first.milliseconds + Self.hour <= now.bootMilliseconds else { return nil }
         line.removeFirst()
-        let (device, since) = first.name
+        let (device, since) = first.item
         // The time still counts if the wall clock was set back, or is behind that of the former owner.
         if now.isWithin(Self.hour, ofStored: since) { watch(device, since: since, now: now) }
         return device
     }
 
     private mutating func watch(_ device: DeviceName, since: Int64, now: Moment) {
-        line.append(.init(name: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
+        line.append(.init(item: (device, since), milliseconds: now.bootMilliseconds(ofStored: since)))
     }
 
     // MARK: Removing times

@@ -24,10 +24,10 @@ final class StartLimits {
 
     private var now: Moment { context.now }
 
-    /// Whether a producer has `most` records on the activities of the name's creator, or as many starts in this hour.
-    func hasReached(_ most: Int, producer: [UInt8], _ name: Name?) -> Bool {
+    /// Whether a producer has `most` records on the activities of the key's creator, or as many starts in this hour.
+    func hasReached(_ most: Int, producer: [UInt8], _ keyState: KeyState?) -> Bool {
         let sent = history.count(of: StartTime.number(of: producer))
-        return context.shards.hasReached(most, max(records.countsByCreator[name?.creator ?? producer], sent))
+        return context.shards.hasReached(most, max(records.countsByCreator[keyState?.creator ?? producer], sent))
     }
 
     /// Whether the activity may have another record that no topic start adds.
@@ -58,7 +58,7 @@ final class StartLimits {
 
     func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest) {
         guard !request.hasTopics else { return topicStarts.add(request, on: device) }
-        let shard = request.name.shard
+        let shard = request.keyState.shard
         dropOldTimes(device)
         history.add(
             StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer), of: device, now: now)
@@ -67,7 +67,7 @@ final class StartLimits {
 
     /// Takes back the count of a start that was not sent after all.
     func uncount(_ device: DeviceName, for request: StartRequest) {
-        let shard = request.name.shard
+        let shard = request.keyState.shard
         if !request.hasTopics, history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
     }
 

@@ -15,33 +15,33 @@ final class StartOutcomes {
 
     /// Settles a request whose first pass has no start left to send or in flight.
     func conclude(_ request: StartRequest) {
-        let (sending, name) = (request.sending, request.name)
-        request.outcome = name.allowingForLostAnswers(outcome(of: request), of: sending)
+        let (sending, keyState) = (request.sending, request.keyState)
+        request.outcome = keyState.allowingForLostAnswers(outcome(of: request), of: sending)
         records.flush(request.plan)
         records.leaveBesideRow(request)
         records.store(request)
-        // Only the start that began the instance is among the name's events, and bears on its health.
-        if name.unsettled.contains(where: { $0 === sending }) {
-            events.settler.conclude(sending, of: name, request.outcome)
+        // Only the start that began the instance is among the key's events, and bears on its health.
+        if keyState.unsettled.contains(where: { $0 === sending }) {
+            events.settler.conclude(sending, of: keyState, request.outcome)
         } else {
             sending.settleAddedStart()
-            events.settler.announce(request.outcome, of: sending, name)
+            events.settler.announce(request.outcome, of: sending, keyState)
         }
     }
 
     func note(_ report: LaneReport, of request: StartRequest) {
         if case .deferred(let reason) = report.outcome, report.offer.counts {
-            events.settler.noteDeferred(request.sending, reason, request.name)
+            events.settler.noteDeferred(request.sending, reason, request.keyState)
         }
         if report.outcome == .accepted { request.noteAccepted() }
         guard report.outcome == .accepted, request.outcome.isFinal, request.outcome != .apnsAccepted else { return }
         // A late device was started after all. The status changes, but there is no second receipt.
         request.outcome = .apnsAccepted
         records.store(request)
-        guard request.name.correctOutcome(of: request.sending.sequence, .apnsAccepted) else { return }
-        events.writer.touchSettlement(request.name)
-        events.monitor.clearMiss(request.name, upTo: request.sending.sequence)
-        if request.name.newest === request.sending { events.monitor.unmarkTokenless(request.name) }
+        guard request.keyState.correctOutcome(of: request.sending.sequence, .apnsAccepted) else { return }
+        events.writer.touchSettlement(request.keyState)
+        events.monitor.clearMiss(request.keyState, upTo: request.sending.sequence)
+        if request.keyState.newest === request.sending { events.monitor.unmarkTokenless(request.keyState) }
     }
 
     private func outcome(of request: StartRequest) -> EventOutcome {

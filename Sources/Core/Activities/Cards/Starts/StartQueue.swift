@@ -46,13 +46,13 @@ final class StartQueue {
     func pause(_ request: StartRequest, for milliseconds: Int64, because delay: Delay) {
         guard request.wait == .idle, request.closure == nil else { return }
         request.wait = .timer(delay)
-        pauses.append(TimeLine.Entry(name: request, milliseconds: now.bootMilliseconds + milliseconds))
+        pauses.append(TimeLine.Entry(item: request, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
     /// Gives the request a turn at a time, in milliseconds since 1970.
     func setAlarm(for request: StartRequest, at time: Int64) {
-        if alarms.hasDoubled { alarms.keep { $0.name.closure == nil } }
-        alarms.append(TimeLine.Entry(name: request, milliseconds: time))
+        if alarms.hasDoubled { alarms.keep { $0.item.closure == nil } }
+        alarms.append(TimeLine.Entry(item: request, milliseconds: time))
     }
 
     /// Wakes the requests whose time has come. Returns how many requests wait for their turn.
@@ -78,7 +78,7 @@ final class StartQueue {
         chunks[ticket] = chunk
         chunk.request.wait = .budget(ticket: ticket)
         let isUrgent = chunk.request.sending.record.important && !chunk.request.hasTopics
-        scheduler.request(ticket: ticket, for: chunk.request.name, cost: chunk.devices.count, isUrgent: isUrgent)
+        scheduler.request(ticket: ticket, for: chunk.request.keyState, cost: chunk.devices.count, isUrgent: isUrgent)
     }
 
     func takeChunk(_ ticket: UInt64) -> Chunk? {

@@ -148,7 +148,7 @@ final class StartReconciler {
     }
 
     private func maySend(_ request: StartRequest) -> Bool {
-        guard request.closure == nil, !context.shards[request.name.shard].isPaused else { return false }
+        guard request.closure == nil, !context.shards[request.keyState.shard].isPaused else { return false }
         switch conditions.verdict(on: request) {
         case .send: return true
         case .close(let outcome):
@@ -164,7 +164,7 @@ final class StartReconciler {
 
     /// Asks the budget for the next devices that may need a start. Returns how many devices it has looked at.
     private func gather(_ request: StartRequest) -> Int {
-        let (plan, app) = (request.plan, request.name.account.app)
+        let (plan, app) = (request.plan, request.keyState.account.app)
         if !request.walk.hasBegun {
             request.window.fit(
                 audience: request.targets.topics.reduce(0) {
@@ -225,6 +225,6 @@ final class StartReconciler {
         guard request.outcome.isFinal, request !== request.plan.anchor, !renewer.needs(request) else { return }
         renewer.unwatch(request)
         request.plan.requests.removeValue(forKey: request.sending.record.eventMark)
-        context.buffer.write(request.name, .startPlan, StartRowKey(request).bytes, nil)
+        context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, nil)
     }
 }

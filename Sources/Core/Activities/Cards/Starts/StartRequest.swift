@@ -53,7 +53,7 @@ final class StartRequest {
         choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(sending.record.payload))
     }
 
-    var name: Name { plan.name }
+    var keyState: KeyState { plan.keyState }
     var hasTopics: Bool { !targets.topics.isEmpty }
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
     /// Whether it names one user or device, which its record then holds too.

@@ -42,8 +42,8 @@ final class StartSelector {
     }
 
     /// Whether a start for a running activity could reach a device that earlier starts do not.
-    func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to name: Name) -> Bool {
-        let (plan, app) = (records[name], name.account.app)
+    func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
+        let (plan, app) = (records[keyState], keyState.account.app)
         func open(_ requests: [StartRequest]) -> [StartRequest] {
             requests.filter { $0.plan === plan && !$0.sending.isExpired(now: context.now) }
         }
@@ -60,7 +60,7 @@ final class StartSelector {
                 let earlier = open(index.requests(naming: device))
                 let state = plan.flatMap { $0.ledger.place(of: device).map($0.ledger.status) }?.state
                 guard state?.mayBeStarted ?? true, earlier.allSatisfy(\.outcome.isFinal),
-                    updateToken(of: device, user: device.user, name) == nil
+                    updateToken(of: device, user: device.user, keyState) == nil
                 else { return false }
                 return earlier.isEmpty || registry.table.startToken(of: device, for: attributesType) != nil
             }
@@ -94,7 +94,7 @@ final class StartSelector {
         let (producer, mayTry) = (StartTime.number(of: publisher), registry.mayTryDevices(plan.ledger.app))
         // Starts that waited were accepted below the limit, so it is checked again.
         let most = request.sending.startsMax ?? context.settings.startsPerProducerMax
-        let isAtLimit = limits.hasReached(most, producer: publisher, plan.name)
+        let isAtLimit = limits.hasReached(most, producer: publisher, plan.keyState)
         var chosen: [Choice] = []
         chosen.reserveCapacity(devices.count)
         var limited: UInt64 = 0
@@ -135,7 +135,7 @@ final class StartSelector {
         return chosen
     }
 
-    /// A phone that was started without a user keeps its card when it signs in, so its new name takes over the state.
+    /// A phone that was started without a user keeps its card when it signs in, so its new key takes over the state.
     private func inheritRecord(_ name: DeviceName, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasAnonymous else { return nil }
         let former = DeviceName(app: name.app, user: [], device: name.device)
@@ -157,7 +157,7 @@ final class StartSelector {
     private func adoptCard(at place: Int, for request: StartRequest) {
         let plan: StartPlan = request.plan
         guard records.policy(of: plan) != nil,
-            let token = tokens.reportedToken(of: plan.ledger[place], plan.name).flatMap({ tokens.active[$0] })
+            let token = tokens.reportedToken(of: plan.ledger[place], plan.keyState).flatMap({ tokens.active[$0] })
         else { return }
         var card = Card(request: request.sending.record.eventMark, sentAt: token.followsSinceMilliseconds)
         card.generation = plan.ledger.card(at: place)?.generation ?? 0
@@ -193,14 +193,14 @@ final class StartSelector {
 
     /// Whether the app has begun the instance itself on the device.
     private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isFirstPass: Bool) -> Bool {
-        guard request.name.tokenCount > 0 else { return false }
+        guard request.keyState.tokenCount > 0 else { return false }
         guard request.isSingle, request === request.plan.anchor else {
-            return updateToken(of: device, user: device.user, request.name) != nil
+            return updateToken(of: device, user: device.user, request.keyState) != nil
         }
         let accepted = request.sending.record.acceptedAtMilliseconds
         // While an activity has one user, its app may register a token without naming the user.
         return [device.user, []].contains { user in
-            guard let token = updateToken(of: device, user: user, request.name),
+            guard let token = updateToken(of: device, user: user, request.keyState),
                 accepted - token.registeredAtMilliseconds < Self.runningMilliseconds
             else { return false }
             // A token that came right after the start without naming its instance may be one of the instance before.
@@ -209,7 +209,7 @@ final class StartSelector {
         }
     }
 
-    private func updateToken(of device: DeviceName, user: [UInt8], _ name: Name) -> TokenEntry? {
-        tokens.active[TokenOwner(name: name, instance: name.instance, user: user, device: device.device)]
+    private func updateToken(of device: DeviceName, user: [UInt8], _ keyState: KeyState) -> TokenEntry? {
+        tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
     }
 }

@@ -39,20 +39,21 @@ final class StartSender {
     private var now: Moment { context.now }
 
     var isSending: Bool { !busy.isEmpty }
-    var shards: [UInt16] { Set(busy.all.map(\.value.name.shard)).sorted() }
+    var shards: [UInt16] { Set(busy.all.map(\.value.keyState.shard)).sorted() }
 
-    func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.name.shard == shard } }
-    func isSending(for name: Name) -> Bool { isSending && name.tickets.all.contains(where: busy.contains) }
+    func isSending(in shard: UInt16) -> Bool { busy.all.contains { $0.value.keyState.shard == shard } }
+    func isSending(for keyState: KeyState) -> Bool { isSending && keyState.tickets.all.contains(where: busy.contains) }
 
     /// The offers wait until the devices' records are committed, so no start is sent without its record.
     func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
-        let (plan, name, sending) = (request.plan, request.name, request.sending)
+        let (plan, keyState, sending) = (request.plan, request.keyState, request.sending)
         let policy: CardPolicy? = records.policy(of: plan)
-        let update: Sending? = stateToCarry(of: name) ?? (choices.first?.purpose == .first ? nil : lastState(of: name))
+        let update: Sending? =
+            stateToCarry(of: keyState) ?? (choices.first?.purpose == .first ? nil : lastState(of: keyState))
         let composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
         for choice in choices {
-            // The token has moved to this device while the same phone is being started under its former name.
+            // The token has moved to this device while the same phone is being started under its former key.
             guard !plan.attempts.contains(choice.key) else {
                 records.set(.unknown, at: choice.place, in: plan)
                 continue
@@ -62,15 +63,15 @@ final class StartSender {
             if policy != nil { variant.follow(plan.ledger.card(at: choice.place), for: choice.purpose) }
             groups.change(variant, from: []) { $0.append(choice) }
         }
-        name.numberOffer()
+        keyState.numberOffer()
         var offers: [OwnerEffect] = []
         for (variant, group) in groups.all {
             let built = composer.start(variant)
             var item = built.item
-            item.offer = Offer(event: sending.born, number: name.offerCount, counts: counts)
+            item.offer = Offer(event: sending.born, number: keyState.offerCount, counts: counts)
             item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
             if context.settings.traces, counts, sending.tally.offered == 0 {
-                context.outbox.emit(.stage(TraceID(sending, of: name), .admitted))
+                context.outbox.emit(.stage(TraceID(sending, of: keyState), .admitted))
                 item.traceMark = sending.record.eventMark
             }
             if case .renewal(let attempt) = variant.purpose, let policy {
@@ -85,31 +86,31 @@ final class StartSender {
             offers.append(.offer(item, group.map(\.token.destination)))
         }
         records.flush(plan)
-        if !offers.isEmpty { name.queueOffer(after: context.buffer.batchNumber) }
-        for offer in offers { context.buffer.afterWrites(name.shard, offer) }
+        if !offers.isEmpty { keyState.queueOffer(after: context.buffer.batchNumber) }
+        for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }
     }
 
     /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
     /// would take the phone back. The newest then follows as for everybody else.
-    private func stateToCarry(of name: Name) -> Sending? {
-        var states: [Sending?] = [name.newest?.isDue(now: now) == true ? name.newest : name.standing]
-        if name.newest?.isReleased == false {
-            if name.beside?.isReleased == false { states.insert(name.beside, at: 0) }
-            if let broadcast = name.followers.channels.first(where: { $0.instance == name.instance })?.underWay,
-                broadcast.record.stampSeconds >= name.startTimestamp(now: now)
+    private func stateToCarry(of keyState: KeyState) -> Sending? {
+        var states: [Sending?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
+        if keyState.newest?.isReleased == false {
+            if keyState.beside?.isReleased == false { states.insert(keyState.beside, at: 0) }
+            if let broadcast = keyState.followers.channels.first(where: { $0.instance == keyState.instance })?.underWay,
+                broadcast.record.stampSeconds >= keyState.startTimestamp(now: now)
             {
                 states.insert(broadcast, at: 0)
             }
         }
         return states.compactMap { $0 }.first { state in
-            state.record.event == .update && state.record.instance == name.instance && !state.isExpired(now: now)
-                && (state.isReleased || context.mayLeave(state.record, name))
+            state.record.event == .update && state.record.instance == keyState.instance && !state.isExpired(now: now)
+                && (state.isReleased || context.mayLeave(state.record, keyState))
         }
     }
 
     /// The newest update even if it has expired, because the start's own state is older still.
-    private func lastState(of name: Name) -> Sending? {
-        name.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
+    private func lastState(of keyState: KeyState) -> Sending? {
+        keyState.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
     }
 
     private func storeCards(
@@ -136,7 +137,7 @@ final class StartSender {
         let plan = request.plan
         plan.ticket = item.ticket
         busy.updateValue(plan, forKey: item.ticket)
-        if state != request.sending.born { plan.name.sending(born: state)?.noteSentToOthers() }
+        if state != request.sending.born { plan.keyState.sending(born: state)?.noteSentToOthers() }
         for choice in group {
             if choice.purpose == .first {
                 records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
@@ -222,7 +223,7 @@ final class StartSender {
             status.marks.subtract([.sent, .onChannel])
             (status.state, status.reason) = takeBack(attempt, report)
         }
-        if status.marks.contains(.onChannel), !status.state.hasFailed, let current = plan.name.current,
+        if status.marks.contains(.onChannel), !status.state.hasFailed, let current = plan.keyState.current,
             current.born != attempt.state, current.isReleased
         {
             plan.hasMissedBroadcast = true
@@ -258,7 +259,7 @@ final class StartSender {
             return records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
         }
         let isOnChannel: Bool = plan.ledger.card(at: place)?.isOnChannel == true
-        if isOnChannel, let current = plan.name.current, current.born != attempt.state, current.isReleased {
+        if isOnChannel, let current = plan.keyState.current, current.born != attempt.state, current.isReleased {
             plan.hasMissedBroadcast = true
         }
         var status = plan.ledger.status(at: place)
@@ -291,7 +292,7 @@ final class StartSender {
             guard let attempt = plan.attempts[key] else { return nil }
             plan.attempts.change(key) { $0.isObsolete = true }
             context.buffer.afterWrites(
-                plan.name.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
+                plan.keyState.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
             return attempt.request
         }
     }
@@ -299,19 +300,21 @@ final class StartSender {
     /// The lanes hear of it at once, and again after the writes that its offers may still wait for.
     func recall(_ plan: StartPlan) {
         guard !plan.attempts.isEmpty else { return }
-        let item = PushItem(recalling: plan.ticket, upTo: plan.name.offerCount)
+        let item = PushItem(recalling: plan.ticket, upTo: plan.keyState.offerCount)
         let recall = OwnerEffect.offer(item, plan.attempts.all.map(\.key.destination))
-        if context.buffer.heldCount(of: plan.name.shard) > 0 { context.buffer.afterWrites(plan.name.shard, recall) }
+        if context.buffer.heldCount(of: plan.keyState.shard) > 0 {
+            context.buffer.afterWrites(plan.keyState.shard, recall)
+        }
         context.outbox.emit(recall)
     }
 
     func recall(in shard: UInt16) {
-        for (_, plan) in busy.all where plan.name.shard == shard { recall(plan) }
+        for (_, plan) in busy.all where plan.keyState.shard == shard { recall(plan) }
     }
 
-    /// Forgets the attempts of a name whose offers are withdrawn from the lanes.
-    func abandon(_ name: Name) {
+    /// Forgets the attempts of a key whose offers are withdrawn from the lanes.
+    func abandon(_ keyState: KeyState) {
         guard isSending else { return }
-        for ticket in name.tickets.all { busy.removeValue(forKey: ticket)?.attempts = LargeMap() }
+        for ticket in keyState.tickets.all { busy.removeValue(forKey: ticket)?.attempts = LargeMap() }
     }
 }

@@ -33,118 +33,120 @@ package final class Dispatcher {
 
     private var now: Moment { context.now }
 
-    /// Whether the name's due record is held back because its producer has lost the right to publish it. A record that
-    /// was already sent to devices remains the name's state.
-    private func withhold(_ name: Name) -> Bool {
+    /// Whether the key's due record is held back because its producer has lost the right to publish it. A record that
+    /// was already sent to devices remains the key's state.
+    private func withhold(_ keyState: KeyState) -> Bool {
         guard context.rights != nil else { return false }
         // Usually the record was accepted on this node under the current rights, and needs no second look.
-        guard let waiting = name.waiting, let newest = name.newest,
+        guard let waiting = keyState.waiting, let newest = keyState.newest,
             waiting.acceptedHereAt ?? .min <= context.rightsSince,
-            waiting !== newest || newest.isDue(now: now), !context.mayLeave(waiting.record, name)
+            waiting !== newest || newest.isDue(now: now), !context.mayLeave(waiting.record, keyState)
         else {
-            scheduler.holds.endHold(of: name)
+            scheduler.holds.endHold(of: keyState)
             return false
         }
-        let since = scheduler.holds.beginHold(of: name, now: now)
+        let since = scheduler.holds.beginHold(of: keyState, now: now)
         // Give up after the time limit, or at once if a permitted newer state waits behind the withheld record.
         let newestIsDue = !newest.isReleased && newest.isDue(now: now)
-        let newestMayLeave = newestIsDue && context.mayLeave(newest.record, name)
+        let newestMayLeave = newestIsDue && context.mayLeave(newest.record, keyState)
         guard newestMayLeave || now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds else { return true }
-        scheduler.holds.endHold(of: name)
+        scheduler.holds.endHold(of: keyState)
         let refusal = EventOutcome.failed(reason: Code.notAllowed.slug)
-        if waiting !== newest { settler.dropBeside(name, as: refusal) }
+        if waiting !== newest { settler.dropBeside(keyState, as: refusal) }
         guard newestIsDue, !newestMayLeave else { return false }
         // The record stays stored but expires, so that tokens that register later do not get it.
         newest.expire()
-        keys.writer.touchRecord(name)
-        settler.giveUp(newest, of: name, as: refusal)
+        keys.writer.touchRecord(keyState)
+        settler.giveUp(newest, of: keyState, as: refusal)
         return false
     }
 
     /// The name's turn. No follower gets more than one record in it. Returns the record that is ready for
     /// `release`, if any; the caller then reviews the key.
-    package func takeTurn(_ name: Name) -> Sending? {
+    package func takeTurn(_ keyState: KeyState) -> Sending? {
         // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
-        let releases = name.takeAskedTurn()?.releases == true
-        guard !context.shards[name.shard].isPaused else {
-            finishGivenBack(name)
+        let releases = keyState.takeAskedTurn()?.releases == true
+        guard !context.shards[keyState.shard].isPaused else {
+            finishGivenBack(keyState)
             return nil
         }
         context.outbox.counters.released += 1
-        settler.settleWhatIsOver(name)
-        guard !withhold(name), let due = serve(name, waiting: releases ? name.waiting : nil) else {
-            settler.review(name)
+        settler.settleWhatIsOver(keyState)
+        guard !withhold(keyState), let due = serve(keyState, waiting: releases ? keyState.waiting : nil) else {
+            settler.review(keyState)
             return nil
         }
-        let count: Int = name.followers.count(of: due.record.instance)
+        let count: Int = keyState.followers.count(of: due.record.instance)
         // A large audience takes seconds to send to, so it needs the whole life of a stamp.
         if count > OfferBuilder.smallAudienceMax, due.record.stampSeconds < now.wallSeconds - 1 {
             due.requireFreshTimestamp()
         }
         // Without an audience the stamp may stay stale, which saves a take-over from rewriting every such record.
-        if count > 0 { refreshStamp(due, of: name) }
+        if count > 0 { refreshStamp(due, of: keyState) }
         return due
     }
 
     /// Serves the subscribers that are owed a record. Returns `waiting` if that is to be released now.
-    private func serve(_ name: Name, waiting: Sending?) -> Sending? {
-        if let waiting, waiting === name.beside { return waiting }
+    private func serve(_ keyState: KeyState, waiting: Sending?) -> Sending? {
+        if let waiting, waiting === keyState.beside { return waiting }
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
-            conflation.endStanding(name)
-            if let beside = name.beside, name.isEndedByNewest(beside) { settler.dropBeside(name) }
+            conflation.endStanding(keyState)
+            if let beside = keyState.beside, keyState.isEndedByNewest(beside) { settler.dropBeside(keyState) }
         }
-        if let beside = name.beside { serveOwed(beside, of: name) }
-        guard let newest = name.newest else { return nil }
-        if releasesNewest, name.waiting === newest { return newest }
-        serveOwed(newest, of: name)
+        if let beside = keyState.beside { serveOwed(beside, of: keyState) }
+        guard let newest = keyState.newest else { return nil }
+        if releasesNewest, keyState.waiting === newest { return newest }
+        serveOwed(newest, of: keyState)
         return nil
     }
 
     /// Offers a record to its whole audience, for the first time.
-    package func release(_ sending: Sending, of name: Name, awaitsStart: @autoclosure () -> Bool) {
-        let isBulk: Bool = name.followers.count(of: sending.record.instance) > OfferBuilder.smallAudienceMax
-        let followers = name.release(sending, now: now)
-        if !sending.isUnoffered { scheduler.chargePriority(sending, of: name) }
-        offers.offer(sending, of: name, to: isBulk ? followers.furthestBehindFirst : followers)
+    package func release(_ sending: Sending, of keyState: KeyState, awaitsStart: @autoclosure () -> Bool) {
+        let isBulk: Bool = keyState.followers.count(of: sending.record.instance) > OfferBuilder.smallAudienceMax
+        let followers = keyState.release(sending, now: now)
+        if !sending.isUnoffered { scheduler.chargePriority(sending, of: keyState) }
+        offers.offer(sending, of: keyState, to: isBulk ? followers.furthestBehindFirst : followers)
         guard sending.isUnoffered else { return }
-        if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: name) }
-        guard sending === name.newest else { return }
+        if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
+        guard sending === keyState.newest else { return }
         // A start that is still to be sent will carry the state.
-        if sending.record.event == .update, !awaitsStart() { monitor.noteTokenless(name) }
-        if !keys.channels.isAwaited(by: name) { name.clearUnsent() }
+        if sending.record.event == .update, !awaitsStart() { monitor.noteTokenless(keyState) }
+        if !keys.channels.isAwaited(by: keyState) { keyState.clearUnsent() }
     }
 
-    private func serveOwed(_ sending: Sending, of name: Name) {
-        let followers = name.takeOwed(sending, now: now)
+    private func serveOwed(_ sending: Sending, of keyState: KeyState) {
+        let followers = keyState.takeOwed(sending, now: now)
         guard !followers.isEmpty else { return }
         // An event that found no follower is settled by the answers of the first ones that come.
-        if sending.isUnoffered { name.release(sending, now: now) }
-        refreshStamp(sending, of: name)
-        offers.offer(sending, of: name, to: followers)
+        if sending.isUnoffered { keyState.release(sending, now: now) }
+        refreshStamp(sending, of: keyState)
+        offers.offer(sending, of: keyState, to: followers)
     }
 
     /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.
-    private func refreshStamp(_ sending: Sending, of name: Name) {
+    private func refreshStamp(_ sending: Sending, of keyState: KeyState) {
         guard sending.isTooOld || Stamp.isStale(sending.record.stampSeconds, clockSeconds: now.wallSeconds),
-            context.mutant != .staleStampSent, let newest = name.newest
+            context.mutant != .staleStampSent, let newest = keyState.newest
         else { return }
-        guard !name.isApart(sending) else { return restamp(sending, of: name, by: context.effective(.next)) }
-        restamp(sending, of: name, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
-        if sending !== newest { restamp(newest, of: name, by: .reusing(sending.record.stampSeconds + 1)) }
+        guard !keyState.isApart(sending) else { return restamp(sending, of: keyState, by: context.effective(.next)) }
+        restamp(sending, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
+        if sending !== newest { restamp(newest, of: keyState, by: .reusing(sending.record.stampSeconds + 1)) }
     }
 
-    private func restamp(_ sending: Sending, of name: Name, by rule: KeyTimestamps.Rule) {
+    private func restamp(_ sending: Sending, of keyState: KeyState, by rule: KeyTimestamps.Rule) {
         context.outbox.counters.restamped += 1
         let former = sending.sequence
-        name.restamp(sending, by: rule, epoch: context.shards[name.shard].epoch, now: now)
-        monitor.renumberMiss(former, to: sending.sequence, of: name)
-        if sending === name.newest { keys.writer.touchRecord(name) } else { keys.writer.writeBeside(name) }
+        keyState.restamp(sending, by: rule, epoch: context.shards[keyState.shard].epoch, now: now)
+        monitor.renumberMiss(former, to: sending.sequence, of: keyState)
+        if sending === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeBeside(keyState) }
     }
 
     /// Offers a record that cannot be put back, because it may have reached a device, to the followers that lack it.
-    private func finishGivenBack(_ name: Name) {
-        guard name.recordToPutBack == nil, let sending = name.owedBeforeHandOver, !withhold(name) else { return }
-        serveOwed(sending, of: name)
+    private func finishGivenBack(_ keyState: KeyState) {
+        guard keyState.recordToPutBack == nil, let sending = keyState.owedBeforeHandOver, !withhold(keyState) else {
+            return
+        }
+        serveOwed(sending, of: keyState)
     }
 }

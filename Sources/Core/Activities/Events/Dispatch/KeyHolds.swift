@@ -8,29 +8,31 @@ package final class KeyHolds {
     package typealias Hold = (producer: [UInt8], since: Int64)
 
     /// How long an event is held back before it fails, in milliseconds. Configuration changes reach the nodes one by
-    /// one, so a name may have moved to a node that does not know its producer yet.
+    /// one, so a key may have moved to a node that does not know its producer yet.
     package static let withheldMilliseconds: Int64 = 600_000
 
-    private var withheld: [Name: Int64] = [:]
+    private var withheld: [KeyState: Int64] = [:]
 
-    package var all: [Hold] { withheld.compactMap { name, since in name.waiting.map { ($0.record.producer, since) } } }
+    package var all: [Hold] {
+        withheld.compactMap { keyState, since in keyState.waiting.map { ($0.record.producer, since) } }
+    }
 
-    /// Whether an event of the name is being held back.
-    package func isWithheld(_ name: Name) -> Bool { withheld[name] != nil && name.waiting != nil }
+    /// Whether an event of the key is being held back.
+    package func isWithheld(_ keyState: KeyState) -> Bool { withheld[keyState] != nil && keyState.waiting != nil }
 
-    func hasHold(on name: Name) -> Bool { !withheld.isEmpty && withheld[name] != nil }
+    func hasHold(on keyState: KeyState) -> Bool { !withheld.isEmpty && withheld[keyState] != nil }
 
     /// Begins or continues a hold. Returns when it began, in milliseconds since boot.
-    func beginHold(of name: Name, now: Moment) -> Int64 {
-        let since = withheld[name] ?? now.bootMilliseconds
-        withheld[name] = since
+    func beginHold(of keyState: KeyState, now: Moment) -> Int64 {
+        let since = withheld[keyState] ?? now.bootMilliseconds
+        withheld[keyState] = since
         return since
     }
 
-    func endHold(of name: Name) { if !withheld.isEmpty { withheld[name] = nil } }
+    func endHold(of keyState: KeyState) { if !withheld.isEmpty { withheld[keyState] = nil } }
 
     /// Returns the keys that were held.
-    func endAll() -> [Name] {
+    func endAll() -> [KeyState] {
         defer { withheld = [:] }
         return withheld.keys.sorted()
     }

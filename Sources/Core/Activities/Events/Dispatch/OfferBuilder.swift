@@ -44,17 +44,17 @@ final class OfferBuilder {
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
     /// intent even without an alert, so that a restart knows which of them may have left.
-    func offer(_ sending: Sending, of name: Name, to followers: [Follower]) {
+    func offer(_ sending: Sending, of keyState: KeyState, to followers: [Follower]) {
         guard !followers.isEmpty else { return }
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
-        if !sending.isSettled { monitor.unmarkTokenless(name) }
+        if !sending.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(followers.count)
-        name.numberOffer()
+        keyState.numberOffer()
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
         var flight: Follower.Flight?
         let demotes: Bool =
             registry.table.hasInfrequentDevices
-            && scheduler.priorities.exceedsReduced(sending, of: name, now: now.bootMilliseconds)
+            && scheduler.priorities.exceedsReduced(sending, of: keyState, now: now.bootMilliseconds)
         for follower in followers {
             let treatment = Treatment(
                 isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
@@ -66,33 +66,33 @@ final class OfferBuilder {
                 groups.insert((treatment, [follower.destination]), at: treatment.isChannel ? 0 : groups.count)
             }
             if treatment.counts { sending.enterLanes(1) } else { sending.noteSentToOthers() }
-            follower.noteOffer(of: sending, number: name.offerCount, sharing: &flight)
+            follower.noteOffer(of: sending, number: keyState.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { follower.giveWay() }
         }
         let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
         var batch = sending.batch
-        if sending.needsIntent && isOpen || name.beside != nil, !name.hasIntent(for: sending) {
-            writer.writeIntent(for: sending, of: name)
+        if sending.needsIntent && isOpen || keyState.beside != nil, !keyState.hasIntent(for: sending) {
+            writer.writeIntent(for: sending, of: keyState)
             batch = context.buffer.batchNumber
         }
-        batch = name.queueOffer(after: batch)
+        batch = keyState.queueOffer(after: batch)
         var item = PushItem(
-            sending, of: name, payload: Array(sending.record.payload), layout: sending.record.layout,
+            sending, of: keyState, payload: Array(sending.record.payload), layout: sending.record.layout,
             stamp: sending.record.stampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
         item.isHuge = followers.count >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
-        if context.settings.traces { item.traceMark = traceRelease(sending, of: name) }
+        if context.settings.traces { item.traceMark = traceRelease(sending, of: keyState) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
             if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
             item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
-            let own = treatment.isChannel && !name.isChannel ? name.followers.channel(destinations[0]) : nil
+            let own = treatment.isChannel && !keyState.isChannel ? keyState.followers.channel(destinations[0]) : nil
             item.expirationSeconds =
                 own.flatMap { $0 as? ChannelFollower }?.account.scope == .channelUnstored ? 0 : expiration
-            item.offer = Offer(event: sending.born, number: name.offerCount, counts: treatment.counts)
-            context.buffer.after(name.shard, batch, .offer(item, destinations))
+            item.offer = Offer(event: sending.born, number: keyState.offerCount, counts: treatment.counts)
+            context.buffer.after(keyState.shard, batch, .offer(item, destinations))
             item.traceMark = 0
         }
     }
@@ -104,9 +104,9 @@ final class OfferBuilder {
 
     /// Returns the mark by which the item traces its arrival at the lanes. An effect of its own would take a place in
     /// the gate.
-    private func traceRelease(_ sending: Sending, of name: Name) -> UInt64 {
-        let cause = scheduler.admission.lastDeferral(of: name.tickets.first)
-        let id = TraceID(sending, of: name)
+    private func traceRelease(_ sending: Sending, of keyState: KeyState) -> UInt64 {
+        let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)
+        let id = TraceID(sending, of: keyState)
         context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
         if sending.sequence != sending.born { context.outbox.emit(.stage(id, .restamped)) }
         return id.event

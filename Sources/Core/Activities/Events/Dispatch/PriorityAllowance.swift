@@ -31,11 +31,11 @@ package struct PriorityAllowance {
     init(perHour: Int?) { self.perHour = perHour }
 
     /// Counts or demotes an event that is being released. `now` is in milliseconds since boot.
-    mutating func charge(_ sending: Sending, of name: Name, now: Int64) {
+    mutating func charge(_ sending: Sending, of keyState: KeyState, now: Int64) {
         guard sending.record.priority == 10 else { return }
-        let (app, instance) = (Int(name.account.app), sending.record.instance)
+        let (app, instance) = (Int(keyState.account.app), sending.record.instance)
         while apps.count <= app { apps.append(App()) }
-        var hour = hours[name.tickets.first] ?? Hour()
+        var hour = hours[keyState.tickets.first] ?? Hour()
         if hour.end <= now || hour.instance < instance {
             hour = Hour(end: now + Self.hourMilliseconds, instance: instance)
         }
@@ -44,21 +44,21 @@ package struct PriorityAllowance {
             return sending.demote()
         }
         hour.count += 1
-        hours.set(hour, for: name.tickets.first)
+        hours.set(hour, for: keyState.tickets.first)
         apps[app].use.sent += 1
         guard hour.count > apps[app].busiest.count || apps[app].busiest.end <= now else { return }
-        (apps[app].busiest, apps[app].use.busiestName) = (hour, name.key.name)
+        (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
 
     /// Whether a released event goes at priority 5 to devices with frequent updates off, whose allowance is a quarter.
-    func exceedsReduced(_ sending: Sending, of name: Name, now: Int64) -> Bool {
+    func exceedsReduced(_ sending: Sending, of keyState: KeyState, now: Int64) -> Bool {
         guard let perHour, sending.record.priority == 10, !sending.isImportant, !sending.record.layout.hasAlert,
-            let hour = hours[name.tickets.first]
+            let hour = hours[keyState.tickets.first]
         else { return false }
         return hour.end > now && Int(hour.count) > (perHour + 3) / 4
     }
 
-    mutating func remove(_ name: Name) { hours.remove(name.tickets.first) }
+    mutating func remove(_ keyState: KeyState) { hours.remove(keyState.tickets.first) }
 
     package func use(of app: UInt16, now: Int64) -> PriorityUse {
         guard Int(app) < apps.count else { return PriorityUse() }

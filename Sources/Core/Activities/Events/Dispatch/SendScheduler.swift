@@ -21,7 +21,7 @@ package final class SendScheduler {
     init(context: OwnerContext, admission: AdmissionSettings) {
         self.context = context
         var admission = admission
-        // Leave room for every name, even adopted ones beyond `keysMax`, so that a release request never fails.
+        // Leave room for every key, even adopted ones beyond `keysMax`, so that a release request never fails.
         admission.ticketsMax = Int(Int32.max)
         self.admission = Admission(settings: admission)
         priorities = PriorityAllowance(perHour: admission.priority10PerHour)
@@ -29,26 +29,27 @@ package final class SendScheduler {
 
     private var now: Moment { context.now }
 
-    /// Names that wait for Admit.
+    /// Keys that wait for Admit.
     package var waitingCount: Int { admission.waitingCount }
 
     /// What Admit counted.
     package var admissionCounters: AdmissionCounters { admission.counters }
 
-    /// Asks Admit for the turn that the name needs, or withdraws the request if it has nothing to send.
-    func requestTurn(_ name: Name) {
-        guard var turn = name.nextTurn(now: now) else {
-            if name.takeAskedTurn() != nil { admission.withdraw(ticket: name.tickets.first) }
+    /// Asks Admit for the turn that the key needs, or withdraws the request if it has nothing to send.
+    func requestTurn(_ keyState: KeyState) {
+        guard var turn = keyState.nextTurn(now: now) else {
+            if keyState.takeAskedTurn() != nil { admission.withdraw(ticket: keyState.tickets.first) }
             return
         }
-        if holds.hasHold(on: name) {
+        if holds.hasHold(on: keyState) {
             turn.notBefore = now.wallMilliseconds + Self.withheldPauseMilliseconds
         }
         if context.mutant == .audienceNotCounted { turn.cost = 1 }
-        if !name.isChannel, !name.followers.channels.isEmpty { turn.charge = name.channelCharge(of: turn) }
-        guard name.ask(for: turn) else { return }
+        if !keyState.isChannel, !keyState.followers.channels.isEmpty { turn.charge = keyState.channelCharge(of: turn) }
+        guard keyState.ask(for: turn) else { return }
         admission.request(
-            ticket: name.tickets.first, account: name.budgetAccount, payer: name.payer, cost: Int(turn.cost),
+            ticket: keyState.tickets.first, account: keyState.budgetAccount, payer: keyState.payer,
+            cost: Int(turn.cost),
             urgent: turn.isUrgent, notBeforeMilliseconds: turn.notBefore, charge: turn.charge, now: now)
     }
 
@@ -58,26 +59,26 @@ package final class SendScheduler {
     }
 
     /// Asks for the budget of a chunk of starts.
-    package func request(ticket: UInt64, for name: Name, cost: Int, isUrgent: Bool) {
+    package func request(ticket: UInt64, for keyState: KeyState, cost: Int, isUrgent: Bool) {
         admission.request(
-            ticket: ticket, account: name.account, payer: name.payer, cost: cost, urgent: isUrgent, now: now)
+            ticket: ticket, account: keyState.account, payer: keyState.payer, cost: cost, urgent: isUrgent, now: now)
     }
 
     package func withdraw(ticket: UInt64) { admission.withdraw(ticket: ticket) }
 
     /// Counts an event that is being released against its key's allowance, which may lower its priority.
-    func chargePriority(_ sending: Sending, of name: Name) {
-        priorities.charge(sending, of: name, now: now.bootMilliseconds)
+    func chargePriority(_ sending: Sending, of keyState: KeyState) {
+        priorities.charge(sending, of: keyState, now: now.bootMilliseconds)
     }
 
-    func remove(_ name: Name) {
-        withdraw(ticket: name.tickets.first)
-        priorities.remove(name)
-        holds.endHold(of: name)
+    func remove(_ keyState: KeyState) {
+        withdraw(ticket: keyState.tickets.first)
+        priorities.remove(keyState)
+        holds.endHold(of: keyState)
     }
 
     /// Call it when the rights have changed.
     package func retryWithheld() {
-        for name in holds.endAll() { requestTurn(name) }
+        for keyState in holds.endAll() { requestTurn(keyState) }
     }
 }

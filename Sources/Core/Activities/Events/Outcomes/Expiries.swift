@@ -2,35 +2,35 @@ import ActivityTypes
 import Keys
 import Primitives
 
-/// When names have to be reviewed because an event that found no follower expires. Such a name asks for no turn, and no
+/// When keys have to be reviewed because an event that found no follower expires. Such a key asks for no turn, and no
 /// lane reports on it.
 struct Expiries {
-    /// The earliest time of each name, in milliseconds since 1970. Later ones are added when that has passed, so a
+    /// The earliest time of each key, in milliseconds since 1970. Later ones are added when that has passed, so a
     /// stream of events costs one entry.
-    private var times = LargeMap<Name, Int64>()
-    private var line = TimeLine<Name>()
+    private var times = LargeMap<KeyState, Int64>()
+    private var line = TimeLine<KeyState>()
 
     var count: Int { line.count }
 
-    /// Notes the expiries of the name's events that have found no follower.
-    mutating func watch(_ name: Name) {
-        for sending in name.unsettled where sending.isReleased && sending.isUnoffered {
-            guard let time = sending.record.expiresAtMilliseconds, time < times[name] ?? .max else { continue }
-            times.updateValue(time, forKey: name)
-            line.append(TimeLine.Entry(name: name, milliseconds: time))
+    /// Notes the expiries of the key's events that have found no follower.
+    mutating func watch(_ keyState: KeyState) {
+        for sending in keyState.unsettled where sending.isReleased && sending.isUnoffered {
+            guard let time = sending.record.expiresAtMilliseconds, time < times[keyState] ?? .max else { continue }
+            times.updateValue(time, forKey: keyState)
+            line.append(TimeLine.Entry(item: keyState, milliseconds: time))
         }
-        if line.hasDoubled { line.keep { [times] in times[$0.name] == $0.milliseconds } }
+        if line.hasDoubled { line.keep { [times] in times[$0.item] == $0.milliseconds } }
     }
 
-    mutating func remove(_ name: Name) { times.removeValue(forKey: name) }
+    mutating func remove(_ keyState: KeyState) { times.removeValue(forKey: keyState) }
 
-    /// Removes and returns a name whose time has come.
-    mutating func takeDue(now: Moment) -> Name? {
+    /// Removes and returns a key whose time has come.
+    mutating func takeDue(now: Moment) -> KeyState? {
         while let first = line.first, first.milliseconds <= now.wallMilliseconds {
             line.removeFirst()
-            guard times[first.name] == first.milliseconds else { continue }
-            remove(first.name)
-            return first.name
+            guard times[first.item] == first.milliseconds else { continue }
+            remove(first.item)
+            return first.item
         }
         return nil
     }

@@ -12,7 +12,7 @@ package struct Miss: Sendable {
     package var isPartial = false
 }
 
-/// The names whose last state has reached nobody or not everybody, so that the status need not scan all names.
+/// The keys whose last state has reached nobody or not everybody, so that the status need not scan all keys.
 package struct Misses {
     /// How long a miss counts as recent. It needs a time limit, because no later event clears a refused end.
     private static let recentMilliseconds: Int64 = 900_000
@@ -20,53 +20,55 @@ package struct Misses {
     private static let lookMax = 20_000
 
     /// Activities whose last state found no token.
-    package private(set) var tokenless = NameSet()
-    private var byName = LargeMap<Name, Miss>()
-    /// The name that was added last.
-    private var latest: Name?
+    package private(set) var tokenless = KeySet()
+    private var byKey = LargeMap<KeyState, Miss>()
+    /// The key that was added last.
+    private var latest: KeyState?
 
-    var count: Int { byName.count }
+    var count: Int { byKey.count }
 
-    package subscript(name: Name) -> Miss? { byName[name] }
+    package subscript(keyState: KeyState) -> Miss? { byKey[keyState] }
 
-    /// The names whose miss is recent, in no order.
-    package func recent(now: Moment) -> [Name] {
+    /// The keys whose miss is recent, in no order.
+    package func recent(now: Moment) -> [KeyState] {
         let since = now.wallMilliseconds - Self.recentMilliseconds
-        let found = byName.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
+        let found = byKey.sample(Self.lookMax).filter { $0.value.at > since }.map(\.key)
         // Very many old ones must not hide the latest.
-        guard found.isEmpty, let latest, let miss = byName[latest], miss.at > since else { return found }
+        guard found.isEmpty, let latest, let miss = byKey[latest], miss.at > since else { return found }
         return [latest]
     }
 
-    mutating func add(_ miss: Miss, of name: Name) {
-        byName.updateValue(miss, forKey: name)
-        latest = name
+    mutating func add(_ miss: Miss, of keyState: KeyState) {
+        byKey.updateValue(miss, forKey: keyState)
+        latest = keyState
     }
 
-    mutating func backdate(_ name: Name, to milliseconds: Int64) { byName.change(name) { $0.at = milliseconds } }
+    mutating func backdate(_ keyState: KeyState, to milliseconds: Int64) {
+        byKey.change(keyState) { $0.at = milliseconds }
+    }
 
     /// Follows an event that has got a new version.
-    mutating func renumber(_ former: UInt64, to sequence: UInt64, of name: Name) {
-        if byName[name]?.sequence == former { byName.change(name) { $0.sequence = sequence } }
+    mutating func renumber(_ former: UInt64, to sequence: UInt64, of keyState: KeyState) {
+        if byKey[keyState]?.sequence == former { byKey.change(keyState) { $0.sequence = sequence } }
     }
 
-    /// Drops the name's miss, unless it is of a later version than `sequence`.
-    mutating func clear(_ name: Name, upTo sequence: UInt64) {
-        guard let miss = byName[name], miss.sequence <= sequence else { return }
+    /// Drops the key's miss, unless it is of a later version than `sequence`.
+    mutating func clear(_ keyState: KeyState, upTo sequence: UInt64) {
+        guard let miss = byKey[keyState], miss.sequence <= sequence else { return }
         // Delivering the same state to a new token does not help the devices that missed it.
         if miss.isPartial, miss.sequence == sequence { return }
-        byName.removeValue(forKey: name)
+        byKey.removeValue(forKey: keyState)
     }
 
-    mutating func markTokenless(_ name: Name) {
-        clear(name, upTo: .max)
-        tokenless.insert(name)
+    mutating func markTokenless(_ keyState: KeyState) {
+        clear(keyState, upTo: .max)
+        tokenless.insert(keyState)
     }
 
-    mutating func unmarkTokenless(_ name: Name) { tokenless.remove(name) }
+    mutating func unmarkTokenless(_ keyState: KeyState) { tokenless.remove(keyState) }
 
-    mutating func remove(_ name: Name) {
-        byName.removeValue(forKey: name)
-        unmarkTokenless(name)
+    mutating func remove(_ keyState: KeyState) {
+        byKey.removeValue(forKey: keyState)
+        unmarkTokenless(keyState)
     }
 }

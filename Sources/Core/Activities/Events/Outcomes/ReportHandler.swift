@@ -33,54 +33,54 @@ package final class ReportHandler {
     /// Returns a report about a device token, whose start or notification the caller settles.
     package func settle(_ report: LaneReport) -> LaneReport? {
         context.outbox.counters.reports += 1
-        guard let name = keys.names[ticket: report.ticket] else {
+        guard let keyState = keys.states[ticket: report.ticket] else {
             context.outbox.counters.reportsUnmatched += 1
             return nil
         }
-        monitor.watchStragglers(report, name)
+        monitor.watchStragglers(report, keyState)
         var report = report
         // The destination still lacks the record. Reporting it as stale resends it as a new version.
-        if rejections.disputeDeath(report, name) { report.outcome = .stale }
-        let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: name] : nil
+        if rejections.disputeDeath(report, keyState) { report.outcome = .stale }
+        let token = report.destination.kind == .token ? tokens.active[report.destination, likelyOf: keyState] : nil
         if report.outcome == .accepted { rejections.noteServed(report.destination, token) }
         guard report.destination.kind == .token || report.destination.kind == .channel else {
-            rejections.noteDeath(report, name)
+            rejections.noteDeath(report, keyState)
             return report
         }
-        let follower = follower(of: report, token, name)
-        if name.isReplayRecalled(report, from: follower, now: now) {
+        let follower = follower(of: report, token, keyState)
+        if keyState.isReplayRecalled(report, from: follower, now: now) {
             (report.outcome, report.mayHaveArrived) = (.superseded, true)
         }
         if context.mutant == .givenBackForgotten, report.isGivenBack { follower?.skip(upTo: report.offer.event) }
-        let sending = name.take(report, from: follower, now: now)
-        if let follower { noteAnswer(report, of: follower, name) }
-        rejections.noteDeath(report, name)
+        let sending = keyState.take(report, from: follower, now: now)
+        if let follower { noteAnswer(report, of: follower, keyState) }
+        rejections.noteDeath(report, keyState)
         if let sending, !sending.isSettled {
-            advance(sending, by: report, name)
+            advance(sending, by: report, keyState)
         } else {
             context.outbox.counters.reportsUnmatched += 1
         }
-        if let follower, sending?.isPassedOn == true { handoff.noteUnrung(follower, of: name) }
-        handoff.putBack(name)
-        settler.review(name)
+        if let follower, sending?.isPassedOn == true { handoff.noteUnrung(follower, of: keyState) }
+        handoff.putBack(keyState)
+        settler.review(keyState)
         return nil
     }
 
     /// The follower that an offer was made to; nil if it has left since, even if its destination has come back.
-    private func follower(of report: LaneReport, _ token: TokenEntry?, _ name: Name) -> Follower? {
+    private func follower(of report: LaneReport, _ token: TokenEntry?, _ keyState: KeyState) -> Follower? {
         let follower: Follower? =
             switch report.destination.kind {
-            case .channel: name.followers.channel(report.destination)
-            case .token: token.flatMap { $0.name === name ? $0 : nil }
+            case .channel: keyState.followers.channel(report.destination)
+            case .token: token.flatMap { $0.keyState === keyState ? $0 : nil }
             case .startToken, .ordinaryToken: nil
             }
         return follower.flatMap { $0.since < report.offer.number ? $0 : nil }
     }
 
     /// What a report means for its event, whose tally has counted it already.
-    private func advance(_ sending: Sending, by report: LaneReport, _ name: Name) {
+    private func advance(_ sending: Sending, by report: LaneReport, _ keyState: KeyState) {
         switch report.outcome {
-        case .deferred(let reason) where report.offer.counts: settler.noteDeferred(sending, reason, name)
+        case .deferred(let reason) where report.offer.counts: settler.noteDeferred(sending, reason, keyState)
         case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
             context.outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
         // Otherwise an event that found only tokens that were replaced since would not count as sent.
@@ -89,38 +89,38 @@ package final class ReportHandler {
             sending.count(.accepted)
         default: break
         }
-        if name.maySettle(sending) { settler.conclude(sending, of: name, sending.outcome) }
+        if keyState.maySettle(sending) { settler.conclude(sending, of: keyState, sending.outcome) }
     }
 
-    /// What an answer means for the follower's row and for the name's status, whether or not it counts for a receipt.
-    private func noteAnswer(_ report: LaneReport, of follower: Follower, _ name: Name) {
-        let isNewest = report.offer.event == name.newest?.born
+    /// What an answer means for the follower's row and for the key's status, whether or not it counts for a receipt.
+    private func noteAnswer(_ report: LaneReport, of follower: Follower, _ keyState: KeyState) {
+        let isNewest = report.offer.event == keyState.newest?.born
         switch report.outcome {
         case .accepted:
-            monitor.clearMiss(name, upTo: report.sequence)
-            if isNewest { monitor.unmarkTokenless(name) }
+            monitor.clearMiss(keyState, upTo: report.sequence)
+            if isNewest { monitor.unmarkTokenless(keyState) }
             // An event that failed because APNs did not know its channel is sent again when there is one.
-            guard name.isChannel else { break }
+            guard keyState.isChannel else { break }
             // The event may have got a new version for another channel while this request was out.
-            let sequence = name.sending(born: report.offer.event)?.sequence ?? report.sequence
-            guard name.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
-            name.correctOutcome(of: sequence, .apnsAccepted)
-            keys.writer.touchSettlement(name)
+            let sequence = keyState.sending(born: report.offer.event)?.sequence ?? report.sequence
+            guard keyState.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
+            keyState.correctOutcome(of: sequence, .apnsAccepted)
+            keys.writer.touchSettlement(keyState)
         case .failed(_, let reason) where !report.offer.counts:
-            monitor.noteOutcome(name, report.sequence, .failed(reason: reason))
+            monitor.noteOutcome(keyState, report.sequence, .failed(reason: reason))
         // The answer was lost, so the report on the newer record decides.
-        case .unknown where !isNewest && follower.instance == name.instance: return
-        case .gone where name.isChannel: return
+        case .unknown where !isNewest && follower.instance == keyState.instance: return
+        case .gone where keyState.isChannel: return
         case .failed, .unknown, .expired, .gone, .environmentUnavailable: break
         case .superseded, .stale, .overloaded, .deferred: return
         }
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
-        if isNewest, name.newest?.isSettled == true { name.clearUnsent() }
+        if isNewest, keyState.newest?.isSettled == true { keyState.clearUnsent() }
         // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
-        if follower.isBehind, !name.hasPassedOn(after: report.offer.event) {
-            name.setBehind(follower, false)
-            context.buffer.write(name, .behind, tokens.tokenKey(follower.destination), nil)
+        if follower.isBehind, !keyState.hasPassedOn(after: report.offer.event) {
+            keyState.setBehind(follower, false)
+            context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), nil)
         }
-        if isNewest { monitor.noteTokensBehind(name) }
+        if isNewest { monitor.noteTokensBehind(keyState) }
     }
 }

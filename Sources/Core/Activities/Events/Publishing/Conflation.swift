@@ -18,26 +18,26 @@ final class Conflation {
     private var now: Moment { context.now }
 
     /// Moves or drops the record that is about to be replaced. Returns the rule for the new record's timestamp.
-    func makeWay(_ name: Name, for next: PublishInput) -> KeyTimestamps.Rule {
-        guard let old = name.newest else { return .next }
-        var freed = next.waits(now) ? nil : endStanding(name)
-        let alertStamp = name.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
-        if let alert = name.beside, next.replacesAlert(alert, now) {
+    func makeWay(_ keyState: KeyState, for next: PublishInput) -> KeyTimestamps.Rule {
+        guard let old = keyState.newest else { return .next }
+        var freed = next.waits(now) ? nil : endStanding(keyState)
+        let alertStamp = keyState.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
+        if let alert = keyState.beside, next.replacesAlert(alert, now) {
             freed = alertStamp
             if !alert.isReleased { context.outbox.counters.conflated += 1 }
-            settler.dropBeside(name)
+            settler.dropBeside(keyState)
         }
-        let fate = name.fateOfNewest(before: next, now: now)
+        let fate = keyState.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
-            let unused: Int64? = alertStamp.flatMap(name.inheritTimestamp)
-            settler.dropBeside(name)
-            name.moveAside(stands: fate == .stands)
-            writer.writeBeside(name)
+            let unused: Int64? = alertStamp.flatMap(keyState.inheritTimestamp)
+            settler.dropBeside(keyState)
+            keyState.moveAside(stands: fate == .stands)
+            writer.writeBeside(keyState)
             return KeyTimestamps.Rule(unused: unused)
         }
         let unused = old.unusedStamp
         if !old.isReleased { context.outbox.counters.conflated += 1 }
-        settler.giveUp(old, of: name, as: .superseded)
+        settler.giveUp(old, of: keyState, as: .superseded)
         // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
         guard let unused else { return .next }
         return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
@@ -45,12 +45,12 @@ final class Conflation {
 
     /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
     /// standing record's stamp for reuse if the record is dropped unsent.
-    @discardableResult func endStanding(_ name: Name) -> Int64? {
-        guard let standing = name.endStanding() else { return nil }
+    @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
+        guard let standing = keyState.endStanding() else { return nil }
         // An important record or an alert keeps its place until it has reached its followers.
-        if standing.keepsPlace, name.isAwaited(standing) { return nil }
+        if standing.keepsPlace, keyState.isAwaited(standing) { return nil }
         let unused = standing.unusedStamp
-        settler.dropBeside(name)
+        settler.dropBeside(keyState)
         return unused
     }
 }

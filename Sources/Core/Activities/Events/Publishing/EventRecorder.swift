@@ -23,27 +23,27 @@ package final class EventRecorder {
 
     private var now: Moment { context.now }
 
-    package func replaceState(with event: PublishInput, _ name: Name, instance: UInt32) -> Sending {
-        let isNext = instance != name.instance && name.newest != nil
-        scheduler.holds.endHold(of: name)
-        settler.settleWhatIsOver(name)
-        let (beside, newest) = (name.beside.flatMap(ifUrgent), name.newest.flatMap(ifUrgent))
-        let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(name, for: event))
-        let replacesUrgent = beside != nil && beside !== name.beside || newest != nil && newest !== name.beside
+    package func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Sending {
+        let isNext = instance != keyState.instance && keyState.newest != nil
+        scheduler.holds.endHold(of: keyState)
+        settler.settleWhatIsOver(keyState)
+        let (beside, newest) = (keyState.beside.flatMap(ifUrgent), keyState.newest.flatMap(ifUrgent))
+        let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
+        let replacesUrgent = beside != nil && beside !== keyState.beside || newest != nil && newest !== keyState.beside
         let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
-        if isNext { name.closeInstance(nextTicket: keys.makeTicket(for: name), now: now) }
-        let epoch = context.shards[name.shard].epoch
-        let sending = name.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
-        // The name remembers no more events than these, so it cannot follow more either.
-        if name.unsettled.count > RecentEvents.countMax,
-            let oldest = name.unsettled.first(where: { $0 !== name.beside && !$0.isPushToStart })
+        if isNext { keyState.closeInstance(nextTicket: keys.makeTicket(for: keyState), now: now) }
+        let epoch = context.shards[keyState.shard].epoch
+        let sending = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
+        // The key remembers no more events than these, so it cannot follow more either.
+        if keyState.unsettled.count > RecentEvents.countMax,
+            let oldest = keyState.unsettled.first(where: { $0 !== keyState.beside && !$0.isPushToStart })
         {
             context.outbox.counters.followingDropped += 1
-            settler.conclude(oldest, of: name, .unknown)
+            settler.conclude(oldest, of: keyState, .unknown)
         }
-        keys.writer.touchRecord(name)
-        monitor.noteUnsent(name, since: now.bootMilliseconds)
-        scheduler.requestTurn(name)
+        keys.writer.touchRecord(keyState)
+        monitor.noteUnsent(keyState, since: now.bootMilliseconds)
+        scheduler.requestTurn(keyState)
         return sending
     }
 

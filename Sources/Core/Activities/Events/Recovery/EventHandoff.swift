@@ -7,8 +7,8 @@ import Rows
 
 /// Saves the unsent records and alerts of a paused shard for its next owner.
 package final class EventHandoff {
-    /// The names whose records were recalled for a hand-over since the last turn ended.
-    private var recalledNames: [Name] = []
+    /// The keys whose records were recalled for a hand-over since the last turn ended.
+    private var recalledKeys: [KeyState] = []
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -25,7 +25,7 @@ package final class EventHandoff {
     private var now: Moment { context.now }
 
     /// Whether recalled records wait for the end of a turn.
-    package var hasRecalled: Bool { !recalledNames.isEmpty }
+    package var hasRecalled: Bool { !recalledKeys.isEmpty }
 
     // MARK: Putting records back
 
@@ -35,35 +35,35 @@ package final class EventHandoff {
 
     /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
     package func isSendingFragile(in shard: UInt16) -> Bool {
-        context.shards.owns(shard) && keys.names(in: shard).contains { $0.isSendingFragile }
+        context.shards.owns(shard) && keys.states(in: shard).contains { $0.isSendingFragile }
     }
 
     /// Whether a lane has yet to give back a record for putting back. It does so at once, unless a request is out.
     package func awaitsRecalled(in shard: UInt16) -> Bool {
         guard context.shards.owns(shard) else { return false }
-        return keys.names(in: shard).contains {
+        return keys.states(in: shard).contains {
             $0.unsettled.contains { $0.isRecalled && !$0.isPassedOn && $0.inLanes > 0 }
         }
     }
 
     /// Asks the lanes for the shard's records that can be put back. Returns whether there were any.
     package func recallRecords(of shard: UInt16) -> Bool {
-        let before = recalledNames.count
-        for name in keys.names(in: shard) {
-            guard let sending = name.recordToPutBack else { continue }
-            recall(sending, of: name, from: name.audience(of: sending))
-            recalledNames.append(name)
+        let before = recalledKeys.count
+        for keyState in keys.states(in: shard) {
+            guard let sending = keyState.recordToPutBack else { continue }
+            recall(sending, of: keyState, from: keyState.audience(of: sending))
+            recalledKeys.append(keyState)
         }
-        return recalledNames.count > before
+        return recalledKeys.count > before
     }
 
-    private func recall(_ sending: Sending, of name: Name, from followers: [Follower]) {
+    private func recall(_ sending: Sending, of keyState: KeyState, from followers: [Follower]) {
         guard !sending.isRecalled else { return }
         sending.markRecalled()
-        for recall in followers.compactMap(name.recall) {
+        for recall in followers.compactMap(keyState.recall) {
             // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
             // They hear of it again after those writes, which the record's own offer may be waiting for.
-            if context.buffer.heldCount(of: name.shard) > 0 { context.buffer.afterWrites(name.shard, recall) }
+            if context.buffer.heldCount(of: keyState.shard) > 0 { context.buffer.afterWrites(keyState.shard, recall) }
             context.outbox.emit(recall)
         }
     }
@@ -71,31 +71,31 @@ package final class EventHandoff {
     /// Puts back the records that lanes had given back before their shard was paused. It happens at the end of a turn,
     /// where the rows get into a batch.
     package func putRecalledBack() {
-        while let name = recalledNames.popLast() {
-            putBack(name)
-            guard let alert = name.passedOnAlerts.first else { continue }
-            for follower in name.audience(of: alert) { noteUnrung(follower, of: name) }
+        while let keyState = recalledKeys.popLast() {
+            putBack(keyState)
+            guard let alert = keyState.passedOnAlerts.first else { continue }
+            for follower in keyState.audience(of: alert) { noteUnrung(follower, of: keyState) }
         }
     }
 
     /// Recalls what a name of a paused shard can put back, and takes its release back once no lane has it any more.
-    func putBack(_ name: Name) {
-        guard context.shards[name.shard].isPaused else { return }
-        while let sending = name.recordToPutBack {
-            recall(sending, of: name, from: name.audience(of: sending))
+    func putBack(_ keyState: KeyState) {
+        guard context.shards[keyState.shard].isPaused else { return }
+        while let sending = keyState.recordToPutBack {
+            recall(sending, of: keyState, from: keyState.audience(of: sending))
             guard sending.inLanes == 0 else { return }
-            takeBackRelease(of: sending, name)
+            takeBackRelease(of: sending, keyState)
         }
     }
 
-    private func takeBackRelease(of sending: Sending, _ name: Name) {
-        name.takeBackRelease(of: sending, now: now)
-        context.buffer.writeNamed(name, .intent, SmallRows.encodeIntent(born: name.intended))
-        context.shards.notePutBack(in: name.shard, batch: context.buffer.batchNumber)
-        guard sending === name.beside else { return }
+    private func takeBackRelease(of sending: Sending, _ keyState: KeyState) {
+        keyState.takeBackRelease(of: sending, now: now)
+        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: keyState.intended))
+        context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
+        guard sending === keyState.beside else { return }
         // An end waits for nothing that APNs has put off.
-        let isEnded = name.isEndedByNewest(sending) && name.newest?.isDue(now: now) == true
-        if isEnded { settler.dropBeside(name) } else { keys.writer.writeBeside(name) }
+        let isEnded = keyState.isEndedByNewest(sending) && keyState.newest?.isDue(now: now) == true
+        if isEnded { settler.dropBeside(keyState) } else { keys.writer.writeBeside(keyState) }
     }
 
     // MARK: Passing alerts on
@@ -115,76 +115,76 @@ package final class EventHandoff {
         guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
         var room = context.settings.passedOnTokensMax
         var storesBeside = false
-        for name in keys.names(in: shard) {
-            for alert in name.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
+        for keyState in keys.states(in: shard) {
+            for alert in keyState.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
                 // After a load all tokens lack an unsettled record, also those on which it has rung.
-                let unrung = name.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
+                let unrung = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
                 guard !unrung.isEmpty else { continue }
                 // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
-                if alert === name.beside {
+                if alert === keyState.beside {
                     alert.markStored()
                     storesBeside = true
-                    keys.writer.writeBeside(name)
+                    keys.writer.writeBeside(keyState)
                     context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
                 }
                 guard unrung.count <= room else { continue }
                 room -= unrung.count
                 alert.markPassedOn()
-                recall(alert, of: name, from: unrung)
-                recalledNames.append(name)
+                recall(alert, of: keyState, from: unrung)
+                recalledKeys.append(keyState)
             }
         }
         return storesBeside || room < context.settings.passedOnTokensMax
     }
 
     /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
-    func noteUnrung(_ follower: Follower, of name: Name) {
-        let alerts = name.passedOnAlerts
+    func noteUnrung(_ follower: Follower, of keyState: KeyState) {
+        let alerts = keyState.passedOnAlerts
         guard let alert = alerts.first(where: { follower.sent < $0.born && follower.lacks($0) }),
             let last = alerts.last, let token = tokens.active[follower.destination], token.doubt == nil
         else { return }
         follower.markSent(upTo: last.born)
-        name.setBehind(follower, true)
-        let epoch = alert === name.beside ? context.shards[name.shard].epoch : 0
+        keyState.setBehind(follower, true)
+        let epoch = alert === keyState.beside ? context.shards[keyState.shard].epoch : 0
         let row = UnrungRow(alert.record, wasServed: token.wasServed, besideIn: epoch)
-        context.buffer.write(name, .behind, tokens.tokenKey(follower.destination), row.bytes)
-        context.shards.notePutBack(in: name.shard, batch: context.buffer.batchNumber)
+        context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), row.bytes)
+        context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
     }
 
     /// The tokens whose rows say that a loaded alert has not reached them.
-    func tokensUnrung(by alert: Sending, of name: Name, _ rows: [Destination: UnrungRow]) -> [Follower] {
-        guard !rows.isEmpty, name.mayPassOn(alert) else { return [] }
-        let epoch = context.shards[name.shard].epoch
-        return name.audience(of: alert).filter { follower in
+    func tokensUnrung(by alert: Sending, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Follower] {
+        guard !rows.isEmpty, keyState.mayPassOn(alert) else { return [] }
+        let epoch = context.shards[keyState.shard].epoch
+        return keyState.audience(of: alert).filter { follower in
             guard follower.isBehind, let row = rows[follower.destination] else { return false }
-            return row.isAbout(alert.record) && (alert === name.newest || row.holdsForBeside(in: epoch))
+            return row.isAbout(alert.record) && (alert === keyState.newest || row.holdsForBeside(in: epoch))
         }
     }
 
     /// Lets the loaded alerts ring for the tokens whose rows say that they have not. Returns whether the newest
     /// record has such rows.
-    func resumeAlerts(of name: Name, _ rows: [Destination: UnrungRow]) -> Bool {
+    func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> Bool {
         guard !rows.isEmpty else { return false }
         var resumed: Sending?
-        for alert in name.unfinishedAlerts {
-            let unrung = tokensUnrung(by: alert, of: name, rows)
-            if alert === name.beside { name.releaseLoaded(alert, onlyTo: unrung, now: now) }
+        for alert in keyState.unfinishedAlerts {
+            let unrung = tokensUnrung(by: alert, of: keyState, rows)
+            if alert === keyState.beside { keyState.releaseLoaded(alert, onlyTo: unrung, now: now) }
             for follower in unrung {
-                context.buffer.write(name, .behind, tokens.tokenKey(follower.destination), [1])
+                context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), [1])
                 tokens.active[follower.destination]?.setServed(rows[follower.destination]?.wasServed == true)
                 follower.allowAlerts()
-                name.owe(follower, now: now)
+                keyState.owe(follower, now: now)
             }
             if context.mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
-                for follower in name.audience(of: alert) { follower.allowAlerts() }
+                for follower in keyState.audience(of: alert) { follower.allowAlerts() }
             }
             // The newest alert also rings on the tokens that have yet to get the older one.
             guard !unrung.isEmpty || resumed != nil else { continue }
-            name.queueOffer(after: context.buffer.batchNumber)
+            keyState.queueOffer(after: context.buffer.batchNumber)
             // The intent must never be taken back, because the alert may have rung on tokens that have left since.
             alert.noteSentToOthers()
             if !unrung.isEmpty { resumed = alert }
         }
-        return resumed === name.newest
+        return resumed === keyState.newest
     }
 }

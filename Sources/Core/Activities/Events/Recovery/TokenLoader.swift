@@ -26,26 +26,26 @@ package final class TokenLoader {
         rows.filter { row in
             guard let token = TokenRow(row), token.fault == nil,
                 let place = TokenRow.destination(key: row.key, apps: context.appIndex), tokens.active[place] == nil,
-                tokens.quarantine[place] == nil, let name = name(of: token, in: shard)
+                tokens.quarantine[place] == nil, let keyState = keyState(of: token, in: shard)
             else { return true }
-            tokens.load(place.moved(into: row), token, to: name)
+            tokens.load(place.moved(into: row), token, to: keyState)
             return false
         }
     }
 
     package func restoreTokens(_ rows: StagedRows, _ summary: inout RecoverySummary) {
         for (shard, destination, row) in rows.tokens {
-            guard let name = name(of: row, in: shard), isNewest(destination, name, row) else { continue }
+            guard let keyState = keyState(of: row, in: shard), isNewest(destination, keyState, row) else { continue }
             guard row.fault == nil else {
-                rejections.restoreQuarantined(destination, name, row, rows.doubts[destination])
+                rejections.restoreQuarantined(destination, keyState, row, rows.doubts[destination])
                 summary.tokensQuarantined += 1
                 continue
             }
-            tokens.load(destination, row, to: name)
+            tokens.load(destination, row, to: keyState)
         }
         for (shard, destination) in rows.behind {
-            guard let token = tokens.active[destination], token.name.shard == shard else { continue }
-            token.name.setBehind(token, true)
+            guard let token = tokens.active[destination], token.keyState.shard == shard else { continue }
+            token.keyState.setBehind(token, true)
             token.setServed(false)
         }
     }
@@ -54,22 +54,22 @@ package final class TokenLoader {
     /// would delete them. The row of a token in quarantine goes when the token leaves it.
     package func removeObsoleteBehindRows(_ rows: StagedRows) {
         for (shard, destination) in rows.behind
-        where context.shards.owns(shard) && tokens.quarantine[destination]?.name.shard != shard {
-            if let token = tokens.active[destination], token.name.shard == shard, token.isBehind { continue }
+        where context.shards.owns(shard) && tokens.quarantine[destination]?.keyState.shard != shard {
+            if let token = tokens.active[destination], token.keyState.shard == shard, token.isBehind { continue }
             context.buffer.write(shard, .behind, tokens.tokenKey(destination), nil)
         }
     }
 
-    private func name(of token: TokenRow, in shard: UInt16) -> Name? {
-        let name = keys.name(for: token.activity, in: shard)
-        name?.noteToken(of: token.instance)
-        name?.noteUse(stored: token.registeredAtMilliseconds)
-        return name
+    private func keyState(of token: TokenRow, in shard: UInt16) -> KeyState? {
+        let keyState = keys.keyState(for: token.activity, in: shard)
+        keyState?.noteToken(of: token.instance)
+        keyState?.noteUse(stored: token.registeredAtMilliseconds)
+        return keyState
     }
 
     /// A token follows one activity, but may have rows in two shards. Removes the older registration, and returns
     /// whether `row` is the one to keep.
-    private func isNewest(_ destination: Destination, _ name: Name, _ row: TokenRow) -> Bool {
+    private func isNewest(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> Bool {
         let known = tokens.active[destination]?.registeredAtMilliseconds
         let faulty = tokens.quarantine[destination]?.row.registeredAtMilliseconds
         guard let other = known ?? faulty else { return true }
@@ -77,9 +77,9 @@ package final class TokenLoader {
         let user: [UInt8] = (tokens.active[destination]?.row ?? tokens.quarantine[destination]?.row)?.user ?? []
         let isDisputed: Bool = !user.isEmpty && !row.user.isEmpty && user != row.user
         let isNewer: Bool = other < row.registeredAtMilliseconds
-        guard isDisputed ? !isNewer : prevails(name, over: tokens.active[destination], isNewer: isNewer) else {
-            context.buffer.write(name, .token, tokens.tokenKey(destination), nil)
-            context.buffer.write(name, .behind, tokens.tokenKey(destination), nil)
+        guard isDisputed ? !isNewer : prevails(keyState, over: tokens.active[destination], isNewer: isNewer) else {
+            context.buffer.write(keyState, .token, tokens.tokenKey(destination), nil)
+            context.buffer.write(keyState, .behind, tokens.tokenKey(destination), nil)
             return false
         }
         settler.removeToken(destination)
@@ -87,13 +87,15 @@ package final class TokenLoader {
         return true
     }
 
-    /// Whether a loaded registration for `name` prevails over the known one. The newer one does, unless it would have
-    /// been refused if one owner had known both: a producer may not take another's token.
-    private func prevails(_ name: Name, over known: TokenEntry?, isNewer: Bool) -> Bool {
+    /// Whether a loaded registration for `keyState` prevails over the known one. The newer one does, unless it would
+    /// have been refused if one owner had known both: a producer may not take another's token.
+    private func prevails(_ keyState: KeyState, over known: TokenEntry?, isNewer: Bool) -> Bool {
         guard let known else { return isNewer }
         let (older, taker) =
-            isNewer ? (known.name, name.creator) : (name, known.producer.isEmpty ? known.name.creator : known.producer)
-        // A name whose tokens were read ahead does not know its creator yet.
+            isNewer
+            ? (known.keyState, keyState.creator)
+            : (keyState, known.producer.isEmpty ? known.keyState.creator : known.producer)
+        // A key whose tokens were read ahead does not know its creator yet.
         let registrant = isNewer && !context.shards.serves(older.shard) ? known.producer : nil
         let isStolen = !taker.isEmpty && context.isOfOtherProducer(older, registrant: registrant, for: taker)
         return isNewer != isStolen

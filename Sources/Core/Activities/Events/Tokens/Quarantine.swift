@@ -6,22 +6,24 @@ package import Rows
 
 /// A token that APNs does not take for this app and environment.
 package struct QuarantinedToken {
-    package var name: Name
+    package var keyState: KeyState
     package var row: TokenRow
     var doubt: TokenDoubt
     fileprivate var isInOtherEnvironment: Bool
-    /// The token's index in its name's list in `Quarantine.byName`.
+    /// The token's index in its key's list in `Quarantine.byKey`.
     fileprivate var position: Int
 
     /// The device that it belongs to.
-    package var owner: TokenOwner { TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device) }
+    package var owner: TokenOwner {
+        TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
+    }
 }
 
 /// The update tokens that APNs has refused. They are kept and shown, but nothing is sent to them.
 package struct Quarantine {
     package private(set) var tokens = LargeMap<Destination, QuarantinedToken>()
     /// No list is empty.
-    private(set) var byName = LargeMap<Name, [Destination]>()
+    private(set) var byKey = LargeMap<KeyState, [Destination]>()
     /// The tokens whose registration named a device.
     private var byOwner = LargeMap<TokenOwner, [Destination]>()
     private(set) var countsByProducer = Holdings()
@@ -33,17 +35,18 @@ package struct Quarantine {
 
     package subscript(destination: Destination) -> QuarantinedToken? { tokens[destination] }
 
-    package func destinations(of name: Name) -> [Destination] { byName[name] ?? [] }
+    package func destinations(of keyState: KeyState) -> [Destination] { byKey[keyState] ?? [] }
     package func destinations(of owner: TokenOwner) -> [Destination] { byOwner[owner] ?? [] }
 
     mutating func add(
-        _ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt, isInOtherEnvironment: Bool = false
+        _ destination: Destination, of keyState: KeyState, row: TokenRow, doubt: TokenDoubt,
+        isInOtherEnvironment: Bool = false
     ) {
         let token = QuarantinedToken(
-            name: name, row: row, doubt: doubt, isInOtherEnvironment: isInOtherEnvironment,
-            position: byName[name]?.count ?? 0)
+            keyState: keyState, row: row, doubt: doubt, isInOtherEnvironment: isInOtherEnvironment,
+            position: byKey[keyState]?.count ?? 0)
         tokens.updateValue(token, forKey: destination)
-        byName.change(name, from: []) { $0.append(destination) }
+        byKey.change(keyState, from: []) { $0.append(destination) }
         if !row.device.isEmpty { byOwner.change(token.owner, from: []) { $0.append(destination) } }
         count(token, app: destination.app, 1)
     }
@@ -55,18 +58,18 @@ package struct Quarantine {
             byOwner.change(token.owner) { list in list.removeAll { $0 == destination } }
             byOwner.removeValue(forKey: token.owner, if: \.isEmpty)
         }
-        guard let last = byName.change(token.name, { $0.popLast() }) else { return token }
+        guard let last = byKey.change(token.keyState, { $0.popLast() }) else { return token }
         if last != destination {
-            byName.change(token.name) { $0[token.position] = last }
+            byKey.change(token.keyState) { $0[token.position] = last }
             tokens.change(last) { $0.position = token.position }
         } else {
-            byName.removeValue(forKey: token.name, if: \.isEmpty)
+            byKey.removeValue(forKey: token.keyState, if: \.isEmpty)
         }
         return token
     }
 
-    /// Takes the list of a name that is no longer served. Its tokens stay until the caller removes them one by one.
-    mutating func unlist(_ name: Name) -> [Destination] { byName.removeValue(forKey: name) ?? [] }
+    /// Takes the list of a key that is no longer served. Its tokens stay until the caller removes them one by one.
+    mutating func unlist(_ keyState: KeyState) -> [Destination] { byKey.removeValue(forKey: keyState) ?? [] }
 
     private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {
         countsByProducer.add(token.row.producer, change)

@@ -49,23 +49,23 @@ package final class SignOutEnds {
 
     /// Takes a token that was just removed.
     package func begin(for token: TokenEntry) {
-        let name = token.name
+        let keyState = token.keyState
         // A scheduled state must not show before its time.
-        let state = [name.newest, name.beside].compactMap { $0 }.first {
+        let state = [keyState.newest, keyState.beside].compactMap { $0 }.first {
             $0.record.instance == token.instance && $0.isDue(now: now)
         }
         let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
-            ticket: name.tickets.current, sequence: name.lastSequence,
-            stampSeconds: name.dismissalTimestamp(now: now), event: .end,
+            ticket: keyState.tickets.current, sequence: keyState.lastSequence,
+            stampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant
         cancel(for: token.destination)
-        let end = End(token: token, adoption: context.shards[name.shard].adoption, item: item)
+        let end = End(token: token, adoption: context.shards[keyState.shard].adoption, item: item)
         pending.updateValue(end, forKey: token.destination)
-        context.buffer.write(name.shard, token.stored)
+        context.buffer.write(keyState.shard, token.stored)
         check(end)
     }
 
@@ -89,29 +89,30 @@ package final class SignOutEnds {
     /// Gives up the end of a token that is about to be registered again.
     package func cancel(for destination: Destination) {
         guard let end = pending[destination] else { return }
-        if end.isInLane, end.token.name.isUsed {
+        if end.isInLane, end.token.keyState.isUsed {
             let recall = PushItem(recalling: end.item.ticket, upTo: end.item.offer.number)
-            context.buffer.afterWrites(end.token.name.shard, .offer(recall, [destination]))
+            context.buffer.afterWrites(end.token.keyState.shard, .offer(recall, [destination]))
         }
         finish(end)
     }
 
     private func check(_ end: End) {
-        let name = end.token.name
-        guard name.isUsed else { return finish(end) }
+        let keyState = end.token.keyState
+        guard keyState.isUsed else { return finish(end) }
         checks.append((now.bootMilliseconds + Self.checkMilliseconds, end))
-        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend, context.shards.releases(name.shard)
+        guard !end.isInLane, end.notBefore <= now.bootMilliseconds, context.maySend,
+            context.shards.releases(keyState.shard)
         else {
             return
         }
-        end.item.offer = Offer(subject: .dismissal, number: name.numberOffer())
+        end.item.offer = Offer(subject: .dismissal, number: keyState.numberOffer())
         end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)
         end.isInLane = true
-        context.buffer.afterWrites(name.shard, .offer(end.item, [end.token.destination]))
+        context.buffer.afterWrites(keyState.shard, .offer(end.item, [end.token.destination]))
     }
 
     private func finish(_ end: End) {
-        let shard = end.token.name.shard
+        let shard = end.token.keyState.shard
         pending.removeValue(forKey: end.token.destination)
         guard context.shards.owns(shard), context.shards[shard].adoption == end.adoption else { return }
         context.buffer.write(shard, end.token.stored.tombstone)

@@ -74,7 +74,7 @@ package final class TokenRejections {
     /// Takes a token out of use and keeps it with what is known of its refusal.
     private func takeOut(_ destination: Destination, _ fault: TokenFault) -> TokenDoubt? {
         guard let entry = tokens.active[destination] else { return nil }
-        guard entry.name.isUsed else {
+        guard entry.keyState.isUsed else {
             settler.removeToken(destination)
             return nil
         }
@@ -89,9 +89,9 @@ package final class TokenRejections {
         var row = entry.row
         row.fault = fault
         settler.removeToken(destination)
-        tokens.addQuarantined(destination, of: entry.name, row: row, doubt: doubt)
-        context.buffer.write(entry.name, .token, tokens.tokenKey(destination), row.bytes)
-        context.buffer.write(entry.name, .behind, tokens.tokenKey(destination), doubt.bytes)
+        tokens.addQuarantined(destination, of: entry.keyState, row: row, doubt: doubt)
+        context.buffer.write(entry.keyState, .token, tokens.tokenKey(destination), row.bytes)
+        context.buffer.write(entry.keyState, .behind, tokens.tokenKey(destination), doubt.bytes)
         return doubt
     }
 
@@ -125,7 +125,7 @@ package final class TokenRejections {
     /// The settings of these apps have changed, so APNs may take the tokens now that it called foreign.
     package func retryQuarantined(of apps: Set<UInt16>) {
         guard !apps.isEmpty else { return }
-        for (_, destinations) in tokens.quarantine.byName.all.sorted(by: { $0.key < $1.key }) {
+        for (_, destinations) in tokens.quarantine.byKey.all.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
                 guard let doubt = tokens.quarantine[destination]?.doubt, doubt.fault != .dead else { continue }
                 if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }
@@ -135,7 +135,9 @@ package final class TokenRejections {
 
     /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
     /// app's settings had changed.
-    package func restoreQuarantined(_ destination: Destination, _ name: Name, _ row: TokenRow, _ known: TokenDoubt?) {
+    package func restoreQuarantined(
+        _ destination: Destination, _ keyState: KeyState, _ row: TokenRow, _ known: TokenDoubt?
+    ) {
         let doubt =
             known
             ?? TokenDoubt(
@@ -143,7 +145,7 @@ package final class TokenRejections {
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
         row.fault = doubt.fault
-        tokens.addQuarantined(destination, of: name, row: row, doubt: doubt)
+        tokens.addQuarantined(destination, of: keyState, row: row, doubt: doubt)
         wait(for: destination, doubt)
     }
 
@@ -173,18 +175,18 @@ package final class TokenRejections {
 
     /// A token on trial is in use like any other: it gets the newest state, and the answer says whether it stays.
     private func putOnTrial(_ destination: Destination) {
-        guard let held = tokens.quarantine[destination], held.name.isUsed else { return }
+        guard let held = tokens.quarantine[destination], held.keyState.isUsed else { return }
         // No phone shows that instance any more.
-        if held.name.newest != nil, held.name.instance > held.row.instance {
+        if held.keyState.newest != nil, held.keyState.instance > held.row.instance {
             return tokens.removeQuarantined(destination)
         }
         tokens.leaveQuarantine(destination)
         var row = held.row
         row.fault = nil
-        let token = tokens.addToken(destination, held.name, row)
+        let token = tokens.addToken(destination, held.keyState, row)
         token.setServed(held.doubt.wasServed)
         token.doubt = held.doubt
-        context.buffer.write(held.name.shard, token.stored)
+        context.buffer.write(held.keyState.shard, token.stored)
         settler.welcome(token)
     }
 
@@ -212,7 +214,7 @@ package final class TokenRejections {
     /// a minute: when most others die too, an APNs fault is likelier than thousands of users deleting the app.
     private func handleDeadToken(_ destination: Destination) {
         guard let entry = tokens.active[destination] else { return }
-        let record = entry.name.newest?.record
+        let record = entry.keyState.newest?.record
         // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.
         guard record?.instance == entry.instance,
             now.age(ofStored: entry.followsSinceMilliseconds) < Self.activityMilliseconds,
@@ -232,14 +234,14 @@ package final class TokenRejections {
     /// Whether APNs reports a token dead as of a time before its registration. The answer and the registration may have
     /// crossed, so the token is tried once more. A second such answer counts for the event, but the token stays,
     /// because the app's registration is more recent.
-    func disputeDeath(_ report: LaneReport, _ name: Name) -> Bool {
+    func disputeDeath(_ report: LaneReport, _ keyState: KeyState) -> Bool {
         guard case .gone(_, _, let since?) = report.outcome else { return false }
         if report.destination.kind == .token {
-            guard let token = tokens.active[report.destination], token.name === name,
+            guard let token = tokens.active[report.destination], token.keyState === keyState,
                 token.registeredAtMilliseconds > since,
                 token.disputedSequence == 0 || report.sequence <= token.disputedSequence
             else { return false }
-            if token.disputedSequence == 0 { token.disputedSequence = name.lastSequence }
+            if token.disputedSequence == 0 { token.disputedSequence = keyState.lastSequence }
             return true
         }
         guard let token = registry.table.token(report.destination), report.destination.kind == .startToken,
@@ -258,7 +260,7 @@ package final class TokenRejections {
         let refused = Feedback.RefusedToken(
             token: destination,
             device: entry?.row.deviceName(app: destination.app) ?? registry.table.owner(of: destination),
-            activity: entry.map { $0.name.key.with(instance: $0.row.instance) }, reason: reason,
+            activity: entry.map { $0.keyState.key.with(instance: $0.row.instance) }, reason: reason,
             sinceMilliseconds: since)
         context.outbox.emit(.notice(.feedback(fault == .dead ? .tokenDead(refused) : .tokenQuarantined(refused))))
     }
@@ -271,10 +273,12 @@ package final class TokenRejections {
 
     /// Takes a dead destination out of use, unless the token was registered after the time that APNs gives for its
     /// death.
-    func noteDeath(_ report: LaneReport, _ name: Name) {
+    func noteDeath(_ report: LaneReport, _ keyState: KeyState) {
         if case .environmentUnavailable = report.outcome { return suspend(report.destination) }
         guard case .gone(let status, let reason, let since) = report.outcome else { return }
-        guard report.destination.kind != .channel else { return keys.reportLostChannel(report.destination, of: name) }
+        guard report.destination.kind != .channel else {
+            return keys.reportLostChannel(report.destination, of: keyState)
+        }
         let registeredAt =
             report.destination.kind == .token
             ? tokens.active[report.destination]?.registeredAtMilliseconds

@@ -6,8 +6,8 @@ import Rows
 
 /// The update tokens in use, by destination.
 ///
-/// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a name whose shard has moved
-/// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any name.
+/// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a key whose shard has moved
+/// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any key.
 package struct TokenTable {
     /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
     struct Counts {
@@ -40,7 +40,7 @@ package struct TokenTable {
     /// A few milliseconds' work. It is no less than a turn adopts, so that hidden tokens do not pile up.
     static let freedPerTurn = 4_000
 
-    /// The token of each device that was named. An owner has a name, so no other name finds a hidden token here.
+    /// The token of each device that was named. An owner has a key, so no other key finds a hidden token here.
     private var owners = LargeMap<ByOwner, Void>()
     private var byUser: TokensByUser = TokensByUser()
     private(set) var counts = Counts()
@@ -49,7 +49,7 @@ package struct TokenTable {
     private var entries = LargeMap<ByDestination, Void>()
     private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
     private var hiddenCount = 0
-    /// The followers of names that have left, until they are freed.
+    /// The followers of keys that have left, until they are freed.
     private var leaving: [[Follower]] = []
 
     package var count: Int { entries.count - hiddenCount }
@@ -59,14 +59,14 @@ package struct TokenTable {
 
     package subscript(destination: Destination) -> TokenEntry? {
         @inline(__always) get {
-            guard let entry = find(destination), hiddenCount == 0 || !entry.name.hasLeft else { return nil }
+            guard let entry = find(destination), hiddenCount == 0 || !entry.keyState.hasLeft else { return nil }
             return entry
         }
     }
 
-    /// The same for a served name that may have the token. Most activities have one, which needs no hash.
-    subscript(destination: Destination, likelyOf name: Name) -> TokenEntry? {
-        guard let last = name.followers.lastToken, last.destination == destination else { return self[destination] }
+    /// The same for a served key that may have the token. Most activities have one, which needs no hash.
+    subscript(destination: Destination, likelyOf keyState: KeyState) -> TokenEntry? {
+        guard let last = keyState.followers.lastToken, last.destination == destination else { return self[destination] }
         return last as? TokenEntry
     }
 
@@ -78,7 +78,7 @@ package struct TokenTable {
         let found = byUser.candidates(for: pattern).filter { token in
             var device = token.row.deviceName(app: token.destination.app)
             if !pattern.isNamed { device.device = [] }
-            return device == pattern && !token.name.hasLeft
+            return device == pattern && !token.keyState.hasLeft
         }
         return found.sorted { $0.destination.storage.lexicographicallyPrecedes($1.destination.storage) }
     }
@@ -94,19 +94,19 @@ package struct TokenTable {
 
     /// The tokens among so many entries in no order, and whether there are no others.
     package func some(lookingAt most: Int) -> (entries: [TokenEntry], isWhole: Bool) {
-        (entries.prefix(most).map(\.key.token).filter { !$0.name.hasLeft }, entries.count <= most)
+        (entries.prefix(most).map(\.key.token).filter { !$0.keyState.hasLeft }, entries.count <= most)
     }
 
-    /// Makes a token that lacks everything, and adds it here and to its name. `destination` must lie in its row.
-    mutating func add(_ destination: Destination, _ row: TokenRow, to name: Name) -> TokenEntry {
+    /// Makes a token that lacks everything, and adds it here and to its key. `destination` must lie in its row.
+    mutating func add(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) -> TokenEntry {
         let destination: Destination = destination.with(row.environment)
-        let entry = TokenEntry(destination, instance: row.instance, of: name, notes: notes(of: row.producer))
+        let entry = TokenEntry(destination, instance: row.instance, of: keyState, notes: notes(of: row.producer))
         entry.setServed(false)
-        name.add(entry, to: row.instance)
+        keyState.add(entry, to: row.instance)
         if let hidden = find(destination) { drop(hidden) }
         entries.updateValue((), forKey: ByDestination(token: entry))
         if !row.device.isEmpty, !row.isReplaced {
-            let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+            let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
             if let former = self[owner] { owners.removeValue(forKey: ByOwner(token: former)) }
             owners.updateValue((), forKey: ByOwner(token: entry))
         }
@@ -132,7 +132,7 @@ package struct TokenTable {
 
     private mutating func count(_ entry: TokenEntry, _ change: Int) {
         counts.add(entry, change)
-        countsByShard[entry.name.shard, default: Counts()].add(entry, change)
+        countsByShard[entry.keyState.shard, default: Counts()].add(entry, change)
     }
 
     /// Stops counting the tokens of a shard, whose names the caller lets go of.
@@ -142,15 +142,15 @@ package struct TokenTable {
         for (app, count) in part.byApp { counts.byApp[app]? -= count }
     }
 
-    /// Takes a name's followers from it and hides its tokens.
-    mutating func letGo(of name: Name) {
-        hiddenCount += name.followers.tokenCount
-        leaving += name.leave()
+    /// Takes a key's followers from it and hides its tokens.
+    mutating func letGo(of keyState: KeyState) {
+        hiddenCount += keyState.followers.tokenCount
+        leaving += keyState.leave()
     }
 
-    /// Parts all tokens from their names, so that both can be freed with the table.
+    /// Parts all tokens from their keys, so that both can be freed with the table.
     func dissolve() {
-        for entry in entries.all { entry.key.token.name.leave() }
+        for entry in entries.all { entry.key.token.keyState.leave() }
     }
 
     /// Frees one turn's share of the hidden tokens.
@@ -166,7 +166,7 @@ package struct TokenTable {
     /// Does nothing with a hidden token that was dropped already, when its destination was added again.
     private mutating func drop(_ entry: TokenEntry) {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
-        if entry.name.hasLeft { hiddenCount -= 1 }
+        if entry.keyState.hasLeft { hiddenCount -= 1 }
         owners.removeValue(forKey: ByOwner(token: entry))
         byUser.remove(entry, on: entry.row.deviceName(app: entry.destination.app))
     }

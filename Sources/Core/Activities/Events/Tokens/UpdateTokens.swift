@@ -38,37 +38,37 @@ package final class UpdateTokens {
         return (refused + (active.counts.byApp[app] ?? 0), refused)
     }
 
-    func refusalOfAllTokens(of name: Name) -> String? {
-        guard name.tokenCount == 0 else { return nil }
-        for destination in quarantine.destinations(of: name) {
-            guard let token = quarantine[destination], token.row.instance == name.instance else { continue }
+    func refusalOfAllTokens(of keyState: KeyState) -> String? {
+        guard keyState.tokenCount == 0 else { return nil }
+        for destination in quarantine.destinations(of: keyState) {
+            guard let token = quarantine[destination], token.row.instance == keyState.instance else { continue }
             if let refusal = token.doubt.fault.refusal { return refusal }
         }
         return nil
     }
 
     /// Whether the registration replaces an existing token, so that the number of tokens does not grow.
-    package func replaces(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
+    package func replaces(_ input: RegisterInput, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
         if active[input.destination] != nil || quarantine[input.destination] != nil { return true }
-        guard let name, !input.device.isEmpty else { return false }
-        return active[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+        guard let keyState, !input.device.isEmpty else { return false }
+        return active[TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)] != nil
     }
 
     /// Whether the token could be a late first registration for the previous instance rather than the device's next
     /// token. If so it does not replace the current token: both are sent to, and APNs reports which is dead.
-    package func mayBeLate(_ input: RegisterInput, _ name: Name?, _ instance: UInt32) -> Bool {
-        guard let name, input.instance == nil, instance > 1, !input.device.isEmpty,
-            knownInstance(input.destination, name) == nil
+    package func mayBeLate(_ input: RegisterInput, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
+        guard let keyState, input.instance == nil, instance > 1, !input.device.isEmpty,
+            knownInstance(input.destination, keyState) == nil
         else { return false }
         func hasToken(_ instance: UInt32) -> Bool {
-            active[TokenOwner(name: name, instance: instance, user: input.user, device: input.device)] != nil
+            active[TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)] != nil
         }
         return hasToken(instance) && !hasToken(instance - 1)
     }
 
-    package func knownInstance(_ destination: Destination, _ name: Name) -> UInt32? {
-        if let known = active[destination] { return known.name == name ? known.instance : nil }
-        guard let known = quarantine[destination], known.name == name else { return nil }
+    package func knownInstance(_ destination: Destination, _ keyState: KeyState) -> UInt32? {
+        if let known = active[destination] { return known.keyState == keyState ? known.instance : nil }
+        guard let known = quarantine[destination], known.keyState == keyState else { return nil }
         return known.row.instance
     }
 
@@ -76,16 +76,16 @@ package final class UpdateTokens {
         active[destination]?.destination.environment ?? quarantine[destination]?.row.environment
     }
 
-    package func hasRoom(for destination: Destination, _ name: Name?, _ instance: UInt32) -> Bool {
+    package func hasRoom(for destination: Destination, _ keyState: KeyState?, _ instance: UInt32) -> Bool {
         let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
         guard others < context.settings.tokensMax else { return false }
-        guard let name else { return true }
-        return name.followers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
+        guard let keyState else { return true }
+        return keyState.followers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
     }
 
     /// Adds a token with a new row, which the caller writes.
-    package func addToken(_ destination: Destination, _ name: Name, _ row: TokenRow) -> TokenEntry {
-        let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: name)
+    package func addToken(_ destination: Destination, _ keyState: KeyState, _ row: TokenRow) -> TokenEntry {
+        let token = active.add(destination.moved(into: row.stored(key: tokenKey(destination))), row, to: keyState)
         noteIfSignedOut(token, row)
         return token
     }
@@ -108,7 +108,7 @@ package final class UpdateTokens {
 
     package func takeSignedOut() -> TokenEntry? { signedOut.removeFirst() }
 
-    /// How many update tokens a producer has registered since this node adopted their names, in use or in quarantine.
+    /// How many update tokens a producer has registered since this node adopted their keys, in use or in quarantine.
     package func tokenCount(of producer: [UInt8]) -> Int {
         active.counts.byProducer[producer] + quarantine.countsByProducer[producer]
     }
@@ -122,59 +122,63 @@ package final class UpdateTokens {
     /// the token's row.
     package func leaveQuarantine(_ destination: Destination) {
         guard let token = quarantine.remove(destination) else { return }
-        context.buffer.write(token.name, .behind, tokenKey(destination), nil)
+        context.buffer.write(token.keyState, .behind, tokenKey(destination), nil)
     }
 
     /// Forgets a token in quarantine and its row; nothing when it is not there.
     package func removeQuarantined(_ destination: Destination) {
-        guard let name = quarantine[destination]?.name else { return }
+        guard let keyState = quarantine[destination]?.keyState else { return }
         leaveQuarantine(destination)
-        context.buffer.write(name, .token, tokenKey(destination), nil)
+        context.buffer.write(keyState, .token, tokenKey(destination), nil)
     }
 
     /// The update token that a device has registered for an activity that was started on it.
-    package func reportedToken(of device: DeviceName, instance: UInt32, _ name: Name) -> Destination? {
-        var owner = TokenOwner(name: name, instance: instance, user: device.user, device: device.device)
+    package func reportedToken(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> Destination? {
+        var owner = TokenOwner(keyState: keyState, instance: instance, user: device.user, device: device.device)
         // An app may register its token without naming the user.
         if active[owner] == nil { owner.user = [] }
         return active[owner]?.destination
     }
 
     /// Forgets a token and its rows. Returns its key, which the caller must review; nil if the token is unknown.
-    @discardableResult package func remove(_ destination: Destination) -> Name? {
+    @discardableResult package func remove(_ destination: Destination) -> KeyState? {
         guard let entry = active.remove(destination) else { return nil }
-        if context.mutant != .tokenStaysStored { context.buffer.write(entry.name, .token, tokenKey(destination), nil) }
-        if entry.isBehind { context.buffer.write(entry.name, .behind, tokenKey(destination), nil) }
-        entry.name.remove(entry, now: now)
-        return entry.name
+        if context.mutant != .tokenStaysStored {
+            context.buffer.write(entry.keyState, .token, tokenKey(destination), nil)
+        }
+        if entry.isBehind { context.buffer.write(entry.keyState, .behind, tokenKey(destination), nil) }
+        entry.keyState.remove(entry, now: now)
+        return entry.keyState
     }
 
     /// Adds a stored token, and assumes that it was served. A `behind` row resets this later.
-    func load(_ destination: Destination, _ row: TokenRow, to name: Name) {
-        let token = active.add(destination, row, to: name)
+    func load(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) {
+        let token = active.add(destination, row, to: keyState)
         token.setServed(true)
         noteIfSignedOut(token, row)
     }
 
-    func addQuarantined(_ destination: Destination, of name: Name, row: TokenRow, doubt: TokenDoubt) {
+    func addQuarantined(_ destination: Destination, of keyState: KeyState, row: TokenRow, doubt: TokenDoubt) {
         let token: Destination = destination.with(row.environment)
         let isOther: Bool = context.settings.isInOtherEnvironment(token)
-        quarantine.add(token, of: name, row: row, doubt: doubt, isInOtherEnvironment: isOther)
+        quarantine.add(token, of: keyState, row: row, doubt: doubt, isInOtherEnvironment: isOther)
     }
 
     /// Detaches the quarantined tokens from a forgotten key, and returns them for deletion.
-    package func unlistQuarantined(of name: Name) -> [Destination] { quarantine.unlist(name) }
+    package func unlistQuarantined(of keyState: KeyState) -> [Destination] { quarantine.unlist(keyState) }
 
     /// Drops the tokens of a key whose shard has moved. Their rows stay.
-    package func unload(_ name: Name) {
-        active.letGo(of: name)
-        for destination in quarantine.unlist(name) { quarantine.remove(destination) }
+    package func unload(_ keyState: KeyState) {
+        active.letGo(of: keyState)
+        for destination in quarantine.unlist(keyState) { quarantine.remove(destination) }
     }
 
     /// The same for a forgotten key, whose tokens may have been registered for another since.
-    package func unload(forgotten name: Name, quarantined: [Destination]) {
-        active.letGo(of: name)
-        for destination in quarantined where quarantine[destination]?.name === name { quarantine.remove(destination) }
+    package func unload(forgotten keyState: KeyState, quarantined: [Destination]) {
+        active.letGo(of: keyState)
+        for destination in quarantined where quarantine[destination]?.keyState === keyState {
+            quarantine.remove(destination)
+        }
     }
 
     package func uncount(shard: UInt16) { active.uncount(shard: shard) }

@@ -14,7 +14,7 @@ package struct Tickets: Sendable {
     /// not block the next.
     package var current: UInt64 { later.last ?? first }
 
-    /// The name's index in `NameTable.slots`, which is the low half of each of its tickets.
+    /// The name's index in `KeyTable.slots`, which is the low half of each of its tickets.
     static func slot(of ticket: UInt64) -> Int { Int(ticket & 0xffff_ffff) }
 
     package var all: [UInt64] { ([first] + later).suffix(Self.formerMax + 1) }

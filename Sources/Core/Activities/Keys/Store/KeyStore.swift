@@ -8,7 +8,7 @@ package import Wire
 
 /// The activities and channels in memory, and this node's copy of the channel catalogue.
 package final class KeyStore {
-    package private(set) var names = NameTable()
+    package private(set) var states = KeyTable()
     package private(set) var channels = KnownChannels()
     package let writer: KeyWriter
     private var byShard: [ShardKeys] = Array(repeating: ShardKeys(), count: Int(Shard.registry) + 1)
@@ -22,8 +22,8 @@ package final class KeyStore {
 
     private var now: Moment { context.now }
 
-    /// Names in memory.
-    package var keyCount: Int { names.count }
+    /// Keys in memory.
+    package var keyCount: Int { states.count }
 
     /// The channels of the cluster, by the name of their app.
     package var channelCounts: [String: Int] { channels.countsByApp }
@@ -34,27 +34,29 @@ package final class KeyStore {
     /// Whether the events of some key go to this APNs channel.
     package func servesChannel(_ channel: Destination) -> Bool { channels.serves(channel) }
 
-    /// Makes a new name; nil when the node is full or does not own the name's shard.
-    package func makeName(_ key: Key, app: UInt16) -> Name? {
+    /// Makes a new key; nil when the node is full or does not own the key's shard.
+    package func makeKeyState(_ key: Key, app: UInt16) -> KeyState? {
         let shard = context.shards.shard(of: key)
-        guard names.count < context.settings.keysMax || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
+        guard states.count < context.settings.keysMax || context.mutant == .namesBeyondLimit, context.shards.owns(shard)
         else {
             return nil
         }
-        return makeName(key, app: app, shard)
+        return makeKeyState(key, app: app, shard)
     }
 
-    /// Makes a name in the given shard without checking limits.
-    func makeName(_ key: Key, app: UInt16, _ shard: UInt16) -> Name {
-        let name = names.make(key, shard: shard, account: channels.account(of: key, app: app))
-        if name.isChannel { name.setChannels(channels.destinations(of: key, app: app), isRevised: false, now: now) }
-        byShard[Int(shard)].add(name)
-        return name
+    /// Makes a key in the given shard without checking limits.
+    func makeKeyState(_ key: Key, app: UInt16, _ shard: UInt16) -> KeyState {
+        let keyState = states.make(key, shard: shard, account: channels.account(of: key, app: app))
+        if keyState.isChannel {
+            keyState.setChannels(channels.destinations(of: key, app: app), isRevised: false, now: now)
+        }
+        byShard[Int(shard)].add(keyState)
+        return keyState
     }
 
-    /// The refusal for a producer that has reached its limit of names on this node; nil below the limit.
+    /// The refusal for a producer that has reached its limit of keys on this node; nil below the limit.
     package func refusalToBegin(_ producer: [UInt8], _ most: Int) -> Fault? {
-        guard context.shards.hasReached(most, names.countsByCreator[producer]) else { return nil }
+        guard context.shards.hasReached(most, states.countsByCreator[producer]) else { return nil }
         return Fault(
             .producerLimit, "this node holds the producer's maximum of channels and activities (names = \(most))",
             at: "names")
@@ -62,19 +64,19 @@ package final class KeyStore {
 
     /// The trace ID of an event that is offered to the lanes under this ticket.
     package func traceID(eventMark: UInt64, ticket: UInt64) -> TraceID? {
-        names[ticket: ticket].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
+        states[ticket: ticket].map { TraceID(event: eventMark, key: TraceID.hash($0.stem.bytes)) }
     }
 
     /// The key of a ticket.
-    package func key(ofTicket ticket: UInt64) -> Key? { names[ticket: ticket]?.key }
+    package func key(ofTicket ticket: UInt64) -> Key? { states[ticket: ticket]?.key }
 
     /// What is wrong with the cluster's channels, by app.
     package func channelTroubles(now: Moment) -> [ChannelTroubles] {
         channels.watch.troubles(now: now.bootMilliseconds)
     }
 
-    package func isKnownChannel(_ name: Name) -> Bool {
-        name.isChannel && channels[name.key] != nil
+    package func isKnownChannel(_ keyState: KeyState) -> Bool {
+        keyState.isChannel && channels[keyState.key] != nil
     }
 
     private func key(stored bytes: [UInt8]) -> (key: Key, app: UInt16)? {
@@ -82,47 +84,49 @@ package final class KeyStore {
         return (key, app)
     }
 
-    /// The name of this shard that a row's key stands for.
-    package func name(stored rowKey: [UInt8], in shard: UInt16) -> Name? {
-        key(stored: rowKey).flatMap { names[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
+    /// The state that a row's key stands for in this shard.
+    package func keyState(stored rowKey: [UInt8], in shard: UInt16) -> KeyState? {
+        key(stored: rowKey).flatMap { states[$0.key] }.flatMap { $0.shard == shard ? $0 : nil }
     }
 
-    /// Finds or makes a stored name. `keysMax` does not apply, since the name was already acknowledged.
-    package func name(for rowKey: [UInt8], in shard: UInt16) -> Name? {
+    /// Finds or makes a stored key. `keysMax` does not apply, since the key was already acknowledged.
+    package func keyState(for rowKey: [UInt8], in shard: UInt16) -> KeyState? {
         guard let (key, app) = key(stored: rowKey) else { return nil }
-        if let known = names[key] { return known.shard == shard ? known : nil }
-        return context.shards.shard(of: key) == shard ? makeName(key, app: app, shard) : nil
+        if let known = states[key] { return known.shard == shard ? known : nil }
+        return context.shards.shard(of: key) == shard ? makeKeyState(key, app: app, shard) : nil
     }
 
-    /// The newest record of a name.
-    package func newestRecord(of key: Key) -> Record? { names[key]?.newest?.record }
+    /// The newest record of a key.
+    package func newestRecord(of key: Key) -> Record? { states[key]?.newest?.record }
 
-    package func names(in shard: UInt16) -> [Name] { byShard[Int(shard)].names }
+    package func states(in shard: UInt16) -> [KeyState] { byShard[Int(shard)].keyStates }
 
     /// Takes a key that is being forgotten off its shard's list.
-    package func unlist(_ name: Name) { byShard[Int(name.shard)].forget(name, now: now) }
+    package func unlist(_ keyState: KeyState) { byShard[Int(keyState.shard)].forget(keyState, now: now) }
 
     /// Empties the list of a shard that was given up, and returns its keys.
-    package func unlistAll(in shard: UInt16) -> [Name] {
+    package func unlistAll(in shard: UInt16) -> [KeyState] {
         defer { byShard[Int(shard)] = ShardKeys() }
-        return names(in: shard)
+        return states(in: shard)
     }
 
-    package func remove(_ name: Name) { names.remove(name) }
+    package func remove(_ keyState: KeyState) { states.remove(keyState) }
 
-    package func makeTicket(for name: Name) -> UInt64 { names.makeTicket(for: name) }
+    package func makeTicket(for keyState: KeyState) -> UInt64 { states.makeTicket(for: keyState) }
 
     /// Returns false if the key has a creator already.
-    package func setCreator(_ producer: [UInt8], of name: Name) -> Bool { names.setCreator(producer, of: name) }
+    package func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {
+        states.setCreator(producer, of: keyState)
+    }
 
     package func setChannel(_ key: Key, to entry: ChannelEntry?) {
         channels.set(key, to: entry, now: now.bootMilliseconds)
     }
 
     /// Tells the coordinator that APNs does not know a channel, if the key still uses it.
-    package func reportLostChannel(_ channel: Destination, of name: Name) {
-        guard let follower = name.followers.channel(channel) else { return }
-        let key = (follower as? ChannelFollower)?.key ?? name.key
+    package func reportLostChannel(_ channel: Destination, of keyState: KeyState) {
+        guard let follower = keyState.followers.channel(channel) else { return }
+        let key = (follower as? ChannelFollower)?.key ?? keyState.key
         channels.watch.noteDoubted(channel, of: key, now: now.bootMilliseconds)
         context.outbox.emit(.channelLost(key))
     }
@@ -132,5 +136,5 @@ package final class KeyStore {
         for key in channels.watch.takeReminders(now: now.bootMilliseconds) { context.outbox.emit(.channelLost(key)) }
     }
 
-    package func resumeChannelDoubt(of name: Name) { channels.resumeDoubt(of: name, now: now) }
+    package func resumeChannelDoubt(of keyState: KeyState) { channels.resumeDoubt(of: keyState, now: now) }
 }

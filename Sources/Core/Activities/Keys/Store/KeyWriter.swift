@@ -8,8 +8,8 @@ import Rows
 package final class KeyWriter {
     /// When the outcomes get a batch of their own if no other row has come, in milliseconds since boot.
     package private(set) var settlementDeadline: Int64 = .max
-    private var records: [Name] = []
-    private var settlements: [Name] = []
+    private var records: [KeyState] = []
+    private var settlements: [KeyState] = []
     private var isStopping: Bool = false
 
     private let context: OwnerContext
@@ -20,53 +20,53 @@ package final class KeyWriter {
 
     private var now: Moment { context.now }
 
-    /// The newest record of a name is to be written in this batch.
-    package func touchRecord(_ name: Name) {
-        name.newest?.batch = context.buffer.batchNumber
-        context.shards.noteWrite(to: name.shard, batch: context.buffer.batchNumber)
-        guard !name.recordIsDirty else { return }
-        name.recordIsDirty = true
-        records.append(name)
+    /// The newest record of a key is to be written in this batch.
+    package func touchRecord(_ keyState: KeyState) {
+        keyState.newest?.batch = context.buffer.batchNumber
+        context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
+        guard !keyState.recordIsDirty else { return }
+        keyState.recordIsDirty = true
+        records.append(keyState)
     }
 
     /// Writes the record beside the newest, if it is of use after a restart. Its offers wait for this batch anyway,
     /// which holds the newest record's row.
-    package func writeBeside(_ name: Name) {
-        guard let beside = name.beside else { return }
+    package func writeBeside(_ keyState: KeyState) {
+        guard let beside = keyState.beside else { return }
         beside.batch = context.buffer.batchNumber
         guard beside.isStored else { return }
-        context.buffer.write(name.shard, name.moveIntoBesideRow(beside))
+        context.buffer.write(keyState.shard, keyState.moveIntoBesideRow(beside))
         // Without an intent a restart would take it for unsent, and might send it after the newest.
-        if beside.isReleased, !name.hasIntent(for: beside) { writeIntent(for: beside, of: name) }
+        if beside.isReleased, !keyState.hasIntent(for: beside) { writeIntent(for: beside, of: keyState) }
     }
 
     /// Records that the event may have left.
-    package func writeIntent(for sending: Sending, of name: Name) {
-        name.intended = sending.born
-        context.buffer.writeNamed(name, .intent, SmallRows.encodeIntent(born: sending.born))
+    package func writeIntent(for sending: Sending, of keyState: KeyState) {
+        keyState.intended = sending.born
+        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: sending.born))
     }
 
-    /// The outcomes of a name are to be written with the next batch, or after `settlementMilliseconds` at the latest.
+    /// The outcomes of a key are to be written with the next batch, or after `settlementMilliseconds` at the latest.
     /// Few receipts wait for them, and a flush of their own would double those of a lightly loaded node. If they are
     /// lost, the event is sent once more, without its alert.
-    package func touchSettlement(_ name: Name) {
-        let wait = isStopping || context.shards[name.shard].isPaused ? 0 : context.settings.settlementMilliseconds
+    package func touchSettlement(_ keyState: KeyState) {
+        let wait = isStopping || context.shards[keyState.shard].isPaused ? 0 : context.settings.settlementMilliseconds
         settlementDeadline = min(settlementDeadline, now.bootMilliseconds + wait)
-        guard !name.settlementIsDirty else { return }
-        name.settlementIsDirty = true
-        settlements.append(name)
+        guard !keyState.settlementIsDirty else { return }
+        keyState.settlementIsDirty = true
+        settlements.append(keyState)
     }
 
-    /// Emits an effect once everything that is known of a name is committed, its outcomes too.
-    package func afterWrites(of name: Name, _ effect: OwnerEffect) {
-        awaitSettlement(of: name)
-        context.buffer.afterWrites(name.shard, effect)
+    /// Emits an effect once everything that is known of a key is committed, its outcomes too.
+    package func afterWrites(of keyState: KeyState, _ effect: OwnerEffect) {
+        awaitSettlement(of: keyState)
+        context.buffer.afterWrites(keyState.shard, effect)
     }
 
-    /// Counts the name's unwritten outcomes among the writes of its shard that effects wait for.
-    package func awaitSettlement(of name: Name) {
-        guard name.settlementIsDirty else { return }
-        context.shards.noteWrite(to: name.shard, batch: context.buffer.batchNumber)
+    /// Counts the key's unwritten outcomes among the writes of its shard that effects wait for.
+    package func awaitSettlement(of keyState: KeyState) {
+        guard keyState.settlementIsDirty else { return }
+        context.shards.noteWrite(to: keyState.shard, batch: context.buffer.batchNumber)
         hurrySettlements()
     }
 
@@ -95,15 +95,16 @@ package final class KeyWriter {
 
     private func encodeNames() {
         // Settlements go first, while `recordIsDirty` still shows which can be skipped: a record's row includes them.
-        for name in settlements {
-            name.settlementIsDirty = false
-            guard name.isUsed, !name.recordIsDirty else { continue }
+        for keyState in settlements {
+            keyState.settlementIsDirty = false
+            guard keyState.isUsed, !keyState.recordIsDirty else { continue }
             context.buffer.write(
-                name.shard, name.row(.settlement, SmallRows.encodeSettlement(name.recent, beyond: name.newest?.record)))
+                keyState.shard,
+                keyState.row(.settlement, SmallRows.encodeSettlement(keyState.recent, beyond: keyState.newest?.record)))
         }
-        for name in records {
-            name.recordIsDirty = false
-            if let row = name.moveIntoRow() { context.buffer.write(name.shard, row) }
+        for keyState in records {
+            keyState.recordIsDirty = false
+            if let row = keyState.moveIntoRow() { context.buffer.write(keyState.shard, row) }
         }
         records.removeAll(keepingCapacity: true)
         settlements.removeAll(keepingCapacity: true)

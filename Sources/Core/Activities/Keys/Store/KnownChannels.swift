@@ -37,25 +37,25 @@ package struct KnownChannels {
         }
     }
 
-    /// Goes on reporting the channel of an adopted name if APNs did not know it for the current state. The former
+    /// Goes on reporting the channel of an adopted key if APNs did not know it for the current state. The former
     /// owner's report may have been lost, and after an `end` no later event would make another.
-    mutating func resumeDoubt(of name: Name, now: Moment) {
-        guard name.isChannel, let current = name.current, !current.isExpired(now: now),
-            name.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
+    mutating func resumeDoubt(of keyState: KeyState, now: Moment) {
+        guard keyState.isChannel, let current = keyState.current, !current.isExpired(now: now),
+            keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
-        for channel in name.followers.channels {
-            watch.noteDoubted(channel.destination, of: name.key, now: now.bootMilliseconds)
+        for channel in keyState.followers.channels {
+            watch.noteDoubted(channel.destination, of: keyState.key, now: now.bootMilliseconds)
         }
     }
 
-    /// Whether the name's channel is being made, or made again because APNs has lost it: devices lack what is released
+    /// Whether the key's channel is being made, or made again because APNs has lost it: devices lack what is released
     /// meanwhile.
-    package func isAwaited(by name: Name) -> Bool {
-        guard name.lacksChannel else { return false }
-        return entries[name.key].map { $0.state != .deleting } ?? false
+    package func isAwaited(by keyState: KeyState) -> Bool {
+        guard keyState.lacksChannel else { return false }
+        return entries[keyState.key].map { $0.state != .deleting } ?? false
     }
 
-    /// The name's channel, and those that it had before and that devices may follow; none unless it is live.
+    /// The key's channel, and those that it had before and that devices may follow; none unless it is live.
     package func destinations(of key: Key, app: UInt16) -> [Destination] {
         guard let entry = entries[key], entry.state == .live, let id = entry.channelID else { return [] }
         return ([id] + entry.alsoServed).map { Destination(kind: .channel, app: app, address: $0) }

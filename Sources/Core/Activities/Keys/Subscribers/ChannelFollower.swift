@@ -14,8 +14,8 @@ package final class ChannelFollower: Follower {
     }
 }
 
-extension Name {
-    /// The budgets that the name's events are charged to. An activity with a channel is paced like that channel.
+extension KeyState {
+    /// The budgets that the key's events are charged to. An activity with a channel is paced like that channel.
     package var budgetAccount: Account {
         guard !isChannel, !followers.channels.isEmpty else { return account }
         return (followers.channels.first { $0.instance == instance } as? ChannelFollower)?.account ?? account

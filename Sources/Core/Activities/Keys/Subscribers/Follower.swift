@@ -37,7 +37,7 @@ package class Follower {
     package let instance: UInt32?
     /// Whether `flight` counts in `Sending.heldFollowers`.
     private var holds = false
-    /// Whether it is in `Name.owed`.
+    /// Whether it is in `KeyState.owed`.
     var isOwed = false
     /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
     /// settled record means that all other followers have it.
@@ -49,7 +49,7 @@ package class Follower {
         self.since = since
     }
 
-    /// Whether it was taken out of use by `Name.dismiss`.
+    /// Whether it was taken out of use by `KeyState.dismiss`.
     var hasLeft: Bool { has == .max }
 
     /// Whether the record is meant for this follower at all.

@@ -36,15 +36,15 @@ package final class TokenEntry: Follower {
         package init(_ fields: Fields, original: Notes? = nil) { (self.fields, self.original) = (fields, original) }
     }
 
-    /// A name and its tokens hold each other until `TokenTable` parts them.
-    package let name: Name
+    /// A key and its tokens hold each other until `TokenTable` parts them.
+    package let keyState: KeyState
     private var notes: Notes
 
     /// `destination` must lie in the token's row (`Destination.moved(into:)`).
-    package init(_ destination: Destination, instance: UInt32, of name: Name, notes: Notes) {
-        self.name = name
+    package init(_ destination: Destination, instance: UInt32, of keyState: KeyState, notes: Notes) {
+        self.keyState = keyState
         self.notes = notes
-        super.init(destination, instance: instance, since: name.offerCount)
+        super.init(destination, instance: instance, since: keyState.offerCount)
     }
 
     /// The row as the shard's table has it.
@@ -68,7 +68,7 @@ package final class TokenEntry: Follower {
 
     package var owner: TokenOwner {
         let row = row
-        return TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+        return TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
     }
 
     /// Whether APNs has accepted a push for the token.
@@ -124,13 +124,13 @@ package final class TokenEntry: Follower {
 
 /// The device that a token of an instance belongs to: a new token of the same device replaces it.
 package struct TokenOwner: Hashable {
-    package var name: Name
+    package var keyState: KeyState
     package var instance: UInt32
     package var user: [UInt8]
     package var device: [UInt8]
 
-    package init(name: Name, instance: UInt32, user: [UInt8], device: [UInt8]) {
-        self.name = name
+    package init(keyState: KeyState, instance: UInt32, user: [UInt8], device: [UInt8]) {
+        self.keyState = keyState
         self.instance = instance
         self.user = user
         self.device = device

@@ -31,18 +31,18 @@ package struct ChannelUpdater {
         events.keys.setChannel(key, to: entry)
         cards.channelChanged(key, isRevised: isRevised)
         if wasDeleted { context.shards.noteDeletedChannel(key) }
-        guard let name = events.keys.names[key] else { return }
-        // A new channel of this name has other followers, and begins afresh.
-        guard !wasDeleted else { return retention.forget(name, unoffered: .failed(reason: "channel-deleted")) }
-        let app = name.account.app
-        name.charge(to: events.keys.channels.account(of: key, app: app))
+        guard let keyState = events.keys.states[key] else { return }
+        // A new channel of this key has other followers, and begins afresh.
+        guard !wasDeleted else { return retention.forget(keyState, unoffered: .failed(reason: "channel-deleted")) }
+        let app = keyState.account.app
+        keyState.charge(to: events.keys.channels.account(of: key, app: app))
         let destinations = events.keys.channels.destinations(of: key, app: app)
-        name.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
+        keyState.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
         if context.mutant == .newChannelLacksNothing {
-            for channel in name.owed { channel.skip(upTo: name.lastSequence) }
+            for channel in keyState.owed { channel.skip(upTo: keyState.lastSequence) }
         }
         // A channel that has left the catalogue has no followers to be late for.
-        if entry == nil { name.clearUnsent() }
-        events.settler.review(name)
+        if entry == nil { keyState.clearUnsent() }
+        events.settler.review(keyState)
     }
 }

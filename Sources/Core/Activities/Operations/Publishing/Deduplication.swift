@@ -22,10 +22,10 @@ final class Deduplication {
 
     /// Promise 8: a repeated event ID is acknowledged and nothing is sent again. The same ID with a different
     /// payload is refused, because acknowledging it would silently drop a new state.
-    func repeated(_ event: PublishInput, _ name: Name) -> Result<Acknowledgement, Fault>? {
+    func repeated(_ event: PublishInput, _ keyState: KeyState) -> Result<Acknowledgement, Fault>? {
         guard context.mutant != .repeatsForgotten else { return nil }
-        let start = event.event == .start ? cards.earlierStart(withIDOf: event, name) : nil
-        guard let known = start?.entry ?? name.earlierEvent(withIDOf: event, now: now) else { return nil }
+        let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
+        guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
         // Events that were migrated from 0.1 have no payload hash.
         guard known.content == 0 || known.content == RecentEvents.content(of: event.payload, event.layout) else {
             return .failure(Fault(.reusedID))
@@ -35,7 +35,7 @@ final class Deduplication {
         {
             return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
-        let (epoch, copies) = (context.shards[name.shard].epoch, context.shards[name.shard].copies)
+        let (epoch, copies) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].copies)
         return .success(
             Acknowledgement(
                 eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),

@@ -24,8 +24,8 @@ final class PublishCheck {
     private var now: Moment { context.now }
 
     /// Checks an event, and returns it with its lifecycle settings applied, and its instance.
-    func admit(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<(PublishInput, UInt32), Fault> {
-        check(event, key, name).flatMap { instance in
+    func admit(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<(PublishInput, UInt32), Fault> {
+        check(event, key, keyState).flatMap { instance in
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
             guard context.featureLevel.supports(.lifecycleFields) else {
@@ -35,20 +35,20 @@ final class PublishCheck {
             let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds)
             return policy.apply(to: event).flatMap { dated in
                 // The limits on a start must also hold with its date.
-                if dated.event == .start, let fault = cards.limitFault(for: dated, name) { return .failure(fault) }
+                if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
                 return .success((dated, instance))
             }
         }
     }
 
     /// Why an event is refused, or which instance takes it.
-    func check(_ event: PublishInput, _ key: Key, _ name: Name?) -> Result<UInt32, Fault> {
+    func check(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         guard (1...RecordFields.nameBytesMax).contains(event.eventID.count),
             event.producer.count <= RecordFields.nameBytesMax, event.payload.count <= RecordFields.payloadBytesMax
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
         guard !context.buffer.storeIsFailing else { return .failure(Fault(.notStored, "disk writes are failing")) }
-        let shard = name.map { $0.shard } ?? context.shards.shard(of: key)
-        guard context.shards.serves(shard), name?.isLeavingWithAlert != true else {
+        let shard = keyState.map { $0.shard } ?? context.shards.shard(of: key)
+        guard context.shards.serves(shard), keyState?.isLeavingWithAlert != true else {
             return .failure(Fault(.shardMoves))
         }
         guard context.buffer.backlog < context.settings.pendingRepliesMax,
@@ -57,39 +57,39 @@ final class PublishCheck {
             return .failure(Fault(.overloaded, "too many requests are waiting for disk writes"))
         }
         guard Int(event.app) < context.settings.apps.count else { return .failure(Fault(.unknownApp)) }
-        if name == nil, let fault = keys.refusalToBegin(event.producer, event.namesMax) { return .failure(fault) }
+        if keyState == nil, let fault = keys.refusalToBegin(event.producer, event.keysMax) { return .failure(fault) }
         // A channel exists before its first event, and may have subscribers.
-        if name == nil, key.kind == .activity, let fault = context.memoryRoom.refusal { return .failure(fault) }
+        if keyState == nil, key.kind == .activity, let fault = context.memoryRoom.refusal { return .failure(fault) }
         if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
-        if let name, name.deletion.isUnderWay(now: now) {
+        if let keyState, keyState.deletion.isUnderWay(now: now) {
             return .failure(Fault(.overloaded, "the channel is being deleted"))
         }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {
             return .failure(Fault(.badField, "has more than \(DeviceName.bytesMax) bytes", at: "attributes-type"))
         }
-        if event.event == .start, let fault = cards.limitFault(for: event, name) { return .failure(fault) }
-        return instance(for: event, name)
+        if event.event == .start, let fault = cards.limitFault(for: event, keyState) { return .failure(fault) }
+        return instance(for: event, keyState)
     }
 
     /// The instance that an event is for, or why it is refused.
-    private func instance(for event: PublishInput, _ name: Name?) -> Result<UInt32, Fault> {
+    private func instance(for event: PublishInput, _ keyState: KeyState?) -> Result<UInt32, Fault> {
         if let asked = event.instance, asked == 0 {
             return .failure(Fault(.badField, "must be 1 or higher", at: "instance"))
         }
-        guard let name else { return .success(event.instance ?? 1) }
-        if context.mutant == .endNotFinal, name.hasEnded { return .success(name.instance) }
-        let joins: Bool = cards.joinsInstance(event, name)
-        switch joins ? .startedAlready : name.chooseInstance(for: event) {
+        guard let keyState else { return .success(event.instance ?? 1) }
+        if context.mutant == .endNotFinal, keyState.hasEnded { return .success(keyState.instance) }
+        let joins: Bool = cards.joinsInstance(event, keyState)
+        switch joins ? .startedAlready : keyState.chooseInstance(for: event) {
         case .refused(let fault): return .failure(fault)
         case .startedAlready:
-            return cards.refusal(toAdd: event, to: name).map { .failure($0) } ?? .success(name.instance)
+            return cards.refusal(toAdd: event, to: keyState).map { .failure($0) } ?? .success(keyState.instance)
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
-            if instance != name.instance, cards.isStillEnding(name) {
+            if instance != keyState.instance, cards.isStillEnding(keyState) {
                 return .failure(Fault(.overloaded, "the previous instance is still ending; retry in a second"))
             }
-            let lack = name.lackOfPlace(for: event, beginsInstance: instance != name.instance, now: now)
+            let lack = keyState.lackOfPlace(for: event, beginsInstance: instance != keyState.instance, now: now)
             return lack.map { .failure(Fault(.overloaded, $0)) } ?? .success(instance)
         }
     }

@@ -32,19 +32,19 @@ package final class Releaser {
         released = []
         events.scheduler.takeDue(into: &due)
         for ticket in due {
-            if let name = events.keys.names[ticket: ticket] { takeTurn(name) } else { cards.release(ticket) }
+            if let keyState = events.keys.states[ticket: ticket] { takeTurn(keyState) } else { cards.release(ticket) }
         }
         due.removeAll(keepingCapacity: true)
         released = due
     }
 
-    private func takeTurn(_ name: Name) {
-        guard let event = events.dispatcher.takeTurn(name) else { return }
-        defer { events.settler.review(name) }
-        if event.isEnd, event === name.newest { cards.noteEnd(of: name) }
+    private func takeTurn(_ keyState: KeyState) {
+        guard let event = events.dispatcher.takeTurn(keyState) else { return }
+        defer { events.settler.review(keyState) }
+        if event.isEnd, event === keyState.newest { cards.noteEnd(of: keyState) }
         guard !event.isSettled else { return }
-        let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !name.hasIntent(for: event)
-        events.dispatcher.release(event, of: name, awaitsStart: cards.hasScheduledStart(name))
-        if owesFallbacks { cards.beginFallbacks(of: event, name) }
+        let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !keyState.hasIntent(for: event)
+        events.dispatcher.release(event, of: keyState, awaitsStart: cards.hasScheduledStart(keyState))
+        if owesFallbacks { cards.beginFallbacks(of: event, keyState) }
     }
 }

@@ -3,7 +3,7 @@ package import Cards
 import Delivery
 import Keys
 
-/// Rows of a forgotten name, or of an earlier instance of a name, that are still to be deleted.
+/// Rows of a forgotten key, or of an earlier instance of a key, that are still to be deleted.
 package struct Remains {
     /// Which update tokens go.
     enum Tokens {
@@ -14,7 +14,7 @@ package struct Remains {
 
     let shard: UInt16
     /// Nil if only starts are deleted.
-    var name: Name?
+    var keyState: KeyState?
     var tokens = Tokens.none
     var quarantined: [Destination] = []
     var cards: CardRemains?
@@ -26,24 +26,24 @@ package struct Remains {
     private var tokenCount: Int {
         switch tokens {
         case .none: 0
-        case .instance(let instance): name?.followers.tokenCount(of: instance) ?? 0
-        case .all: name?.followers.tokenCount ?? 0
+        case .instance(let instance): keyState?.followers.tokenCount(of: instance) ?? 0
+        case .all: keyState?.followers.tokenCount ?? 0
         }
     }
 
     var lastToken: Destination? {
         switch tokens {
         case .none: nil
-        // Once the name is forgotten or has moved away, its tokens are no longer for this deletion to remove.
+        // Once the key is forgotten or has moved away, its tokens are no longer for this deletion to remove.
         case .instance(let instance):
-            name?.isUsed == true ? name?.followers.tokens(of: instance).last?.destination : nil
-        case .all: name?.followers.lastToken?.destination
+            keyState?.isUsed == true ? keyState?.followers.tokens(of: instance).last?.destination : nil
+        case .all: keyState?.followers.lastToken?.destination
         }
     }
 }
 
 extension Remains {
-    init(of name: Name) { self.init(shard: name.shard, name: name) }
+    init(of keyState: KeyState) { self.init(shard: keyState.shard, keyState: keyState) }
 
     package init(_ cards: CardRemains) { self.init(shard: cards.shard, cards: cards) }
 }

@@ -54,7 +54,7 @@ package final class RowDeleter {
         }
         while left > 0, let destination = rest.quarantined.popLast() {
             left -= 1
-            if tokens.quarantine[destination]?.name == rest.name { tokens.removeQuarantined(destination) }
+            if tokens.quarantine[destination]?.keyState == rest.keyState { tokens.removeQuarantined(destination) }
         }
         while left > 0, let destination = rest.lastToken {
             left -= 1
@@ -75,8 +75,8 @@ package final class RowDeleter {
             }
             if let rows = rest.cards { cards.abandon(rows) }
             if let answer = rest.answer { context.outbox.refuseMoved(answer.origin) }
-            guard let name = rest.name, case .all = rest.tokens else { continue }
-            tokens.unload(forgotten: name, quarantined: rest.quarantined)
+            guard let keyState = rest.keyState, case .all = rest.tokens else { continue }
+            tokens.unload(forgotten: keyState, quarantined: rest.quarantined)
         }
     }
 }

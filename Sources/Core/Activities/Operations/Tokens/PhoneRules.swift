@@ -46,17 +46,18 @@ package final class PhoneRules {
         input.producer.isOfPhones && row(of: input).map { $0.user.isEmpty && $0.device.isEmpty } == true
     }
 
-    /// The refusal of a new token at a limit of its user. `name` is nil if the registration would create the activity.
-    func refusal(toAdd input: RegisterInput, to name: Name?) -> Fault? {
+    /// The refusal of a new token at a limit of its user. `keyState` is nil if the registration would create the
+    /// activity.
+    func refusal(toAdd input: RegisterInput, to keyState: KeyState?) -> Fault? {
         guard input.producer.isOfPhones else { return nil }
-        guard let name else {
-            let most: Int = max(1, min(Self.activitiesPerUserMax, input.namesMax / Self.sharesOfKeys))
+        guard let keyState else {
+            let most: Int = max(1, min(Self.activitiesPerUserMax, input.keysMax / Self.sharesOfKeys))
             guard prune(Self.account(of: input)) >= most else { return nil }
             return Fault(.phoneLimit, "the user has tokens for \(most) activities that have had no event yet")
         }
         let most: Int = DeviceTable.devicesPerUserMax
-        guard !input.user.isEmpty, name.tokenCount >= most else { return nil }
-        let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.name == name }
+        guard !input.user.isEmpty, keyState.tokenCount >= most else { return nil }
+        let own: [TokenEntry] = tokens.active.tokens(matching: Self.owner(of: input)).filter { $0.keyState == keyState }
         guard own.count >= most, !own.contains(where: { $0.owner.device == input.device }) else { return nil }
         return Fault(.phoneLimit, "the user has tokens of \(most) devices for this activity")
     }
@@ -75,7 +76,7 @@ package final class PhoneRules {
     /// Drops the activities that are gone or have had an event, and returns how many are left.
     @discardableResult private func prune(_ account: Int) -> Int {
         let count: Int? = created.change(account) { list in
-            list.removeAll { keys.names[$0].map { $0.newest != nil } ?? true }
+            list.removeAll { keys.states[$0].map { $0.newest != nil } ?? true }
             return list.count
         }
         if count == 0 { created.removeValue(forKey: account) }
@@ -84,8 +85,8 @@ package final class PhoneRules {
 
     /// A report without a user would count for the start of a signed-in user's device with the same ID.
     private func namesOtherStart(_ input: RegisterInput) -> Bool {
-        guard input.user.isEmpty, let name = keys.names[input.key],
-            let started = cards.queries.startedDevice(meantBy: input.deviceName, in: name)
+        guard input.user.isEmpty, let keyState = keys.states[input.key],
+            let started = cards.queries.startedDevice(meantBy: input.deviceName, in: keyState)
         else { return false }
         return !started.user.isEmpty && registry.table.slot(of: started) != nil
     }

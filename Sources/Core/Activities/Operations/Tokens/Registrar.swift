@@ -49,20 +49,20 @@ package final class Registrar {
 
     private var now: Moment { context.now }
 
-    /// Whether the token follows a name that another producer may use and the caller may not. Each activity on a phone
+    /// Whether the token follows a key that another producer may use and the caller may not. Each activity on a phone
     /// has its own token, so a token never needs to change producers. Without this check, any caller that learned a
     /// token could take the phone over.
     private func belongsToOtherProducer(_ destination: Destination, for producer: [UInt8]) -> Bool {
         let held = events.tokens.quarantine[destination]
-        guard let name = events.tokens.active[destination]?.name ?? held?.name else { return false }
+        guard let keyState = events.tokens.active[destination]?.keyState ?? held?.keyState else { return false }
         return context.isOfOtherProducer(
-            name, registrant: events.tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
+            keyState, registrant: events.tokens.active[destination]?.producer ?? held?.row.producer, for: producer)
     }
 
-    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ name: Name?) throws(Refusal) {
+    private func checkPhone(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?) throws(Refusal) {
         if let fault = phones.refusal(ofOthers: input) { throw Refusal(fault) }
         // Before the first event a token sets the activity's instance, which would cut off the other subscribers.
-        guard name?.newest == nil, instance != name?.instance ?? 1 else { return }
+        guard keyState?.newest == nil, instance != keyState?.instance ?? 1 else { return }
         throw Refusal(.overloaded, "instance \(instance) has no event yet; register again later", at: "instance")
     }
 
@@ -103,56 +103,59 @@ package final class Registrar {
             (1...TokenRow.addressBytesMax).contains(destination.address.count),
             input.deviceName.isShort
         else { throw Refusal(.badField, "not a valid update token of an activity") }
-        guard let instance = instance(for: input, events.keys.names[key]) else {
-            throw instanceRefusal(input, events.keys.names[key])
+        guard let instance = instance(for: input, events.keys.states[key]) else {
+            throw instanceRefusal(input, events.keys.states[key])
         }
         if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
         if signOuts.hasWork, let known = events.tokens.active[destination] { signOuts.stopIfSignedOut(known) }
-        if input.producer.isOfPhones { try checkPhone(input, instance: instance, events.keys.names[key]) }
+        if input.producer.isOfPhones { try checkPhone(input, instance: instance, events.keys.states[key]) }
         let isUnowned: Bool = phones.namesUnownedToken(input)
-        if let known = events.tokens.active[destination], known.name == events.keys.names[key],
+        if let known = events.tokens.active[destination], known.keyState == events.keys.states[key],
             known.instance == instance
         {
             registerAgain(known, as: input, isOwn: !isUnowned)
-            return registered(false, known.name, instance)
+            return registered(false, known.keyState, instance)
         }
-        if isUnowned || events.signOutEnds.isReplacing(destination), let name = events.keys.names[key] {
-            return registered(false, name, instance)
+        if isUnowned || events.signOutEnds.isReplacing(destination), let keyState = events.keys.states[key] {
+            return registered(false, keyState, instance)
         }
-        let role = cards.succession.role(of: input, in: events.keys.names[key], instance: instance)
-        let mayBeLate = events.tokens.mayBeLate(input, events.keys.names[key], instance)
-        try checkLimits(input, instance: instance, events.keys.names[key], mayBeLate: mayBeLate)
+        let role = cards.succession.role(of: input, in: events.keys.states[key], instance: instance)
+        let mayBeLate = events.tokens.mayBeLate(input, events.keys.states[key], instance)
+        try checkLimits(input, instance: instance, events.keys.states[key], mayBeLate: mayBeLate)
         guard !belongsToOtherProducer(destination, for: input.producer) else {
             throw Refusal(.notAllowed, "the token is registered for an activity of another producer", at: "token")
         }
-        if let name = events.keys.names[key] { retention.evictOldestInstance(name, for: instance) }
+        if let keyState = events.keys.states[key] { retention.evictOldestInstance(keyState, for: instance) }
         guard
-            events.tokens.hasRoom(for: destination, events.keys.names[key], instance)
-                || role == .successor && events.tokens.replaces(input, events.keys.names[key], instance)
+            events.tokens.hasRoom(for: destination, events.keys.states[key], instance)
+                || role == .successor && events.tokens.replaces(input, events.keys.states[key], instance)
         else { throw roomRefusal(input, instance) }
-        let known: Name? = events.keys.names[key]
-        guard let name = known ?? events.keys.makeName(key, app: destination.app) else {
+        let known: KeyState? = events.keys.states[key]
+        guard let keyState = known ?? events.keys.makeKeyState(key, app: destination.app) else {
             throw Refusal(limit: context.outbox.keyLimit)
         }
         if known == nil { phones.noteCreation(by: input) }
-        add(input, to: name, instance: instance, mayBeLate: mayBeLate, role: role)
-        return registered(true, name, instance)
+        add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
+        return registered(true, keyState, instance)
     }
 
     /// The limits of the caller and of memory.
-    private func checkLimits(_ input: RegisterInput, instance: UInt32, _ name: Name?, mayBeLate: Bool) throws(Refusal) {
-        if let fault = phones.refusal(toAdd: input, to: name) { throw Refusal(fault) }
-        if name == nil, let fault = events.keys.refusalToBegin(input.producer, input.namesMax) {
+    private func checkLimits(_ input: RegisterInput, instance: UInt32, _ keyState: KeyState?, mayBeLate: Bool)
+        throws(Refusal)
+    {
+        if let fault = phones.refusal(toAdd: input, to: keyState) { throw Refusal(fault) }
+        if keyState == nil, let fault = events.keys.refusalToBegin(input.producer, input.keysMax) {
             guard input.producer.isOfPhones else { throw Refusal(fault) }
-            let detail: String = "phones have created \(input.namesMax) activities on a node, half of `limits.keys`"
+            let detail: String = "phones have created \(input.keysMax) activities on a node, half of `limits.keys`"
             throw Refusal(.producerLimit, detail, at: fault.place)
         }
-        if let fault = context.memoryRoom.refusal, name == nil || !events.tokens.replaces(input, name, instance) {
+        if let fault = context.memoryRoom.refusal, keyState == nil || !events.tokens.replaces(input, keyState, instance)
+        {
             throw Refusal(fault)
         }
         guard
             !context.shards.hasReached(input.tokensMax, events.tokens.tokenCount(of: input.producer))
-                || !mayBeLate && events.tokens.replaces(input, name, instance)
+                || !mayBeLate && events.tokens.replaces(input, keyState, instance)
         else {
             let detail = "this node holds the producer's maximum of update tokens (update_tokens = \(input.tokensMax))"
             throw Refusal(.producerLimit, detail, at: "update_tokens")
@@ -170,39 +173,39 @@ package final class Registrar {
     }
 
     private func add(
-        _ input: RegisterInput, to name: Name, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
+        _ input: RegisterInput, to keyState: KeyState, instance: UInt32, mayBeLate: Bool, role: CardSuccession.Role
     ) {
         let destination = input.destination
         let environment: Destination.Environment? =
             destination.environment ?? events.tokens.environment(of: destination)
         events.signOutEnds.cancel(for: destination)
         events.tokens.leaveQuarantine(destination)
-        cards.noteCreator(name, input.producer)
-        if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.name) }
+        cards.noteCreator(keyState, input.producer)
+        if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
         events.settler.removeToken(destination)
-        let owner = TokenOwner(name: name, instance: instance, user: input.user, device: input.device)
-        if role == .successor, let old = cards.succession.confirm(input, in: name) {
+        let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
+        if role == .successor, let old = cards.succession.confirm(input, in: keyState) {
             old.markReplaced()
-            context.buffer.recall(from: old, of: name)
+            context.buffer.recall(from: old, of: keyState)
             events.tokens.remove(old.destination)
             events.signOutEnds.begin(for: old)
         }
         if !mayBeLate, role != .outdated { replaceToken(of: owner) }
-        name.noteToken(of: instance)
+        keyState.noteToken(of: instance)
         var row = TokenRow(
-            activity: name.rowKey, instance: instance,
+            activity: keyState.rowKey, instance: instance,
             registeredAtMilliseconds: registry.timeAfterSignOut(of: input.deviceName),
             user: input.user, device: input.device)
         row.producer = input.producer
         row.environment = environment
         row.isReplaced = role == .outdated
-        let token = events.tokens.addToken(destination, name, row)
+        let token = events.tokens.addToken(destination, keyState, row)
         guard !row.isReplaced else { return signOuts.stop(token, ends: true) }
-        retention.noteUse(name)
+        retention.noteUse(keyState)
         cards.reports.noteToken(token, of: instance, input)
-        context.buffer.write(name.shard, token.stored)
+        context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
-        events.settler.settleWhatIsOver(name)
+        events.settler.settleWhatIsOver(keyState)
     }
 
     /// Explains the mistake if the supposed update token is a known token of another kind. APNs accepts updates for a
@@ -226,28 +229,28 @@ package final class Registrar {
     /// An app that registers a token after the end still shows the activity: APNs stores only one push for an offline
     /// phone, and may have dropped the end. So the token rejoins as a late subscriber and gets the end without alert.
     private func registerAgain(_ known: TokenEntry, as input: RegisterInput, isOwn: Bool) {
-        let name = known.name
+        let keyState = known.keyState
         let former: Destination = known.destination
         known.renew(now: now, environment: isOwn ? input.destination.environment : nil)
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
-        retention.noteUse(name)
-        let last = known.instance == name.instance ? name.newest : name.beside
+        retention.noteUse(keyState)
+        let last = known.instance == keyState.instance ? keyState.newest : keyState.beside
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.
         let gainsUser = isOwn && row.user.isEmpty && !input.user.isEmpty
-        guard lacksEnd || gainsUser || changesHost else { return context.buffer.write(name.shard, known.stored) }
+        guard lacksEnd || gainsUser || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
         if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         events.tokens.remove(known.destination)
-        let token = events.tokens.addToken(known.destination, name, row)
+        let token = events.tokens.addToken(known.destination, keyState, row)
         cards.reports.noteToken(token, of: row.instance, input)
-        context.buffer.write(name.shard, token.stored)
+        context.buffer.write(keyState.shard, token.stored)
         events.settler.welcome(token)
     }
 
     private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
-        if events.keys.names[input.key]?.followers.tokenCount(of: instance) ?? 0
+        if events.keys.states[input.key]?.followers.tokenCount(of: instance) ?? 0
             >= context.settings.tokensPerActivityMax
         {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
@@ -260,23 +263,23 @@ package final class Registrar {
         return Refusal(.overloaded, "the tokens of an earlier instance are still being removed")
     }
 
-    private func registered(_ isNew: Bool, _ name: Name, _ instance: UInt32) -> Reply {
-        .registered(isNew: isNew, instance: instance, tokens: name.followers.tokenCount(of: instance))
+    private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32) -> Reply {
+        .registered(isNew: isNew, instance: instance, tokens: keyState.followers.tokenCount(of: instance))
     }
 
     /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity
     /// on a phone has its own token, and a late repeat must not replace the device's current one.
-    private func instance(for input: RegisterInput, _ name: Name?) -> UInt32? {
-        guard let name else { return input.instance ?? 1 }
-        guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, name) else {
-            return name.instance
+    private func instance(for input: RegisterInput, _ keyState: KeyState?) -> UInt32? {
+        guard let keyState else { return input.instance ?? 1 }
+        guard let asked = input.instance ?? events.tokens.knownInstance(input.destination, keyState) else {
+            return keyState.instance
         }
-        return name.takesTokens(of: asked) ? asked : nil
+        return keyState.takesTokens(of: asked) ? asked : nil
     }
 
-    private func instanceRefusal(_ input: RegisterInput, _ name: Name?) -> Refusal {
+    private func instanceRefusal(_ input: RegisterInput, _ keyState: KeyState?) -> Refusal {
         // A future instance is not called `ended`, because the app would end the activity that it has just started.
-        if let newest = name?.instance, input.instance ?? 0 > newest {
+        if let newest = keyState?.instance, input.instance ?? 0 > newest {
             let detail = "the current instance is \(newest); register again after the first event of the next one"
             return Refusal(.badField, detail, at: "instance")
         }
@@ -289,7 +292,7 @@ package final class Registrar {
         guard !owner.device.isEmpty else { return }
         if let old = events.tokens.active[owner] {
             context.outbox.counters.tokensReplaced += 1
-            // The name is reviewed once the new token has joined, which may yet take what the old one was owed.
+            // The key is reviewed once the new token has joined, which may yet take what the old one was owed.
             events.tokens.remove(old.destination)
         }
         for old in events.tokens.quarantine.destinations(of: owner) { events.tokens.removeQuarantined(old) }

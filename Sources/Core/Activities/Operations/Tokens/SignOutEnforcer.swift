@@ -49,22 +49,22 @@ package final class SignOutEnforcer {
     }
 
     func stopIfSignedOut(_ token: TokenEntry) {
-        guard let departure = events.tokens.departure(of: token, token.row), token.name.isUsed,
+        guard let departure = events.tokens.departure(of: token, token.row), token.keyState.isUsed,
             events.tokens.active[token.destination] === token
         else { return }
-        guard context.shards.serves(token.name.shard) else {
-            return parked[token.name.shard, default: []].append(token)
+        guard context.shards.serves(token.keyState.shard) else {
+            return parked[token.keyState.shard, default: []].append(token)
         }
         stop(token, ends: departure == .withEnd)
     }
 
     package func stop(_ token: TokenEntry, ends sendsEnd: Bool) {
-        context.buffer.recall(from: token, of: token.name)
+        context.buffer.recall(from: token, of: token.keyState)
         events.tokens.remove(token.destination)
         if sendsEnd {
             events.signOutEnds.begin(for: token)
             if !token.row.isReplaced { cards.reports.noteSignOutEnd(of: token.owner) }
         }
-        events.settler.review(token.name)
+        events.settler.review(token.keyState)
     }
 }

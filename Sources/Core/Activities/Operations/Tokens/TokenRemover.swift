@@ -37,7 +37,7 @@ package final class TokenRemover {
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return context.outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
         }
-        guard !cards.succession.isOfOldCard(input, end, in: events.keys.names[input.key]) else {
+        guard !cards.succession.isOfOldCard(input, end, in: events.keys.states[input.key]) else {
             return context.buffer.answerAfterWrites(shard, input.origin, removeToken(input, nil))
         }
         context.buffer.answerAfterWrites(
@@ -46,18 +46,18 @@ package final class TokenRemover {
 
     /// Removes the tokens that a device, or each device of a user, has for one instance.
     private func removeDevices(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
-        guard let name = events.keys.names[input.key] else {
+        guard let keyState = events.keys.states[input.key] else {
             return .unregistered(wasKnown: false, instance: 0, tokens: 0)
         }
-        let instance = input.instance ?? name.instance
+        let instance = input.instance ?? keyState.instance
         var found: [Destination] = events.tokens.active.tokens(matching: input.deviceName)
-            .filter { $0.name == name && $0.instance == instance }.map(\.destination)
+            .filter { $0.keyState == keyState && $0.instance == instance }.map(\.destination)
         // An app may register its token without naming the user.
-        let withoutUser = TokenOwner(name: name, instance: instance, user: [], device: input.device)
+        let withoutUser = TokenOwner(keyState: keyState, instance: instance, user: [], device: input.device)
         if found.isEmpty, let token = events.tokens.active[withoutUser] { found = [token.destination] }
         let devices = registry.table.devices(matching: input.deviceName)
         for device in devices {
-            let owner = TokenOwner(name: name, instance: instance, user: device.user, device: device.device)
+            let owner = TokenOwner(keyState: keyState, instance: instance, user: device.user, device: device.device)
             found += events.tokens.quarantine.destinations(of: owner)
         }
         var single = input
@@ -70,31 +70,31 @@ package final class TokenRemover {
         for device in devices where found.isEmpty || input.device.isEmpty {
             // The activity's report shows its records, so they must not reveal devices that the caller may not list.
             guard
-                !input.device.isEmpty || cards.queries.starts(of: name).start(on: device) != nil
+                !input.device.isEmpty || cards.queries.starts(of: keyState).start(on: device) != nil
                     || context.mayManage(device, producer: input.producer)
             else { continue }
             single.device = device.device
             if let end { cards.noteEnd(end, single, nil) }
         }
-        let count = name.followers.tokenCount(of: instance)
+        let count = keyState.followers.tokenCount(of: instance)
         return .unregistered(wasKnown: !found.isEmpty, instance: instance, tokens: count)
     }
 
     private func removeToken(_ input: RegisterInput, _ end: ActivityEnd?) -> Reply {
         // Leave the token alone if it now follows another activity: the request is late, or the caller has no right to
         // that activity.
-        let name = events.keys.names[input.key]
-        let known = events.tokens.active[input.destination].flatMap { $0.name == name ? $0 : nil }
-        let isQuarantined = events.tokens.quarantine[input.destination].map { $0.name == name } ?? false
+        let keyState = events.keys.states[input.key]
+        let known = events.tokens.active[input.destination].flatMap { $0.keyState == keyState ? $0 : nil }
+        let isQuarantined = events.tokens.quarantine[input.destination].map { $0.keyState == keyState } ?? false
         let owner = known?.owner ?? (isQuarantined ? events.tokens.quarantine[input.destination]?.owner : nil)
         if let known {
-            context.buffer.recall(from: known, of: known.name)
+            context.buffer.recall(from: known, of: known.keyState)
             events.settler.removeToken(input.destination)
         }
         if isQuarantined { events.tokens.removeQuarantined(input.destination) }
         if let end { cards.noteEnd(end, input, owner) }
         return .unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
-            tokens: known.map { $0.name.followers.tokenCount(of: $0.row.instance) } ?? 0)
+            tokens: known.map { $0.keyState.followers.tokenCount(of: $0.row.instance) } ?? 0)
     }
 }

@@ -8,7 +8,7 @@ package import Wire
 package final class UnreadRows {
     /// What one shard has of one app.
     private struct Share {
-        var names = 0
+        var keyCount = 0
         var tokens = 0
         /// When each event without an outcome counts as unsent, in milliseconds since 1970.
         var unsent: [Range<Int64>] = []
@@ -37,7 +37,7 @@ package final class UnreadRows {
         for shares in shares.values {
             for (name, share) in shares {
                 var app = found[name] ?? UnknownApp(name: name)
-                app.names += share.names
+                app.keyCount += share.keyCount
                 app.tokens += share.tokens
                 app.unsent += share.unsent.count { $0.contains(now.wallMilliseconds) }
                 found[name] = app
@@ -64,7 +64,7 @@ package final class UnreadRows {
             if row.kind == StoredKind.token.rawValue, let app = TokenRow.app(key: row.key) {
                 shares[app, default: Share()].tokens += 1
             } else if row.kind == StoredKind.record.rawValue, let app = Key(nameBytes: row.key)?.app {
-                shares[app, default: Share()].names += 1
+                shares[app, default: Share()].keyCount += 1
                 if let time = Self.timeUnsent(row, settlements[row.key], now: now) {
                     shares[app]?.unsent.append(time)
                 }

@@ -17,21 +17,23 @@ struct ErasureScope {
         self.cards = cards
     }
 
-    func covers(_ token: TokenRow, of name: Name) -> Bool {
-        registry.wasErased(token.deviceName(app: name.account.app), since: token.registeredAtMilliseconds)
+    func covers(_ token: TokenRow, of keyState: KeyState) -> Bool {
+        registry.wasErased(token.deviceName(app: keyState.account.app), since: token.registeredAtMilliseconds)
     }
 
     /// Call it for an activity in which something is covered.
-    func coversWhole(_ name: Name) -> Bool {
-        guard cards.erasure.coversAllStarts(of: name) else { return false }
-        let isOnlyToken: Bool = name.tokenCount + tokens.quarantine.destinations(of: name).count == 1
+    func coversWhole(_ keyState: KeyState) -> Bool {
+        guard cards.erasure.coversAllStarts(of: keyState) else { return false }
+        let isOnlyToken: Bool = keyState.tokenCount + tokens.quarantine.destinations(of: keyState).count == 1
         func isOwn(_ row: TokenRow) -> Bool {
-            guard row.user.isEmpty, cards.queries.wasStarted(name) else { return covers(row, of: name) }
+            guard row.user.isEmpty, cards.queries.wasStarted(keyState) else { return covers(row, of: keyState) }
             // The app of a started user may register its token without naming the user.
             guard !row.device.isEmpty else { return isOnlyToken }
-            return cards.queries.startedDevice(meantBy: row.deviceName(app: name.account.app), in: name) != nil
+            return cards.queries.startedDevice(meantBy: row.deviceName(app: keyState.account.app), in: keyState) != nil
         }
-        return name.followers.tokensByInstance.joined().allSatisfy { ($0 as? TokenEntry).map { isOwn($0.row) } ?? true }
-            && tokens.quarantine.destinations(of: name).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)
+        return keyState.followers.tokensByInstance.joined().allSatisfy {
+            ($0 as? TokenEntry).map { isOwn($0.row) } ?? true
+        }
+            && tokens.quarantine.destinations(of: keyState).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)
     }
 }

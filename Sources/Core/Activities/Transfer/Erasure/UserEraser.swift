@@ -87,20 +87,22 @@ package final class UserEraser {
         case .cards(let table):
             switch cards.erasure.visit(table, at: position, mayChange: mayChange) {
             case .tables(let further): pass += further.map { (.cards($0), .max) }
-            case .erased(let name, let removal): erase(from: name, removal: removal)
+            case .erased(let keyState, let removal): erase(from: keyState, removal: removal)
             case nil: break
             }
         case .tokens:
             let token = events.tokens.active.token(at: position)
-            if scope.covers(token.row, of: token.name) { erase(from: token.name) { signOuts.stop(token, ends: false) } }
+            if scope.covers(token.row, of: token.keyState) {
+                erase(from: token.keyState) { signOuts.stop(token, ends: false) }
+            }
         case .quarantine:
             let (destination, token) = events.tokens.quarantine.tokens.entry(at: position)
-            guard scope.covers(token.row, of: token.name) else { return }
-            erase(from: token.name) { events.tokens.removeQuarantined(destination) }
+            guard scope.covers(token.row, of: token.keyState) else { return }
+            erase(from: token.keyState) { events.tokens.removeQuarantined(destination) }
         case .signOutEnds:
             let token = events.signOutEnds.token(at: position)
-            guard scope.covers(token.row, of: token.name) else { return }
-            erase(from: token.name) { events.signOutEnds.cancel(for: token.destination) }
+            guard scope.covers(token.row, of: token.keyState) else { return }
+            erase(from: token.keyState) { events.signOutEnds.cancel(for: token.destination) }
         case .signOuts:
             let (name, signOut) = registry.signOuts.all.entry(at: position)
             if registry.wasErased(name, since: signOut.stopsUpTo) { registry.removeSignOut(of: name) }
@@ -108,9 +110,9 @@ package final class UserEraser {
     }
 
     /// Forgets the whole activity if nobody else has a part in it, and otherwise runs `removal`.
-    private func erase(from name: Name, removal: () -> Void) {
-        guard name.isUsed, mayChange(name.shard) else { return }
-        if scope.coversWhole(name) { retention.forget(name, unoffered: .superseded) } else { removal() }
+    private func erase(from keyState: KeyState, removal: () -> Void) {
+        guard keyState.isUsed, mayChange(keyState.shard) else { return }
+        if scope.coversWhole(keyState) { retention.forget(keyState, unoffered: .superseded) } else { removal() }
     }
 
     /// A shard that is loading or moving is left to another pass.

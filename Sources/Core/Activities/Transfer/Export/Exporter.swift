@@ -98,8 +98,10 @@ package struct Exporter {
                 Item(sortKey: key.bytes) { _ in [ExportSection(id: 1, count: 1) { _ in TransferRecord(key, entry) }] }
             }
         case .shards:
-            return events.keys.names(in: shard).map { name in
-                Item(sortKey: [0] + name.rowKey, instance: name.instance) { sections(of: name, instance: $0) }
+            return events.keys.states(in: shard).map { keyState in
+                Item(sortKey: [0] + keyState.rowKey, instance: keyState.instance) {
+                    sections(of: keyState, instance: $0)
+                }
             }
         case .devices, .finished:
             let (table, apps) = (registry.table, context.settings.apps)
@@ -113,30 +115,31 @@ package struct Exporter {
     /// Automatic channels come after the shard's keys, because they may outlive their activities.
     private func item(_ channel: Key, _ row: ActivityChannelRow, _ shard: UInt16) -> Item {
         Item(sortKey: [1] + channel.nameBytes) { _ in
-            let name: Name? = events.keys.name(stored: row.activity, in: shard)
-            return [ExportSection(id: 1, count: 1) { _ in TransferRecord(channel, row, of: name) }]
+            let keyState: KeyState? = events.keys.keyState(stored: row.activity, in: shard)
+            return [ExportSection(id: 1, count: 1) { _ in TransferRecord(channel, row, of: keyState) }]
         }
     }
 
     /// Tokens come first, so that an unsent event finds all of them when it is imported.
-    private func sections(of name: Name, instance: UInt32) -> [ExportSection] {
-        let (key, rest) = (name.key, UInt64(UInt32.max))
-        var sections: [ExportSection] = name.followers.tokensByInstance.map { list in
+    private func sections(of keyState: KeyState, instance: UInt32) -> [ExportSection] {
+        let (key, rest) = (keyState.key, UInt64(UInt32.max))
+        var sections: [ExportSection] = keyState.followers.tokensByInstance.map { list in
             ExportSection(id: UInt64(list[0].instance ?? 1), count: list.count) { index in
                 guard let token = list[index] as? TokenEntry else { return nil }
-                return record(token.destination, token.row, of: key, isBehind: name.current.map(token.lacks) == true)
+                return record(
+                    token.destination, token.row, of: key, isBehind: keyState.current.map(token.lacks) == true)
             }
         }
         sections.sort { $0.id < $1.id }
-        let refused: [Destination] = events.tokens.quarantine.destinations(of: name)
+        let refused: [Destination] = events.tokens.quarantine.destinations(of: keyState)
         sections.append(
             ExportSection(id: rest + 1, count: refused.count) { index in
                 events.tokens.quarantine[refused[index]].flatMap {
                     record(refused[index], $0.row, of: key, isBehind: false)
                 }
             })
-        sections.append(ExportSection(id: rest + 2, count: 1) { _ in TransferRecord(stateOf: name) })
-        return sections + cards.exporter.sections(of: name, instance: instance, firstID: rest + 3)
+        sections.append(ExportSection(id: rest + 2, count: 1) { _ in TransferRecord(stateOf: keyState) })
+        return sections + cards.exporter.sections(of: keyState, instance: instance, firstID: rest + 3)
     }
 
     private func record(_ token: Destination, _ row: TokenRow, of key: Key, isBehind: Bool) -> TransferRecord? {

@@ -15,13 +15,13 @@ extension TransferRecord {
         self = .channel(record)
     }
 
-    init?(_ channel: Key, _ row: ActivityChannelRow, of name: Name?) {
+    init?(_ channel: Key, _ row: ActivityChannelRow, of keyState: KeyState?) {
         guard let key = Key(nameBytes: row.activity) else { return nil }
         var record = ActivityChannel()
-        (record.key, record.instance, record.channel) = (key, name?.newest == nil ? 0 : row.instance, channel.name)
+        (record.key, record.instance, record.channel) = (key, keyState?.newest == nil ? 0 : row.instance, channel.name)
         (record.createdAt, record.deleteAt) = (row.createdAt, row.deleteAt)
-        if let name, let state = name.current {
-            record.isBehind = name.followers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
+        if let keyState, let state = keyState.current {
+            record.isBehind = keyState.followers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
         }
         self = .activityChannel(record)
     }
@@ -45,17 +45,17 @@ extension TransferRecord {
         self = .device(record)
     }
 
-    init?(stateOf name: Name) {
-        guard let newest = name.newest else { return nil }
+    init?(stateOf keyState: KeyState) {
+        guard let newest = keyState.newest else { return nil }
         func event(_ sending: Sending) -> Event {
-            let outcome: EventOutcome? = name.recent.outcome(ofSequence: sending.sequence)
+            let outcome: EventOutcome? = keyState.recent.outcome(ofSequence: sending.sequence)
             var event = Event(sending.record, outcome ?? (sending.isSettled ? .unknown : .accepted))
-            event.mayBeSent = !sending.isSettled && (name.hasIntent(for: sending) || sending.tally.offered > 0)
+            event.mayBeSent = !sending.isSettled && (keyState.hasIntent(for: sending) || sending.tally.offered > 0)
             return event
         }
         var record = State()
-        (record.key, record.newest, record.previous) = (name.key, event(newest), name.beside.map(event))
-        record.recent = zip(name.recent.items, name.recent.entries).map { item, entry in
+        (record.key, record.newest, record.previous) = (keyState.key, event(newest), keyState.beside.map(event))
+        record.recent = zip(keyState.recent.items, keyState.recent.entries).map { item, entry in
             var recent = RecentEvent()
             (recent.idHash, recent.payloadHash) = (item.mark, item.content)
             (recent.instance, recent.version) = (item.instance, item.sequence)

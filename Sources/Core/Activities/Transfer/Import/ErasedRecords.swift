@@ -21,7 +21,7 @@ struct ErasedRecords {
         guard importer.registry.erasures.count > 0 else { return }
         for case (let key?, let lines) in Dictionary(grouping: records, by: \.key) where coversWhole(lines, of: key) {
             // Tokens from before the export have come in an earlier batch, and are not an erased user's.
-            let earlier = (importer.events.keys.names[key]?.followers.tokensByInstance ?? []).joined().contains {
+            let earlier = (importer.events.keys.states[key]?.followers.tokensByInstance ?? []).joined().contains {
                 ($0 as? TokenEntry).map { $0.registeredAtMilliseconds <= exportedAt } ?? false
             }
             if !earlier { whole.insert(key) }
@@ -49,7 +49,7 @@ struct ErasedRecords {
         rest.recipients.removeAll { isErased($0.user, since: audience.event.acceptedAt, audience.key) }
         guard rest != audience, rest.topics.isEmpty, rest.recipients.isEmpty else { return rest }
         // The activity's start records depend on its first start, so that one stays, for nobody.
-        guard importer.events.keys.names[audience.key].map(importer.cards.importer.hasAudience) != true else {
+        guard importer.events.keys.states[audience.key].map(importer.cards.importer.hasAudience) != true else {
             return nil
         }
         rest.event.expiresAt = rest.event.acceptedAt

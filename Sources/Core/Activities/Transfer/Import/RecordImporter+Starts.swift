@@ -25,34 +25,34 @@ extension RecordImporter {
         guard let recipient = StartAudience(packed: event.fields.audience) else {
             throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
         }
-        guard let name = try find(key), name.newest != nil else {
+        guard let keyState = try find(key), keyState.newest != nil else {
             guard options.isDryRun else { throw missing("state", of: key) }
             return true
         }
-        guard instance <= name.instance else { throw conflict(name, instance) }
+        guard instance <= keyState.instance else { throw conflict(keyState, instance) }
         let opens: Bool = options.opensAudiences && options.keepsAlive(audience.event, now: now.wallMilliseconds)
-        let isIncomplete: Bool? = cards.importer.completes(audience, of: name, opens: opens)
-        guard instance == name.instance, isIncomplete ?? !options.opensAudiences else { return false }
+        let isIncomplete: Bool? = cards.importer.completes(audience, of: keyState, opens: opens)
+        guard instance == keyState.instance, isIncomplete ?? !options.opensAudiences else { return false }
         guard !options.isDryRun else { return true }
         if !opens { event.retire() }
-        cards.importer.add(audience, event.fields, options: recipient, outcome: event.outcome, to: name)
+        cards.importer.add(audience, event.fields, options: recipient, outcome: event.outcome, to: keyState)
         return true
     }
 
     func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
         let state: StartState = try Self.states.named(start.state, by: \.name, field: "state")
-        let known: Name? = try find(start.key)
+        let known: KeyState? = try find(start.key)
         guard known?.newest != nil || !options.isDryRun else { return true }
-        let name: Name
-        if let known { name = known } else { name = try findOrCreate(start.key, usedAt: start.since) }
-        guard start.instance <= name.instance else { throw conflict(name, start.instance) }
-        let device = DeviceName(app: name.account.app, user: start.user, device: start.device)
-        guard start.instance == cards.queries.starts(of: name).instance,
-            cards.queries.starts(of: name).start(on: device) == nil,
+        let keyState: KeyState
+        if let known { keyState = known } else { keyState = try findOrCreate(start.key, usedAt: start.since) }
+        guard start.instance <= keyState.instance else { throw conflict(keyState, start.instance) }
+        let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
+        guard start.instance == cards.queries.starts(of: keyState).instance,
+            cards.queries.starts(of: keyState).start(on: device) == nil,
             !registry.wasErased(device, since: start.since)
         else { return false }
         guard !options.isDryRun else { return true }
-        guard try cards.importer.add(start, as: state, to: name) else { throw missing("audience", of: start.key) }
+        guard try cards.importer.add(start, as: state, to: keyState) else { throw missing("audience", of: start.key) }
         return true
     }
 }

@@ -19,7 +19,7 @@ extension RecordImporter {
             registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
         row.fault = try fault(named: token.quarantine)
         row.environment = Destination.Environment(token.environment)
-        let (tokens, known) = (events.tokens, events.keys.names[token.key])
+        let (tokens, known) = (events.tokens, events.keys.states[token.key])
         guard tokens.active[destination] == nil, tokens.quarantine[destination] == nil,
             !registry.hasSignedOut(row.deviceName(app: destination.app), since: token.registeredAt)
         else { return false }
@@ -29,32 +29,32 @@ extension RecordImporter {
         }
         guard !options.isDryRun else { return true }
         guard tokens.hasRoom(for: destination, known, token.instance) else { throw tokenLimit(of: token.key) }
-        let name: Name = try findOrCreate(token.key, usedAt: token.registeredAt)
-        name.noteToken(of: token.instance)
+        let keyState: KeyState = try findOrCreate(token.key, usedAt: token.registeredAt)
+        keyState.noteToken(of: token.instance)
         guard row.fault == nil else {
-            events.rejections.restoreQuarantined(destination, name, row, nil)
-            context.buffer.write(name, .token, tokens.tokenKey(destination), row.bytes)
+            events.rejections.restoreQuarantined(destination, keyState, row, nil)
+            context.buffer.write(keyState, .token, tokens.tokenKey(destination), row.bytes)
             return true
         }
-        let entry: TokenEntry = tokens.addToken(destination, name, row)
-        context.buffer.write(name.shard, entry.stored)
+        let entry: TokenEntry = tokens.addToken(destination, keyState, row)
+        context.buffer.write(keyState.shard, entry.stored)
         entry.setServed(!token.isBehind)
-        if !lacksState(of: name, isBehind: token.isBehind) {
-            name.catchUp(entry, hasSettled: true)
-        } else if name.newest != nil {
+        if !lacksState(of: keyState, isBehind: token.isBehind) {
+            keyState.catchUp(entry, hasSettled: true)
+        } else if keyState.newest != nil {
             events.settler.welcome(entry)
         } else {
-            name.setBehind(entry, true)
-            context.buffer.write(name, .behind, entry.stored.key, [1])
+            keyState.setBehind(entry, true)
+            context.buffer.write(keyState, .behind, entry.stored.key, [1])
         }
         return true
     }
 
     /// Whether the device has replaced the token or closed the activity since the export.
-    private func isObsolete(_ row: TokenRow, of name: Name) -> Bool {
-        let owner = TokenOwner(name: name, instance: row.instance, user: row.user, device: row.device)
+    private func isObsolete(_ row: TokenRow, of keyState: KeyState) -> Bool {
+        let owner = TokenOwner(keyState: keyState, instance: row.instance, user: row.user, device: row.device)
         if let other = events.tokens.active[owner], other.registeredAtMilliseconds > options.exportedAt { return true }
-        guard let start = cards.queries.starts(of: name).start(on: row.deviceName(app: name.account.app)),
+        guard let start = cards.queries.starts(of: keyState).start(on: row.deviceName(app: keyState.account.app)),
             start.instance == row.instance, start.state == .dismissed || start.state == .ended
         else { return false }
         return start.sinceMilliseconds > row.registeredAtMilliseconds
@@ -77,26 +77,28 @@ extension RecordImporter {
         // A linked channel is deleted with its activity, which must never happen to a producer's own.
         guard link.channel.hasPrefix("auto/"), let channel = Key(app: link.key.app, kind: .channel, name: link.channel)
         else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
-        let name: Name? = try find(link.key)
+        let keyState: KeyState? = try find(link.key)
         guard !cards.importer.isLinked(channel) else { return false }
-        if let name, name.newest != nil, link.instance > name.instance { throw conflict(name, link.instance) }
-        guard name?.followers.channels.contains(where: { $0.instance == link.instance }) != true else {
+        if let keyState, keyState.newest != nil, link.instance > keyState.instance {
+            throw conflict(keyState, link.instance)
+        }
+        guard keyState?.followers.channels.contains(where: { $0.instance == link.instance }) != true else {
             let detail = "\(link.key.name) was started again here and has another channel"
             throw Fault(.badField, detail + "; phones on \(link.channel) get no updates", at: "channel")
         }
         guard !options.isDryRun else { return true }
-        guard link.instance == 0 || name?.newest != nil else { throw missing("state", of: link.key) }
+        guard link.instance == 0 || keyState?.newest != nil else { throw missing("state", of: link.key) }
         let shard: UInt16 = context.shards.shard(of: link.key)
         let row = ActivityChannelRow(
             activity: Array(link.key.nameBytes), instance: link.instance, createdAt: link.createdAt,
             deleteAt: link.deleteAt.map(Moment.bounded(milliseconds:)))
-        cards.importer.link(channel, row, in: shard, to: name)
-        guard let name else { return true }
-        for follower in name.followers.channels where follower.instance == link.instance {
-            name.catchUp(follower, hasSettled: !lacksState(of: name, isBehind: link.isBehind))
-            name.owe(follower, now: now)
+        cards.importer.link(channel, row, in: shard, to: keyState)
+        guard let keyState else { return true }
+        for follower in keyState.followers.channels where follower.instance == link.instance {
+            keyState.catchUp(follower, hasSettled: !lacksState(of: keyState, isBehind: link.isBehind))
+            keyState.owe(follower, now: now)
         }
-        events.settler.review(name)
+        events.settler.review(keyState)
         return true
     }
 

@@ -42,30 +42,31 @@ struct RecordImporter {
     }
 
     /// Finds a key, after checking its app.
-    func find(_ key: Key) throws(Fault) -> Name? {
-        if let name = events.keys.names[key] { return name }
+    func find(_ key: Key) throws(Fault) -> KeyState? {
+        if let keyState = events.keys.states[key] { return keyState }
         _ = try index(ofApp: key.app)
         return nil
     }
 
-    func findOrCreate(_ key: Key, usedAt time: Int64) throws(Fault) -> Name {
+    func findOrCreate(_ key: Key, usedAt time: Int64) throws(Fault) -> KeyState {
         let app: UInt16 = try index(ofApp: key.app)
-        guard let name = events.keys.names[key] ?? events.keys.makeName(key, app: app) else {
+        guard let keyState = events.keys.states[key] ?? events.keys.makeKeyState(key, app: app) else {
             throw context.outbox.keyLimit
         }
-        name.noteUse(stored: time)
-        if !name.lifetime.isWatched { retention.watchAge(name) }
-        return name
+        keyState.noteUse(stored: time)
+        if !keyState.lifetime.isWatched { retention.watchAge(keyState) }
+        return keyState
     }
 
-    func conflict(_ name: Name, _ instance: UInt32) -> Fault {
-        let detail = "\(name.key.name) is at instance \(name.instance) here, but the line is for instance \(instance)"
+    func conflict(_ keyState: KeyState, _ instance: UInt32) -> Fault {
+        let detail =
+            "\(keyState.key.name) is at instance \(keyState.instance) here, but the line is for instance \(instance)"
         return Fault(.badField, detail + "; run `carillon activity forget` and import again", at: "instance")
     }
 
     /// Whether a subscriber of the export is to be sent the state that its key has now.
-    func lacksState(of name: Name, isBehind: Bool) -> Bool {
-        guard let state = name.current else { return isBehind && options.resumes }
+    func lacksState(of keyState: KeyState, isBehind: Bool) -> Bool {
+        guard let state = keyState.current else { return isBehind && options.resumes }
         return !state.isExpired(now: now)
             && (isBehind || !state.isSettled || state.record.acceptedAtMilliseconds > options.exportedAt)
     }
@@ -77,23 +78,23 @@ struct RecordImporter {
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
         guard try find(state.key)?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
-        let name: Name = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
-        retention.forgetStarts(name, before: state.newest.instance)
-        name.restore(imported: Record(newest.fields), recent: recent)
-        cards.noteCreator(name, state.newest.producer)
-        events.writer.touchRecord(name)
+        let keyState: KeyState = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
+        retention.forgetStarts(keyState, before: state.newest.instance)
+        keyState.restore(imported: Record(newest.fields), recent: recent)
+        cards.noteCreator(keyState, state.newest.producer)
+        events.writer.touchRecord(keyState)
         if imported.count > 1 {
-            name.restoreBeside(Record(imported[0].fields))
-            events.writer.writeBeside(name)
+            keyState.restoreBeside(Record(imported[0].fields))
+            events.writer.writeBeside(keyState)
         }
-        if let sent = imported.last(where: \.mayBeSent).flatMap({ name.sending(born: $0.fields.born) }) {
-            events.writer.writeIntent(for: sent, of: name)
+        if let sent = imported.last(where: \.mayBeSent).flatMap({ keyState.sending(born: $0.fields.born) }) {
+            events.writer.writeIntent(for: sent, of: keyState)
         }
         // The key is now treated as after a restart.
         var summary: RecoverySummary = RecoverySummary()
-        let adoption: Adoption = Adoption(shard: name.shard, epoch: context.shards[name.shard].epoch, rows: [])
-        cards.resume(name, isPartial: false)
-        events.recovery.resume(name, adoption, [:], &summary)
+        let adoption: Adoption = Adoption(shard: keyState.shard, epoch: context.shards[keyState.shard].epoch, rows: [])
+        cards.resume(keyState, isPartial: false)
+        events.recovery.resume(keyState, adoption, [:], &summary)
         return true
     }
 

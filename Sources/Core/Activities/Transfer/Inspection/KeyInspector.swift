@@ -12,9 +12,9 @@ package import Wire
 
 /// Answers the queries of operators about keys.
 package final class KeyInspector {
-    /// Most names that are looked at: an operator needs to know that it is many, not how many.
+    /// Most keys that are looked at: an operator needs to know that it is many, not how many.
     private static let lateMax = 10_000
-    /// Most names that one query scans.
+    /// Most keys that one query scans.
     private static let lookMax = 20_000
 
     private let context: OwnerContext
@@ -29,26 +29,26 @@ package final class KeyInspector {
         self.cards = cards
     }
 
-    /// The names that have lacked their newest state for longer than this, by app. Withheld events are left out,
+    /// The keys that have lacked their newest state for longer than this, by app. Withheld events are left out,
     /// because neither budgets nor devices are to blame; `withheldEvents` has them.
     package func lateStates(longerThan milliseconds: Int64, now: Moment) -> [LateStates] {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
         for entry in events.monitor.lacking(before: limit, atMost: Self.lateMax, now: now)
-        where delay(entry.name) != .rights {
-            let app = entry.name.account.app
-            var late = found[app] ?? LateStates(app: app, example: entry.name.key)
+        where delay(entry.item) != .rights {
+            let app = entry.item.account.app
+            var late = found[app] ?? LateStates(app: app, example: entry.item.key)
             let age = now.bootMilliseconds &- entry.milliseconds
             if age > late.milliseconds {
-                (late.milliseconds, late.example) = (age, entry.name.key)
-                late.reason = events.monitor.obstacle(entry.name)
-                late.delay = delay(entry.name)
+                (late.milliseconds, late.example) = (age, entry.item.key)
+                late.reason = events.monitor.obstacle(entry.item)
+                late.delay = delay(entry.item)
             }
-            late.names += 1
-            late.destinations += max(1, events.monitor.unservedCount(entry.name))
-            if entry.name.isChannel { late.channels += 1 }
-            // A name that was released recently is just waiting for its next regular turn, and is not counted.
-            if entry.name.waiting != nil, entry.name.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
+            late.keyCount += 1
+            late.destinations += max(1, events.monitor.unservedCount(entry.item))
+            if entry.item.isChannel { late.channels += 1 }
+            // A key that was released recently is just waiting for its next regular turn, and is not counted.
+            if entry.item.waiting != nil, entry.item.releasedAtMilliseconds < now.wallMilliseconds - milliseconds {
                 late.waiting += 1
             }
             found[app] = late
@@ -56,58 +56,59 @@ package final class KeyInspector {
         return found.values.sorted { $0.app < $1.app }
     }
 
-    /// How many of the names that `missedCount` counts had their miss in the last 15 minutes, and some of them.
-    package func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [NameRow]) {
+    /// How many of the keys that `missedCount` counts had their miss in the last 15 minutes, and some of them.
+    package func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
         let found = events.monitor.misses.recent(now: now)
-        let rows: [NameRow] = found.prefix(count).map { nameRow($0, now) }
+        let rows: [KeyRow] = found.prefix(count).map { keyRow($0, now) }
         return (found.count, rows)
     }
 
-    /// Some of the names that `tokenlessCount` counts.
-    package func tokenlessNames(atMost count: Int, now: Moment) -> [NameRow] {
-        events.monitor.misses.tokenless.names.suffix(count).reversed().map { nameRow($0, now) }
+    /// Some of the keys that `tokenlessCount` counts.
+    package func tokenlessKeys(atMost count: Int, now: Moment) -> [KeyRow] {
+        events.monitor.misses.tokenless.keyStates.suffix(count).reversed().map { keyRow($0, now) }
     }
 
-    /// The names whose devices have lacked the newest state for longest.
-    package func worstNames(atMost count: Int, now: Moment) -> [NameRow] {
-        events.monitor.longestUnsent(atMost: count).map { nameRow($0.name, now) }
+    /// The keys whose devices have lacked the newest state for longest.
+    package func worstKeys(atMost count: Int, now: Moment) -> [KeyRow] {
+        events.monitor.longestUnsent(atMost: count).map { keyRow($0.item, now) }
     }
 
-    /// Names that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
-    package func names(
+    /// Keys that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
+    package func keyRows(
         holding text: [UInt8], from first: Int, atMost count: Int, now: Moment
-    ) -> (rows: [NameRow], next: Int?) {
-        var rows: [NameRow] = []
-        var slot = min(max(0, first), events.keys.names.slots.count)
-        let end = min(events.keys.names.slots.count, slot + Self.lookMax)
+    ) -> (rows: [KeyRow], next: Int?) {
+        var rows: [KeyRow] = []
+        var slot = min(max(0, first), events.keys.states.slots.count)
+        let end = min(events.keys.states.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if let name = events.keys.names.slots[slot], name.stem.ownNameBytes.holds(text) {
-                rows.append(nameRow(name, now))
+            if let keyState = events.keys.states.slots[slot], keyState.stem.ownNameBytes.holds(text) {
+                rows.append(keyRow(keyState, now))
             }
             slot += 1
         }
-        return (rows, slot < events.keys.names.slots.count ? slot : nil)
+        return (rows, slot < events.keys.states.slots.count ? slot : nil)
     }
 
     /// The channels and activities of all apps that have exactly this name.
-    package func names(called text: String, now: Moment) -> [NameRow] {
-        var rows: [NameRow] = []
+    package func keyRows(called text: String, now: Moment) -> [KeyRow] {
+        var rows: [KeyRow] = []
         for app in context.settings.apps {
             for kind in Key.Kind.allCases {
-                guard let key = Key(app: app, kind: kind, name: text), let name = events.keys.names[key] else {
+                guard let key = Key(app: app, kind: kind, name: text), let keyState = events.keys.states[key] else {
                     continue
                 }
-                rows.append(nameRow(name, now))
+                rows.append(keyRow(keyState, now))
             }
         }
         return rows
     }
 
-    /// Counts a name's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
+    /// Counts a key's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
     /// has accepted a state, `counted` the starts scanned, and `known` all starts. `activities-off` is a part of
     /// `refused`.
     package func startCounts(of key: Key) -> [String: Int] {
-        guard let name = events.keys.names[key], case let all = cards.queries.starts(of: name), !all.isEmpty else {
+        guard let keyState = events.keys.states[key], case let all = cards.queries.starts(of: keyState), !all.isEmpty
+        else {
             return [:]
         }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
@@ -115,7 +116,7 @@ package final class KeyInspector {
             counts[start.state.name, default: 0] += 1
             if start.reason == StartState.activitiesOff { counts[start.reason, default: 0] += 1 }
             guard start.state == .joined else { continue }
-            if let token = events.tokens.reportedToken(of: start.name, instance: start.instance, name),
+            if let token = events.tokens.reportedToken(of: start.name, instance: start.instance, keyState),
                 events.tokens.active[token]?.wasServed == true
             {
                 counts["updated", default: 0] += 1
@@ -129,10 +130,10 @@ package final class KeyInspector {
     package func followerPage(
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
-        guard let name = events.keys.names[key] else { return ([], nil) }
-        let held: [Destination] = events.tokens.quarantine.destinations(of: name)
-        let used: [Follower] = name.tokens
-        let started: StartList = cards.queries.starts(of: name)
+        guard let keyState = events.keys.states[key] else { return ([], nil) }
+        let held: [Destination] = events.tokens.quarantine.destinations(of: keyState)
+        let used: [Follower] = keyState.tokens
+        let started: StartList = cards.queries.starts(of: keyState)
         let total: Int = held.count + used.count + started.count
         var place = min(max(0, first), total)
         let end = min(total, place + Self.lookMax)
@@ -146,7 +147,7 @@ package final class KeyInspector {
                 if let entry = events.tokens.active[destination] { found = ActivityToken(entry) }
             } else {
                 let start = started[place - held.count - used.count]
-                if events.tokens.reportedToken(of: start.name, instance: start.instance, name) == nil,
+                if events.tokens.reportedToken(of: start.name, instance: start.instance, keyState) == nil,
                     let token = registry.table.tokens(of: start.name).first
                 {
                     found = ActivityToken(token, of: start.name)
@@ -162,99 +163,102 @@ package final class KeyInspector {
         return (rows, place < total ? place : nil)
     }
 
-    /// One name; nil when nothing is known of it here.
-    package func view(of key: Key, now: Moment) -> NameView? {
-        guard let name = events.keys.names[key] else { return nil }
-        return NameView(
-            row: nameRow(name, now), record: name.newest?.record, ticket: name.tickets.current,
-            events: zip(name.recent.items, name.recent.entries).map {
+    /// One key; nil when nothing is known of it here.
+    package func view(of key: Key, now: Moment) -> KeyView? {
+        guard let keyState = events.keys.states[key] else { return nil }
+        return KeyView(
+            row: keyRow(keyState, now), record: keyState.newest?.record, ticket: keyState.tickets.current,
+            events: zip(keyState.recent.items, keyState.recent.entries).map {
                 ($0.mark, $1.instance, $1.outcome)
             },
-            activity: activity(name), channelID: events.keys.channels[key.base]?.channelID,
-            allowance: events.scheduler.admission.allowance(of: name.tickets.first, name.budgetAccount, now: now))
+            activity: activity(keyState), channelID: events.keys.channels[key.base]?.channelID,
+            allowance: events.scheduler.admission.allowance(
+                of: keyState.tickets.first, keyState.budgetAccount, now: now))
     }
 
-    func nameRow(_ name: Name, _ now: Moment) -> NameRow {
-        let since = name.unsentSinceMilliseconds
-        let isReplaced = events.keys.channels.watch.wasReplaced(name.key, now: now.bootMilliseconds)
-        return NameRow(
-            key: name.instanceKey, event: name.newest?.record.event,
-            acceptedAtMilliseconds: name.newest?.record.acceptedAtMilliseconds,
+    func keyRow(_ keyState: KeyState, _ now: Moment) -> KeyRow {
+        let since = keyState.unsentSinceMilliseconds
+        let isReplaced = events.keys.channels.watch.wasReplaced(keyState.key, now: now.bootMilliseconds)
+        return KeyRow(
+            key: keyState.instanceKey, event: keyState.newest?.record.event,
+            acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(name), outcome: events.monitor.lastOutcome(name),
-            isTokenless: events.monitor.misses.tokenless.contains(name),
-            isPartial: events.monitor.misses[name]?.isPartial ?? false, deferral: name.deferral ?? "",
-            newChannelID: isReplaced ? events.keys.channels[name.key]?.channelID : nil)
+            delay: since == nil ? nil : delay(keyState), outcome: events.monitor.lastOutcome(keyState),
+            isTokenless: events.monitor.misses.tokenless.contains(keyState),
+            isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
+            newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
     }
 
-    private func delay(_ name: Name) -> Delay {
+    private func delay(_ keyState: KeyState) -> Delay {
         if !context.maySend { return .lease }
         if context.buffer.storeIsFailing { return .disk }
-        let shard = context.shards[name.shard]
+        let shard = context.shards[keyState.shard]
         if shard.isPaused { return .move }
-        if name.lacksChannel { return .channel }
-        if let delay = cards.queries.delay(of: name) { return delay }
-        guard name.waiting == nil else {
+        if keyState.lacksChannel { return .channel }
+        if let delay = cards.queries.delay(of: keyState) { return delay }
+        guard keyState.waiting == nil else {
             // Admit does not know the reason of this wait.
-            if events.scheduler.holds.isWithheld(name) { return .rights }
+            if events.scheduler.holds.isWithheld(keyState) { return .rights }
             if context.lanesAreFull { return .lanes }
-            return events.scheduler.admission.deferral(of: name.tickets.first).map { .budget($0) } ?? .turn
+            return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
         }
-        if name.offeredBatch > shard.committed { return .copies }
-        // The name keeps a channel that APNs has rejected until the loss is confirmed.
-        if name.unsettled.isEmpty, let reason = events.monitor.misses[name]?.outcome.reason,
+        if keyState.offeredBatch > shard.committed { return .copies }
+        // The key keeps a channel that APNs has rejected until the loss is confirmed.
+        if keyState.unsettled.isEmpty, let reason = events.monitor.misses[keyState]?.outcome.reason,
             reason == "ChannelNotRegistered" || reason == "BadChannelId"
         {
             return .channel
         }
-        if name.deferral != nil { return .apns }
-        return events.scheduler.exhaustedApps.contains(name.account.app) ? .budget(.app) : .answer
+        if keyState.deferral != nil { return .apns }
+        return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .answer
     }
 
-    /// The tokens and starts of a name's newest instance.
-    func activity(_ name: Name) -> ActivityAnswer {
+    /// The tokens and starts of a key's newest instance.
+    func activity(_ keyState: KeyState) -> ActivityAnswer {
         ActivityAnswer(
-            key: name.instanceKey, event: name.newest?.record.event,
-            tokenCount: name.tokenCount,
-            tokens: Array(views(name).prefix(ActivityAnswer.entriesMax)),
-            starts: cards.queries.starts(of: name).suffix(ActivityAnswer.entriesMax).filter(\.name.isNamed),
-            funnel: cards.queries.funnel(of: name))
+            key: keyState.instanceKey, event: keyState.newest?.record.event,
+            tokenCount: keyState.tokenCount,
+            tokens: Array(views(keyState).prefix(ActivityAnswer.entriesMax)),
+            starts: cards.queries.starts(of: keyState).suffix(ActivityAnswer.entriesMax).filter(\.name.isNamed),
+            funnel: cards.queries.funnel(of: keyState))
     }
 
     /// Whether the key's latest event is a start whose `input-push-channel` gets no broadcasts from this cluster.
     package func startsOnUnknownChannel(_ key: Key) -> Bool {
-        guard let name = events.keys.names[key], let record = name.newest?.record, record.event == .start else {
+        guard let keyState = events.keys.states[key], let record = keyState.newest?.record, record.event == .start
+        else {
             return false
         }
         let payload = Array(record.payload)
         guard let id = (try? JSONValue(parsing: payload.span))?["aps"]?["input-push-channel"]?.string else {
             return false
         }
-        return !events.keys.channels.serves(Destination(kind: .channel, app: name.account.app, address: Array(id.utf8)))
+        return !events.keys.channels.serves(
+            Destination(kind: .channel, app: keyState.account.app, address: Array(id.utf8)))
     }
 
     /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
     package func tokenFault(of key: Key) -> TokenFault? {
-        guard let name = events.keys.names[key] else { return nil }
-        let rows = events.tokens.quarantine.destinations(of: name).prefix(ActivityAnswer.entriesMax).compactMap {
+        guard let keyState = events.keys.states[key] else { return nil }
+        let rows = events.tokens.quarantine.destinations(of: keyState).prefix(ActivityAnswer.entriesMax).compactMap {
             events.tokens.quarantine[$0]?.row
         }
-        return rows.first { $0.instance == name.instance && $0.fault != .dead }?.fault
+        return rows.first { $0.instance == keyState.instance && $0.fault != .dead }?.fault
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
-    private func views(_ name: Name) -> [ActivityToken] {
-        var views = (events.tokens.quarantine.destinations(of: name)).prefix(ActivityAnswer.entriesMax).compactMap {
+    private func views(_ keyState: KeyState) -> [ActivityToken] {
+        var views = (events.tokens.quarantine.destinations(of: keyState)).prefix(ActivityAnswer.entriesMax).compactMap {
             destination in
             events.tokens.quarantine[destination].map { ActivityToken(destination, $0.row) }
         }
-        for start in cards.queries.starts(of: name).suffix(ActivityAnswer.entriesMax) {
+        for start in cards.queries.starts(of: keyState).suffix(ActivityAnswer.entriesMax) {
             views += registry.table.tokens(of: start.name).map { token in
                 ActivityToken(token, of: start.name)
             }
         }
         return views
-            + name.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
+            + keyState.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
                 events.tokens.active[token.destination].map { ActivityToken($0) }
             }
     }

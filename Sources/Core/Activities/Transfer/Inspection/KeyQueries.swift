@@ -21,34 +21,34 @@ package final class KeyQueries {
     }
 
     package func get(_ origin: UInt64, _ key: Key, _ instance: UInt32?) {
-        guard let name = keys.names[key], let record = name.newest?.record,
+        guard let keyState = keys.states[key], let record = keyState.newest?.record,
             instance == nil || instance == record.instance
         else { return refuseUnknown(origin, key) }
-        let current = name.standing?.record ?? record
+        let current = keyState.standing?.record ?? record
         let answer = StateAnswer(
-            key: name.instanceKey, record: current,
-            outcome: name.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
-        keys.writer.afterWrites(of: name, .reply(origin: origin, .state(answer)))
+            key: keyState.instanceKey, record: current,
+            outcome: keyState.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
+        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .state(answer)))
     }
 
     package func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, _ instance: UInt32?) {
-        guard let name = find(eventID, key),
-            let answer = cards.queries.status(of: eventID, instance: instance, in: name)
-                ?? name.status(of: eventID, instance: instance)
+        guard let keyState = find(eventID, key),
+            let answer = cards.queries.status(of: eventID, instance: instance, in: keyState)
+                ?? keyState.status(of: eventID, instance: instance)
         else {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key")
         }
         // Without a key `handle` could not tell the shard.
-        guard !context.buffer.isStuck(name.shard) else { return context.buffer.refuseStuck(origin) }
-        keys.writer.afterWrites(of: name, .reply(origin: origin, .status(answer)))
+        guard !context.buffer.isStuck(keyState.shard) else { return context.buffer.refuseStuck(origin) }
+        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .status(answer)))
     }
 
     package func showActivity(_ origin: UInt64, _ key: Key) {
-        guard let name = keys.names[key], key.kind == .activity else {
+        guard let keyState = keys.states[key], key.kind == .activity else {
             return refuseUnknown(origin, key)
         }
-        context.buffer.answerAfterWrites(name.shard, origin, .activity(inspector.activity(name)))
+        context.buffer.answerAfterWrites(keyState.shard, origin, .activity(inspector.activity(keyState)))
     }
 
     /// Refuses a request as unknown, or as moved if this node does not own the key's shard.
@@ -57,9 +57,9 @@ package final class KeyQueries {
         context.outbox.refuse(origin, .unknownKey, detail)
     }
 
-    private func find(_ eventID: [UInt8], _ key: Key?) -> Name? {
+    private func find(_ eventID: [UInt8], _ key: Key?) -> KeyState? {
         guard !eventID.isEmpty else { return nil }
-        if let key { return keys.names[key] }
-        return keys.names.slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
+        if let key { return keys.states[key] }
+        return keys.states.slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
     }
 }

@@ -36,21 +36,21 @@ package final class OwnerStatus {
 
     package var tokenlessCount: Int { events.monitor.tokenlessCount }
 
-    package func stampsAhead(now: Moment) -> (names: Int, first: String, seconds: Int64)? {
+    package func stampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
         events.monitor.stampsAhead(now: now)
     }
 
     /// The events that have been held back for longer than this, by producer.
     package func withheldEvents(longerThan milliseconds: Int64, now: Moment) -> [WithheldEvents] {
-        var found: [[UInt8]: (names: Int, since: Int64)] = [:]
+        var found: [[UInt8]: (keyCount: Int, since: Int64)] = [:]
         let holds: [KeyHolds.Hold] = events.scheduler.holds.all + cards.queries.holds
         for (producer, since) in holds where now.bootMilliseconds - since > milliseconds {
             let known = found[producer] ?? (0, since)
-            found[producer] = (known.names + 1, min(known.since, since))
+            found[producer] = (known.keyCount + 1, min(known.since, since))
         }
         return found.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { producer, held in
             WithheldEvents(
-                producer: String(decoding: producer, as: UTF8.self), names: held.names,
+                producer: String(decoding: producer, as: UTF8.self), keyCount: held.keyCount,
                 millisecondsLeft: max(0, held.since + KeyHolds.withheldMilliseconds - now.bootMilliseconds))
         }
     }
@@ -80,7 +80,7 @@ package final class OwnerStatus {
     /// The current use of each `[limits]` setting at which this node refuses new entries.
     package var fillings: [(setting: String, count: Int, most: Int)] {
         var all: [(setting: String, count: Int, most: Int)] = [
-            ("keys", events.keys.names.count, context.settings.keysMax),
+            ("keys", events.keys.states.count, context.settings.keysMax),
             ("update_tokens", events.tokens.active.count + events.tokens.quarantine.count, context.settings.tokensMax),
         ]
         if context.shards.owns(Shard.registry) {

@@ -58,16 +58,19 @@ package final class PhoneLookup {
             let owner = entry.owner
             return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
         }
-        var started: [(name: Name, start: ActivityStart)] = []
-        for name in cards.queries.activities(atMost: Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax {
-            started += cards.queries.starts(of: name).suffix(Self.phoneLookMax + 1 - started.count).map { (name, $0) }
+        var started: [(keyState: KeyState, start: ActivityStart)] = []
+        for keyState in cards.queries.activities(atMost: Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax
+        {
+            started += cards.queries.starts(of: keyState).suffix(Self.phoneLookMax + 1 - started.count).map {
+                (keyState, $0)
+            }
         }
         // The devices that were found by an index are looked up in large audiences too.
         if started.count > Self.phoneLookMax {
             started.removeAll { devices.contains($0.start.name) }
-            for name in cards.queries.activities(atMost: Self.phoneLookMax) {
-                let own = devices.filter { $0.app == name.account.app }
-                started += own.compactMap(cards.queries.starts(of: name).start).map { (name, $0) }
+            for keyState in cards.queries.activities(atMost: Self.phoneLookMax) {
+                let own = devices.filter { $0.app == keyState.account.app }
+                started += own.compactMap(cards.queries.starts(of: keyState).start).map { (keyState, $0) }
             }
         }
         var search = PhoneSearch(text: text)
@@ -77,16 +80,16 @@ package final class PhoneLookup {
         // Quarantined tokens come first, since they are the likely reason for the query.
         var rows: [PhoneRow] = []
         for (token, owner) in zip(held, heldOwners) where rows.count <= Self.phonesMax {
-            guard search.matches(token: owner, starts: cards.queries.starts(of: token.value.name)) else { continue }
+            guard search.matches(token: owner, starts: cards.queries.starts(of: token.value.keyState)) else { continue }
             rows.append(row(token.key, token.value, now))
         }
         for (entry, owner) in zip(inUse.entries, owners) where rows.count <= Self.phonesMax {
-            if search.matches(token: owner, starts: cards.queries.starts(of: entry.name)) {
+            if search.matches(token: owner, starts: cards.queries.starts(of: entry.keyState)) {
                 rows.append(row(entry, now))
             }
         }
-        for (name, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
-            rows.append(PhoneRow(app: start.name.app, name: inspector.nameRow(name, now), start: start))
+        for (keyState, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
+            rows.append(PhoneRow(app: start.name.app, name: inspector.keyRow(keyState, now), start: start))
         }
         rows += search.sortedDevices.prefix(Self.phonesMax).flatMap { waitingStarts(of: $0, now) }
         if context.shards.owns(Shard.registry) {
@@ -99,11 +102,11 @@ package final class PhoneLookup {
 
     /// Starts that are scheduled or queued, and so have no record of the device yet.
     private func waitingStarts(of device: DeviceName, _ now: Moment) -> [PhoneRow] {
-        cards.queries.instances(awaitedBy: device).map { name, instance in
+        cards.queries.instances(awaitedBy: device).map { keyState, instance in
             let start: ActivityStart = ActivityStart(
                 name: device, instance: instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,
                 reason: "")
-            return PhoneRow(app: device.app, name: inspector.nameRow(name, now), start: start)
+            return PhoneRow(app: device.app, name: inspector.keyRow(keyState, now), start: start)
         }
     }
 
@@ -115,14 +118,15 @@ package final class PhoneLookup {
 
     private func row(_ destination: Destination, _ held: QuarantinedToken, _ now: Moment) -> PhoneRow {
         PhoneRow(
-            app: destination.app, name: inspector.nameRow(held.name, now), token: ActivityToken(destination, held.row),
+            app: destination.app, name: inspector.keyRow(held.keyState, now),
+            token: ActivityToken(destination, held.row),
             start: nil
         )
     }
 
     private func row(_ entry: TokenEntry, _ now: Moment) -> PhoneRow {
         PhoneRow(
-            app: entry.destination.app, name: inspector.nameRow(entry.name, now), token: ActivityToken(entry),
+            app: entry.destination.app, name: inspector.keyRow(entry.keyState, now), token: ActivityToken(entry),
             start: nil)
     }
 }
@@ -132,7 +136,7 @@ package struct PhoneRow: Hashable, Sendable {
     /// Index of the app.
     package var app: UInt16
     /// The activity; nil for a token that belongs to the device.
-    package var name: NameRow?
+    package var name: KeyRow?
     /// The token.
     package var token: ActivityToken?
     /// The state of the start.

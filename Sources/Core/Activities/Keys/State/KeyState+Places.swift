@@ -3,9 +3,9 @@ import LiveActivity
 package import Primitives
 
 /// Which record keeps the place beside the newest.
-extension Name {
+extension KeyState {
     /// How long a settled end keeps its place for tokens that registered late, in milliseconds. This is a safety bound,
-    /// so that no name is blocked for ever.
+    /// so that no key is blocked for ever.
     private static let lateTokensMilliseconds: Int64 = 60_000
 
     /// Whether a record waits for its release, for the outcome of its offers, or, as an end, for tokens that have no

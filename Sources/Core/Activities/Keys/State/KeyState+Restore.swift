@@ -4,8 +4,8 @@ import LiveActivity
 package import Primitives
 package import Wire
 
-/// What a name's rows say after a restart or take-over. An unsettled record simply waits for its release again.
-extension Name {
+/// What a key's rows say after a restart or take-over. An unsettled record simply waits for its release again.
+extension KeyState {
     /// Loads the newest record, which was decoded from `row`.
     package func restore(_ record: Record, recent: RecentEvents, from row: RowContent) {
         restore(record, recent: recent)

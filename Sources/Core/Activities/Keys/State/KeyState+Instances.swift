@@ -5,7 +5,7 @@ package import Primitives
 import Wire
 
 /// Which instance of a name an event or a token belongs to, and whether an event is a repeat.
-extension Name {
+extension KeyState {
     /// How long after an end its instance's event IDs still count as repeats, even in events for the next instance, in
     /// milliseconds. A producer that lost its connection resends every unanswered event.
     static let repetitionMilliseconds: Int64 = 60_000
@@ -17,7 +17,7 @@ extension Name {
 
     /// The instance that an event is for, as far as the newest record decides that.
     package enum InstanceChoice {
-        /// The name has had no event yet.
+        /// The key has had no event yet.
         case first(UInt32)
         case running(UInt32)
         /// The event begins the instance after the one that has ended.
@@ -76,7 +76,7 @@ extension Name {
         return now.isFarBefore(stored: stored) ? 0 : max(0, Self.repetitionMilliseconds - now.age(ofStored: stored))
     }
 
-    /// Prepares a name that has ended for the first event of its next instance.
+    /// Prepares a key that has ended for the first event of its next instance.
     package func closeInstance(nextTicket: UInt64, now: Moment) {
         tickets.renew(nextTicket)
         formerRepeatsUntil = now.bootMilliseconds + repetitionLeft(now: now)
@@ -92,7 +92,7 @@ extension Name {
         return asked == newest || hasEnded && asked > newest && asked - 1 == newest
     }
 
-    /// Before the first event, the name's instance is the highest that a token has registered for.
+    /// Before the first event, the key's instance is the highest that a token has registered for.
     package func noteToken(of registered: UInt32) {
         if newest == nil { instance = max(instance, registered) }
     }
@@ -105,6 +105,6 @@ extension Name {
 }
 
 extension PublishInput {
-    /// Whether the event begins a new instance if the name has ended, without giving its number.
+    /// Whether the event begins a new instance if the key has ended, without giving its number.
     fileprivate var mayBeginInstance: Bool { (begins || event == .start) && instance == nil }
 }

@@ -3,8 +3,8 @@ package import Delivery
 package import LiveActivity
 package import Wire
 
-/// The summary of a name in an operator's listing.
-package struct NameRow: Hashable, Sendable {
+/// The summary of a key in an operator's listing.
+package struct KeyRow: Hashable, Sendable {
     /// App and name with the newest instance.
     package var key: Key
     /// The newest event; nil before the first.
@@ -27,20 +27,20 @@ package struct NameRow: Hashable, Sendable {
     package var newChannelID: [UInt8]?
 }
 
-/// The details of a name that an operator may see.
-package struct NameView: Sendable {
+/// The details of a key that an operator may see.
+package struct KeyView: Sendable {
     /// The summary that listings show.
-    package var row: NameRow
-    /// The name's newest record.
+    package var row: KeyRow
+    /// The key's newest record.
     package var record: Record?
-    /// The ticket that identifies the name to the lanes.
+    /// The ticket that identifies the key to the lanes.
     package var ticket: UInt64
     /// The newest events, oldest first, with hashes of their IDs.
     package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
-    /// The name's update tokens and starts.
+    /// The key's update tokens and starts.
     package var activity: ActivityAnswer
     /// Apple's ID of its channel.
     package var channelID: [UInt8]?
-    /// What is left of the name's own budget.
+    /// What is left of the key's own budget.
     package var allowance: BudgetLeft?
 }

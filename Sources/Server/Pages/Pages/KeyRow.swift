@@ -1,7 +1,7 @@
 internal import LiveActivity
 
 /// One channel or activity, parsed from a node's document.
-struct NameRow {
+struct KeyRow {
     let app: String
     let kind: String
     let name: String

@@ -2,8 +2,8 @@ package import ActivityTypes
 import Delivery
 import Wire
 
-/// What has become of a name's events, and since when its devices have lacked the newest state.
-extension Name {
+/// What has become of a key's events, and since when its devices have lacked the newest state.
+extension KeyState {
     /// Whether an event can be settled. If all its followers have left, a token that came later may yet take it.
     package func maySettle(_ sending: Sending) -> Bool {
         guard sending.isAnswered else { return false }
@@ -71,7 +71,7 @@ extension Name {
     /// Whether a lane has yet to report on any event.
     package var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
 
-    /// Whether a lane may have any offer of the name, also one that counts for no receipt.
+    /// Whether a lane may have any offer of the key, also one that counts for no receipt.
     package var hasOffersUnderWay: Bool { awaitsReports || followers.all.contains { $0.underWay != nil } }
 
     /// The recalled record that a lane has given back, and that is yet to be offered again.

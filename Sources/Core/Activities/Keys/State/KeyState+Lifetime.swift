@@ -5,7 +5,7 @@ package import Primitives
 import Wire
 
 /// When a key was used, and when it ends by itself.
-extension Name {
+extension KeyState {
     private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
 
     package func noteUse(now: Moment, notBefore: Int64?) { lifetime.noteUse(now: now, notBefore: notBefore) }

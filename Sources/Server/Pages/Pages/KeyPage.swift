@@ -3,8 +3,8 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// The page of one name: its delivered and pending states, events, followers and budget.
-struct NamePage {
+/// The page of one key: its delivered and pending states, events, followers and budget.
+struct KeyPage {
     private let known: Knowledge
     private let target: Target
     /// The time for which to show the phones' state; nil means now.
@@ -31,7 +31,7 @@ struct NamePage {
         switch result {
         case .failure(let fault): return HTTPAnswer(page: fault)
         case .success(let document):
-            guard let row = document["name"].map({ NameRow($0, node: document.text("node")) }) else {
+            guard let row = document["name"].map({ KeyRow($0, node: document.text("node")) }) else {
                 return HTTPAnswer(
                     page: Fault(.unknownKey, "\(target.name.app), \(target.name.kind.name) \(target.name.name)"))
             }
@@ -39,7 +39,7 @@ struct NamePage {
         }
     }
 
-    private func body(_ document: JSONValue, _ row: NameRow) -> HTML {
+    private func body(_ document: JSONValue, _ row: KeyRow) -> HTML {
         let status = Finding(key: row, events: document["events"]?.array ?? [], now: known.now)
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
         return """
@@ -76,7 +76,7 @@ struct NamePage {
         let total = count("known")
         let part: HTML = total > all ? "<p>These are the last \(all) of \(total).</p>" : ""
         // Apps seldom report an end that was sent to them.
-        let row = NameRow(document["name"] ?? document, node: "")
+        let row = KeyRow(document["name"] ?? document, node: "")
         let isOver: Bool = row.event == "end" && row.outcome == "apns_accepted"
         let following: Int64 = isOver ? 0 : count("updated")
         let ended: Int64 = isOver ? count("dismissed", "ended", "joined") : count("dismissed", "ended")
@@ -158,7 +158,7 @@ struct NamePage {
         return html
     }
 
-    private func facts(_ document: JSONValue, _ row: NameRow) -> HTML {
+    private func facts(_ document: JSONValue, _ row: KeyRow) -> HTML {
         var facts: [(HTML, HTML)] = [("Owner", "\(row.node)")]
         let channel = document.text("channel_id")
         if !channel.isEmpty { facts.append(("APNs channel ID", "<code>\(channel)</code>")) }

@@ -5,8 +5,8 @@ package import Primitives
 
 /// Decides which records each follower lacks. The reason is not kept: a token that has just registered, an offer that a
 /// lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
-extension Name {
-    /// What a follower is to be offered at the name's next turn; nil if it has everything, or has to wait for its lane.
+extension KeyState {
+    /// What a follower is to be offered at the key's next turn; nil if it has everything, or has to wait for its lane.
     func next(for follower: Follower, now: Moment) -> Sending? {
         if let beside, isWanted(beside, by: follower, now: now) {
             guard follower.hasUnderWay(beside) else { return beside }
@@ -16,7 +16,7 @@ extension Name {
         return newest
     }
 
-    /// Whether a follower is still to get one of the name's two records. A latecomer skips the older one, unless that
+    /// Whether a follower is still to get one of the key's two records. A latecomer skips the older one, unless that
     /// is the last state that its instance has.
     func isWanted(_ sending: Sending, by follower: Follower, now: Moment) -> Bool {
         guard sending.isReleased, follower.lacks(sending), !sending.isExpired(now: now) else { return false }
@@ -43,7 +43,7 @@ extension Name {
 
     // MARK: Turns
 
-    /// What a name asks Admit for.
+    /// What a key asks Admit for.
     package struct Turn: Hashable {
         /// In milliseconds since 1970.
         package var notBefore: Int64?
@@ -77,7 +77,7 @@ extension Name {
 
     private var newestIsUrgent: Bool { newest.map { !$0.isReleased && ($0.record.important || $0.isEnd) } ?? false }
 
-    /// The turn that the name needs; nil if it has nothing to send.
+    /// The turn that the key needs; nil if it has nothing to send.
     package func nextTurn(now: Moment) -> Turn? {
         guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
             return turnForOwed

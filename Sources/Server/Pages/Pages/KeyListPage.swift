@@ -2,10 +2,10 @@ internal import LiveActivity
 internal import Overview
 internal import Wire
 
-/// One page of the names that contain a search text.
-struct NamesPage {
+/// One page of the keys that contain a search text.
+struct KeyListPage {
     private let text: String
-    private let rows: [NameRow]
+    private let rows: [KeyRow]
     /// How many names all nodes know.
     private let count: Int64
     /// The nodes' cursors for the next page; empty on the last one.
@@ -17,7 +17,7 @@ struct NamesPage {
         let answers = known.answers {
             if case .names = $0.subject { true } else { false }
         }
-        rows = answers.flatMap { node, document in (document["names"]?.array ?? []).map { NameRow($0, node: node) } }
+        rows = answers.flatMap { node, document in (document["names"]?.array ?? []).map { KeyRow($0, node: node) } }
             .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
         // A later page skips the nodes that have no more names, so only failures count as missing.
         let failed: [String] = known.answers.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
@@ -57,7 +57,7 @@ struct NamesPage {
         return "<section>\(.table(columns, lines))</section>"
     }
 
-    static func state(of row: NameRow) -> HTML {
+    static func state(of row: KeyRow) -> HTML {
         if row.isLate {
             return "<mark>pending for \(Figure.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }

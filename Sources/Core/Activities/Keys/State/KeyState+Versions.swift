@@ -2,8 +2,8 @@ package import ActivityTypes
 package import Primitives
 import Wire
 
-/// How a name's records get their versions and stamps.
-extension Name {
+/// How a key's records get their versions and stamps.
+extension KeyState {
     /// Makes the event the newest record.
     package func accept(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, rule: KeyTimestamps.Rule, priority: UInt8, now: Moment
@@ -25,7 +25,7 @@ extension Name {
         makeEvent(event, instance: instance, epoch: epoch, stamp: timestamps.last, priority: event.priority, now: now)
     }
 
-    /// Gives an event the name's next version.
+    /// Gives an event the key's next version.
     private func makeEvent(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment
     ) -> Sending {

@@ -4,8 +4,8 @@ import LiveActivity
 package import Primitives
 
 /// What a key can put back or pass on when its shard is handed off.
-extension Name {
-    /// The offer that takes back what a follower's lane has of this name; nil if it has nothing.
+extension KeyState {
+    /// The offer that takes back what a follower's lane has of this key; nil if it has nothing.
     package func recall(from follower: Follower) -> OwnerEffect? {
         follower.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [follower.destination]) }
     }

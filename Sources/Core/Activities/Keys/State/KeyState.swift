@@ -7,13 +7,13 @@ package import Wire
 
 /// A channel or activity on its owner: its two records, its followers, and its events that have no outcome yet.
 ///
-/// All instances of a name share this state: versions and stamps go on growing from one instance to the next, because
+/// All instances of a key share this state: versions and stamps go on growing from one instance to the next, because
 /// on a channel they reach the same devices.
 ///
-/// A name holds the rules that need nothing else; Name+Delivery.swift has the central one, who lacks what.
+/// A key holds the rules that need nothing else; KeyState+Delivery.swift has the central one, who lacks what.
 /// Other modules can change it only through its methods.
-package final class Name {
-    /// Rarely used fields, allocated on demand to keep a name small.
+package final class KeyState {
+    /// Rarely used fields, allocated on demand to keep a key small.
     private final class Rare {
         var formerRepeatsUntil = Int64.min
         var dismissedCount = 0
@@ -22,7 +22,7 @@ package final class Name {
 
     /// App, kind and name. They lie in the newest record's row, once there is one.
     package internal(set) var stem: KeyStem
-    /// The producer that created the name; empty if a restart found only tokens.
+    /// The producer that created the key; empty if a restart found only tokens.
     package internal(set) var creator: [UInt8] = []
     package internal(set) var tickets: Tickets
     private var rare: Rare?
@@ -35,7 +35,7 @@ package final class Name {
     /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
     package internal(set) var unsettled = UnsettledEvents()
     package internal(set) var recent = RecentEvents()
-    /// The name's index in `ShardKeys.names`.
+    /// The key's index in `ShardKeys.keyStates`.
     var position: Int32 = 0
     package internal(set) var lastSequence: UInt64 = 0
     package internal(set) var timestamps: KeyTimestamps = KeyTimestamps()
@@ -45,14 +45,14 @@ package final class Name {
     package internal(set) var followers = Followers()
     /// The followers that may have a `next`, so that a turn need not look at all of them.
     package internal(set) var owed: [Follower] = []
-    /// How many offers and releases the name has numbered.
+    /// How many offers and releases the key has numbered.
     package internal(set) var offerCount: UInt64 = 0
     /// When the newest record was last released, in milliseconds since 1970.
     package internal(set) var releasedAtMilliseconds = Int64.min
     /// The batch that the last offer waited for.
     package private(set) var offeredBatch: UInt64 = 0
 
-    // The fields of odd sizes come last, in groups that fill whole words, so that a name fits into 224 bytes
+    // The fields of odd sizes come last, in groups that fill whole words, so that a key fits into 224 bytes
     // (`InstanceSizeTests`).
 
     package internal(set) var lifetime = Lifetime()
@@ -66,7 +66,7 @@ package final class Name {
 
     /// Since when the devices lack the newest state, in milliseconds since boot.
     package internal(set) var unsentSinceMilliseconds: Int64?
-    /// False once the name is forgotten or its shard has moved away.
+    /// False once the key is forgotten or its shard has moved away.
     package private(set) var isUsed = true
     var recordIsDirty = false
     package internal(set) var settlementIsDirty = false
@@ -80,10 +80,10 @@ package final class Name {
         tickets = Tickets(first: ticket)
     }
 
-    /// The key of the first instance. It is made on demand, so scans of many names use `stem`.
+    /// The key of the first instance. It is made on demand, so scans of many keys use `stem`.
     package var key: Key { stem.key }
 
-    /// The name's index in `NameTable.slots`.
+    /// The key's index in `KeyTable.slots`.
     package var slot: Int { Tickets.slot(of: tickets.first) }
 
     package var isChannel: Bool { account.scope != .activity }
@@ -91,15 +91,15 @@ package final class Name {
     /// A hash of `creator`, by which Admit shares turns among producers.
     package var payer: UInt32 { creator.isEmpty ? 0 : StartTime.number(of: creator) }
 
-    /// A copy of the key of the name's rows.
+    /// A copy of the key, as its rows have it.
     package var rowKey: [UInt8] { Array(stem.bytes) }
 
-    /// A row whose key is the name; nil makes a tombstone.
+    /// A row that is stored under the key alone; nil makes a tombstone.
     func row(_ kind: StoredKind, _ value: [UInt8]?) -> RowContent {
         RowContent(kind: kind.rawValue, joining: stem.bytes, value?[...])
     }
 
-    /// Makes the newest record's row, and gives up the name's own copies of what that holds.
+    /// Makes the newest record's row, and gives up the key's own copies of what that holds.
     func moveIntoRow() -> RowContent? {
         guard let row = newest?.record.moveIntoRow(.record, key: stem.bytes, recent: &recent) else { return nil }
         stem.share(row)
@@ -115,10 +115,10 @@ package final class Name {
     /// The key of the newest instance, for people and answers.
     package var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
-    /// Whether the name is that of a channel which cannot be sent to now.
+    /// Whether the key is that of a channel which cannot be sent to now.
     package var lacksChannel: Bool { isChannel && followers.channels.isEmpty }
 
-    /// The tickets by which lanes may know the name.
+    /// The tickets by which lanes may know the key.
     package var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
 
     /// Returns the batch that an offer must wait for, at least `batch`. On a slow disk an earlier record may still wait
@@ -134,17 +134,17 @@ package final class Name {
         return offerCount
     }
 
-    /// Drops the name's records. Its tokens stay until their rows are deleted, which may take many turns.
+    /// Drops the key's records. Its tokens stay until their rows are deleted, which may take many turns.
     package func vacate() {
         isUsed = false
         (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
-        // Queues may hold a vacated name for hours, and it must not hold its last payload.
+        // Queues may hold a vacated key for hours, and it must not hold its last payload.
         stem.unshare()
         recent = RecentEvents()
         unsentSinceMilliseconds = nil
     }
 
-    // MARK: What few names have
+    // MARK: What few keys have
 
     /// Until when event IDs of ended instances count as repeats, in milliseconds since boot.
     var formerRepeatsUntil: Int64 {
@@ -170,10 +170,10 @@ package final class Name {
     }
 }
 
-/// Names are compared by identity, so that tables of what only few names have can be keyed by them.
-extension Name: Hashable, Comparable {
-    package static func == (left: Name, right: Name) -> Bool { left === right }
-    /// The order in which the names were made here.
-    package static func < (left: Name, right: Name) -> Bool { left.tickets.first < right.tickets.first }
+/// Key states are compared by identity, so that they can index tables of what only few keys have.
+extension KeyState: Hashable, Comparable {
+    package static func == (left: KeyState, right: KeyState) -> Bool { left === right }
+    /// The order in which the keys were made here.
+    package static func < (left: KeyState, right: KeyState) -> Bool { left.tickets.first < right.tickets.first }
     package func hash(into hasher: inout Hasher) { hasher.combine(tickets.first) }
 }

@@ -3,7 +3,7 @@ package import Delivery
 package import Primitives
 
 /// How subscribers join and leave a key.
-extension Name {
+extension KeyState {
     /// Marks the events that may have rung as sent to a follower, and with `hasSettled` the released ones as answered.
     package func catchUp(_ follower: Follower, hasSettled: Bool) {
         for case let sending? in [beside, newest] where follower.follows(sending) {
@@ -28,7 +28,7 @@ extension Name {
         follower.finishOffer(mayHaveArrived: true)
         follower.has = .max
         guard follower.isOwed else { return }
-        // Followers that have left must not fill the list while the name waits for its turn.
+        // Followers that have left must not fill the list while the key waits for its turn.
         dismissedCount += 1
         if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
     }

@@ -1,0 +1,32 @@
+package import Keys
+
+/// A set of served keys that may hold nearly all of them. It finds a key by its slot, without a hash.
+package struct KeySet {
+    /// A new key comes last, and a removal moves the last one into the gap.
+    package private(set) var keyStates: [KeyState] = []
+    /// Where the name of each slot was last put. That may have been an earlier name with the same slot.
+    private var positions: [Int32] = []
+
+    package func contains(_ keyState: KeyState) -> Bool { position(of: keyState) != nil }
+
+    mutating func insert(_ keyState: KeyState) {
+        guard keyState.isUsed, !contains(keyState) else { return }
+        if keyState.slot >= positions.count {
+            positions += repeatElement(.max, count: keyState.slot + 1 - positions.count)
+        }
+        positions[keyState.slot] = Int32(truncatingIfNeeded: keyStates.count)
+        keyStates.append(keyState)
+    }
+
+    mutating func remove(_ keyState: KeyState) {
+        guard let position = position(of: keyState), let last = keyStates.popLast(), last !== keyState else { return }
+        keyStates[position] = last
+        positions[last.slot] = Int32(truncatingIfNeeded: position)
+    }
+
+    private func position(of keyState: KeyState) -> Int? {
+        guard !keyStates.isEmpty, keyState.slot < positions.count else { return nil }
+        let position = Int(positions[keyState.slot])
+        return position < keyStates.count && keyStates[position] === keyState ? position : nil
+    }
+}

@@ -1,0 +1,71 @@
+import Delivery
+import Primitives
+import Rows
+package import Wire
+
+/// The states of the keys served here, by key and by the tickets under which Admit and the lanes know them.
+package struct KeyTable {
+    /// The keys by the slots in their tickets.
+    package private(set) var slots: [KeyState?] = []
+    /// How many keys each producer has created. After a restart a key counts against its last publisher.
+    private(set) var countsByCreator = Holdings()
+    /// Finds a slot by the key's stem.
+    private var index = HashIndex()
+    private var freeSlots: [Int] = []
+    private var lastSerial: UInt64 = 0
+
+    package var count: Int { index.count }
+
+    /// The state that all instances of the key share.
+    package subscript(key: Key) -> KeyState? {
+        index.position(hash: Self.hash(key.nameBytes)) { slots[$0]?.stem.begins(key) == true }.flatMap { slots[$0] }
+    }
+
+    /// The key that a ticket was issued for; nil if it is no longer served here.
+    package subscript(ticket ticket: UInt64) -> KeyState? {
+        let slot = Tickets.slot(of: ticket)
+        guard slot < slots.count, let keyState = slots[slot], keyState.tickets.covers(ticket) else { return nil }
+        return keyState
+    }
+
+    /// Adds a key that the table lacks.
+    mutating func make(_ key: Key, shard: UInt16, account: Account) -> KeyState {
+        let slot = freeSlots.popLast() ?? slots.count
+        let keyState = KeyState(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
+        if slot == slots.count { slots.append(keyState) } else { slots[slot] = keyState }
+        index.insert(hash: Self.hash(key.nameBytes), position: slot)
+        return keyState
+    }
+
+    mutating func remove(_ keyState: KeyState) {
+        let slot = keyState.slot
+        slots[slot] = nil
+        freeSlots.append(slot)
+        index.remove(hash: Self.hash(keyState.stem.bytes), position: slot)
+        countsByCreator.remove(keyState.creator)
+    }
+
+    /// Records the producer that created the key. Returns false if one is recorded already.
+    mutating func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {
+        guard keyState.creator.isEmpty else { return false }
+        keyState.creator = countsByCreator.shared(producer)
+        countsByCreator.add(producer)
+        return true
+    }
+
+    /// Makes a ticket for the key's next instance.
+    mutating func makeTicket(for keyState: KeyState) -> UInt64 { makeTicket(slot: keyState.slot) }
+
+    /// A ticket has a serial number in its high 32 bits and the key's slot in the low 32.
+    private mutating func makeTicket(slot: Int) -> UInt64 {
+        lastSerial += 1
+        return lastSerial << 32 | UInt64(slot)
+    }
+
+    /// The hash has a seed of this process's own, so that producers cannot make keys collide.
+    private static func hash(_ nameBytes: ArraySlice<UInt8>) -> UInt32 {
+        var hasher = Hasher()
+        nameBytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+        return UInt32(truncatingIfNeeded: hasher.finalize())
+    }
+}
