@@ -253,12 +253,12 @@ import Wire
     }
 
     @Test func anEndedActivityListsEachPhoneOnce() throws {
-        let followers: [JSONValue] = [
+        let subscribers: [JSONValue] = [
             ["kind": "start", "user": "anna", "device": "a1"], ["kind": "update", "device": "a1"],
             ["kind": "start", "device": "b1"],
         ]
         let one: JSONValue = [
-            "name": ["kind": "activity", "event": "end", "outcome": "apns_accepted"], "followers": .array(followers),
+            "name": ["kind": "activity", "event": "end", "outcome": "apns_accepted"], "followers": .array(subscribers),
             "start_counts": ["counted": 2, "joined": 1, "updated": 1],
         ]
         let text = try page("/console/name?app=shop&channel=a", [Question(.name(try name("a"))): one])
@@ -266,7 +266,7 @@ import Wire
         #expect(text.contains("has no update token") && !text.contains("anna"))
     }
 
-    @Test func followersAreSearchedAndPagedByTheirOwner() throws {
+    @Test func subscribersAreSearchedAndPagedByTheirOwner() throws {
         let target = try #require(Target(app: "shop", kind: .activity, name: "a"))
         let question = Question(.name(target, holding: "<b", after: 120))
         let address = "/console/name?app=shop&activity=a&text=%3Cb&after=120"

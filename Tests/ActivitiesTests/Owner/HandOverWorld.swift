@@ -334,9 +334,9 @@ struct HandOverWorld {
     private var shortfalls: [String] {
         let newest = keyState?.newest?.eventNumber ?? 0
         var found = newest < acknowledged ? ["\(acknowledged) was acknowledged and is lost"] : []
-        for follower in keyState?.followers.all ?? [] {
-            let shows = phones[follower.destination]?.shows ?? 0
-            if shows != newest { found.append("\(follower.destination.label) shows \(shows), not \(newest)") }
+        for subscriber in keyState?.subscribers.all ?? [] {
+            let shows = phones[subscriber.destination]?.shows ?? 0
+            if shows != newest { found.append("\(subscriber.destination.label) shows \(shows), not \(newest)") }
         }
         for (number, tokens) in owed { found += tokens.map { "\(number) never rings on \($0.label)" } }
         return found.sorted()

@@ -113,20 +113,20 @@ import Wire
         #expect(shownOutcome(driver) == .failed(reason: "no-start-token"))
     }
 
-    @Test func everyFollowerIsOnOnePage() {
+    @Test func everySubscriberIsOnOnePage() {
         var driver = CoreDriver()
         driver.registerStart("d0", "s0")
         driver.registerStart("silent", "s1")
         _ = driver.publishDurably(CoreDriver.start("s"))
         for number in 0..<120 { driver.register("t\(number)", device: "d\(number)") }
         let name = CoreDriver.activity()
-        let first = driver.core.inspector.followerPage(of: name, holding: [], from: 0, atMost: 100)
-        let second = driver.core.inspector.followerPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
+        let first = driver.core.inspector.subscriberPage(of: name, holding: [], from: 0, atMost: 100)
+        let second = driver.core.inspector.subscriberPage(of: name, holding: [], from: first.next ?? 0, atMost: 100)
         let devices: [[UInt8]] = (first.rows + second.rows).map { $0.name.device }
         #expect(devices.count == 121)
         #expect(Set(devices).count == 121)
         #expect(second.next == nil)
-        let found = driver.core.inspector.followerPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
+        let found = driver.core.inspector.subscriberPage(of: name, holding: Array("119".utf8), from: 0, atMost: 100)
         #expect(found.rows.count == 1)
     }
 

@@ -202,7 +202,7 @@ import Wire
         #expect(out.receipts.map(\.mayHaveArrived) == [true, false])
     }
 
-    @Test func eventsWithFollowersGetTheFewReceiptsOfATurn() {
+    @Test func eventsWithSubscribersGetTheFewReceiptsOfATurn() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.lastReceiptsPerTurn = 1
         var driver = OwnerDriver(settings: settings)

@@ -74,7 +74,7 @@ import Wire
         #expect(stadium.driver.core.cards.records.plans.all.map(\.value.requests.count) == [1])
     }
 
-    @Test(arguments: [false, true]) mutating func aLateFollowerGetsTheNewestState(crashes: Bool) {
+    @Test(arguments: [false, true]) mutating func aLateSubscriberGetsTheNewestState(crashes: Bool) {
         stadium.publish(Stadium.start())
         stadium.publish(Stadium.event("goal"))
         stadium.wait(3_600_000)

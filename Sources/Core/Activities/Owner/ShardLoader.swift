@@ -128,7 +128,7 @@ package final class ShardLoader {
         let orphans: [CardRemains] = cards.load(rows.cards, &summary)
         for adoption in adoptions where context.shards.owns(adoption.shard) {
             for keyState in events.keys.states(in: adoption.shard) where Int(keyState.account.app) >= firstApp {
-                summary.tokens += keyState.followers.tokenCount
+                summary.tokens += keyState.subscribers.tokenCount
                 cards.resume(keyState, isPartial: adoption.isPartial)
                 events.recovery.resume(keyState, adoption, rows.events.unrung[adoption.shard] ?? [:], &summary)
                 events.monitor.resumeMiss(keyState)

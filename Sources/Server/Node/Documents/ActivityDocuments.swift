@@ -15,8 +15,8 @@ internal import Wire
 struct ActivityDocuments {
     /// Most keys in a list.
     private static let keysShown = 50
-    /// Most followers on a page.
-    private static let followersShown = 20
+    /// Most subscribers on a page.
+    private static let subscribersShown = 20
 
     private let core: NodeCore
     private let gateway: Gateway
@@ -102,8 +102,8 @@ struct ActivityDocuments {
             write(states: view, at: time, showsPayloads: showsPayloads, &json)
             write(events: view, showsPayloads: showsPayloads, &json)
             write(view.activity, &json)
-            let page = core.owner.inspector.followerPage(
-                of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.followersShown)
+            let page = core.owner.inspector.subscriberPage(
+                of: name, holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.subscribersShown)
             json.array("followers", page.rows) { write($0, &$1) }
             if let next = page.next { json.count("next", next) }
             if let channel = view.channelID { json.member("channel_id", String(decoding: channel, as: UTF8.self)) }

@@ -3,13 +3,13 @@ internal import Codes
 internal import LiveActivity
 internal import Wire
 
-/// The page of one key: its delivered and pending states, events, followers and budget.
+/// The page of one key: its delivered and pending states, events, subscribers and budget.
 struct KeyPage {
     private let known: Knowledge
     private let target: Target
     /// The time for which to show the phones' state; nil means now.
     private let time: Int64?
-    /// What is looked for among its followers, and where their page begins.
+    /// What is looked for among its subscribers, and where their page begins.
     private let text: String
     private let after: Int64
     private let result: Knowledge.Answer
@@ -48,7 +48,7 @@ struct KeyPage {
             <p class="lead">\(status.fact) \(.prose(status.advice))</p></section>
             \(PhoneStates(document, row, at: time).body)
             <div class="pair uneven">\(Timeline(document: document, row: row).body)
-            <div>\(budget(document))\(starts(document))\(followers(document))\(facts(document, row))</div></div>
+            <div>\(budget(document))\(starts(document))\(subscribers(document))\(facts(document, row))</div></div>
             """
     }
 
@@ -63,7 +63,7 @@ struct KeyPage {
             """
     }
 
-    // MARK: Followers
+    // MARK: Subscribers
 
     /// The funnel from requested starts to ended activities, as far as phones have reported.
     private func starts(_ document: JSONValue) -> HTML {
@@ -104,7 +104,7 @@ struct KeyPage {
         return rows
     }
 
-    private func followers(_ document: JSONValue) -> HTML {
+    private func subscribers(_ document: JSONValue) -> HTML {
         guard document["name"]?.text("kind") == "activity" else {
             let words: HTML = "<p>APNs does not report the subscribers of a channel.</p>"
             return .section("Subscribers", words)
@@ -135,7 +135,7 @@ struct KeyPage {
         return "<section id=\"followers\"><h2>Subscribers</h2><p>\(words)</p>\(list)</section>"
     }
 
-    /// Adds a search box and a link to the next page, unless the table has all followers.
+    /// Adds a search box and a link to the next page, unless the table has all subscribers.
     private func paged(_ table: HTML, isEmpty: Bool, next: Int64?) -> HTML {
         guard next != nil || after > 0 || !text.isEmpty else { return table }
         var html: HTML = """

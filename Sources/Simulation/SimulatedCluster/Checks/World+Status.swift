@@ -104,11 +104,11 @@ extension World {
     }
 
     /// Whether the event may still wait: for its time, for a budget, for a lane that APNs has throttled, or, as the
-    /// newest of its name, for a first follower.
+    /// newest of its name, for a first subscriber.
     private func mayStayOpen(_ mark: EventMark) -> Bool {
         let producer = producer(of: mark)
         if let due = producer.times[mark], due + scheme.clocksBehindMost > time { return true }
         if isHeldUp(mark.producer) || nodes.contains(where: \.loop.isResting) { return true }
-        return mayBeGone(mark) || mark == producer.remembered.last && !hasFollowers(mark)
+        return mayBeGone(mark) || mark == producer.remembered.last && !hasSubscribers(mark)
     }
 }

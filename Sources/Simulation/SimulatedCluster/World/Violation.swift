@@ -62,8 +62,8 @@ package struct Violation: Hashable, Sendable {
         case nothingIsLate = "I30"
         /// A key is kept for its time, and not much longer.
         case keysAreKept = "I31"
-        /// A follower gets an important event before anything newer, and a slow follower holds up no other.
-        case followersAreServed = "I32"
+        /// A subscriber gets an important event before anything newer, and a slow subscriber holds up no other.
+        case subscribersAreServed = "I32"
         /// A start reaches its audience in a way that each device supports, and nobody else.
         case audienceIsStarted = "I33"
         /// A phone keeps one current card of a running activity, which is renewed in time and quietly.

@@ -169,7 +169,7 @@ extension World {
         plan(.answer(origin, answer), after: dice.between(1, 3))
     }
 
-    /// No receipt waits for the answer to an offer to a late follower, so the event's outcome may be `unknown`.
+    /// No receipt waits for the answer to an offer to a late subscriber, so the event's outcome may be `unknown`.
     mutating func noteLateOffer(_ item: PushItem, _ places: [Destination]) {
         guard !item.offer.counts || item.event == .start, let mark = EventMark(of: item) else { return }
         // The same holds for an update whose state a start carries.
@@ -254,7 +254,7 @@ extension World {
                 owed.at < time - Self.receiptMilliseconds,
                 entry.isUp, entry.lines[producer(of: owed.mark).source] == owed.line, owner.isRunning(owed.ownerRun),
                 owner.core.opened(shardNumber(ofProducer: owed.mark.producer))?.epoch == owed.epoch,
-                hasFollowers(owed.mark), !isHeldUp(owed.mark.producer)
+                hasSubscribers(owed.mark), !isHeldUp(owed.mark.producer)
             else { continue }
             report.receiptsOwed += 1
             guard !checks.receipts.isTold(owed.mark) else { continue }
@@ -267,8 +267,8 @@ extension World {
     /// How long a final receipt may take without faults.
     private static var receiptMilliseconds: Int64 { 10_000 }
 
-    /// An event without followers waits for the first one, so no final receipt is due.
-    func hasFollowers(_ mark: EventMark) -> Bool {
+    /// An event without subscribers waits for the first one, so no final receipt is due.
+    func hasSubscribers(_ mark: EventMark) -> Bool {
         phones.contains {
             $0.producer == mark.producer && $0.instance == mark.instance && $0.isRegistered && !$0.isDead
         }

@@ -114,7 +114,7 @@ final class StartPlan {
         }
         funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
         funnel.topics = Set(requests.all.flatMap(\.value.targets.topics)).sorted { $0.lexicographicallyPrecedes($1) }
-        funnel.channelID = keyState.followers.channels.first { $0.instance == instance }?.destination.address
+        funnel.channelID = keyState.subscribers.channels.first { $0.instance == instance }?.destination.address
         return funnel
     }
 }

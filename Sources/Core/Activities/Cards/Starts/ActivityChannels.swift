@@ -93,7 +93,7 @@ final class ActivityChannels {
     private func repeatBroadcast(of keyState: KeyState) {
         guard let binding = binding(of: keyState), let state = keyState.current else { return }
         // A broadcast without a response may already have passed those phones by.
-        guard !keyState.followers.channels.contains(where: { $0.hasUnderWay(state) }) else {
+        guard !keyState.subscribers.channels.contains(where: { $0.hasUnderWay(state) }) else {
             return repeatSoon(keyState)
         }
         subscribe(binding, repeats: true)
@@ -125,7 +125,7 @@ final class ActivityChannels {
         let keyState = plan.keyState
         guard let end = keyState.newest, end.isEnd, !end.isExpired(now: now),
             now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds),
-            let channel = keyState.followers.channels.first(where: { $0.instance == plan.instance })
+            let channel = keyState.subscribers.channels.first(where: { $0.instance == plan.instance })
         else { return false }
         return !plan.attempts.isEmpty || repeating.contains(keyState)
             || end.isReleased && !end.counts(channel) && channel.lacks(end)
@@ -140,8 +140,8 @@ final class ActivityChannels {
 
     func forget(_ keyState: KeyState) {
         guard !bindings.isEmpty else { return }
-        let subscribed = keyState.followers.channels.compactMap {
-            ($0 as? ChannelFollower).flatMap { bindings[$0.key] }
+        let subscribed = keyState.subscribers.channels.compactMap {
+            ($0 as? ChannelSubscriber).flatMap { bindings[$0.key] }
         }
         for case let binding? in subscribed + [latest.removeValue(forKey: keyState)] {
             // A later activity of the same name must not take the channel for its own.
@@ -163,13 +163,13 @@ final class ActivityChannels {
         }
     }
 
-    /// Call it before the activity's followers are resumed.
+    /// Call it before the activity's subscribers are resumed.
     func load(_ row: ActivityChannelRow, of key: Key, in shard: UInt16) {
         let binding = Binding(key: key, shard: shard, row: row)
         bindings[key] = binding
         let keyState = keyState(of: binding)
         if let keyState {
-            keyState.restore(channels: followers(of: binding, keyState))
+            keyState.restore(channels: subscribers(of: binding, keyState))
             if row.instance == keyState.instance { latest[keyState] = binding }
         }
         guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
@@ -218,10 +218,10 @@ final class ActivityChannels {
         context.buffer.write(binding.shard, .activityChannel, Array(binding.key.nameBytes), binding.row.bytes)
     }
 
-    private func followers(of binding: Binding, _ keyState: KeyState) -> [Follower] {
+    private func subscribers(of binding: Binding, _ keyState: KeyState) -> [Subscriber] {
         let account = keys.channels.account(of: binding.key, app: keyState.account.app)
         return keys.channels.destinations(of: binding.key, app: account.app).map {
-            ChannelFollower(
+            ChannelSubscriber(
                 $0, key: binding.key, account: account, instance: binding.row.instance, since: keyState.offerCount)
         }
     }
@@ -229,7 +229,7 @@ final class ActivityChannels {
     /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
     private func subscribe(_ binding: Binding, repeats: Bool) {
         guard let keyState = keyState(of: binding) else { return }
-        keyState.setChannels(followers(of: binding, keyState), of: binding.row.instance, repeats: repeats, now: now)
+        keyState.setChannels(subscribers(of: binding, keyState), of: binding.row.instance, repeats: repeats, now: now)
         settler.review(keyState)
     }
 }

@@ -46,7 +46,7 @@ struct StartComposer {
     init(_ request: StartRequest, update: Sending?, storedSeconds: Int64, now: Moment) {
         let keyState = request.keyState
         (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
-        let own = request.wantsChannel ? keyState.followers.channels.first { $0.instance == keyState.instance } : nil
+        let own = request.wantsChannel ? keyState.subscribers.channels.first { $0.instance == keyState.instance } : nil
         // An older event that the channel still waits for would take the phone back, so the phone gets a token.
         let isBehind = keyState.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address

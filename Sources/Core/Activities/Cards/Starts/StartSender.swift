@@ -96,7 +96,8 @@ final class StartSender {
         var states: [Sending?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
         if keyState.newest?.isReleased == false {
             if keyState.beside?.isReleased == false { states.insert(keyState.beside, at: 0) }
-            if let broadcast = keyState.followers.channels.first(where: { $0.instance == keyState.instance })?.underWay,
+            if let broadcast = keyState.subscribers.channels.first(where: { $0.instance == keyState.instance })?
+                .underWay,
                 broadcast.record.stampSeconds >= keyState.startTimestamp(now: now)
             {
                 states.insert(broadcast, at: 0)

@@ -8,7 +8,7 @@ import Primitives
 import Rows
 import Wire
 
-/// When a key's turn comes, offers each follower the record that it lacks.
+/// When a key's turn comes, offers each subscriber the record that it lacks.
 package final class Dispatcher {
     private let context: OwnerContext
     private let keys: KeyStore
@@ -61,7 +61,7 @@ package final class Dispatcher {
         return false
     }
 
-    /// The name's turn. No follower gets more than one record in it. Returns the record that is ready for
+    /// The name's turn. No subscriber gets more than one record in it. Returns the record that is ready for
     /// `release`, if any; the caller then reviews the key.
     package func takeTurn(_ keyState: KeyState) -> Sending? {
         // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
@@ -76,7 +76,7 @@ package final class Dispatcher {
             settler.review(keyState)
             return nil
         }
-        let count: Int = keyState.followers.count(of: due.record.instance)
+        let count: Int = keyState.subscribers.count(of: due.record.instance)
         // A large audience takes seconds to send to, so it needs the whole life of a stamp.
         if count > OfferBuilder.smallAudienceMax, due.record.stampSeconds < now.wallSeconds - 1 {
             due.requireFreshTimestamp()
@@ -103,10 +103,10 @@ package final class Dispatcher {
 
     /// Offers a record to its whole audience, for the first time.
     package func release(_ sending: Sending, of keyState: KeyState, awaitsStart: @autoclosure () -> Bool) {
-        let isBulk: Bool = keyState.followers.count(of: sending.record.instance) > OfferBuilder.smallAudienceMax
-        let followers = keyState.release(sending, now: now)
+        let isBulk: Bool = keyState.subscribers.count(of: sending.record.instance) > OfferBuilder.smallAudienceMax
+        let subscribers = keyState.release(sending, now: now)
         if !sending.isUnoffered { scheduler.chargePriority(sending, of: keyState) }
-        offers.offer(sending, of: keyState, to: isBulk ? followers.furthestBehindFirst : followers)
+        offers.offer(sending, of: keyState, to: isBulk ? subscribers.furthestBehindFirst : subscribers)
         guard sending.isUnoffered else { return }
         if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
         guard sending === keyState.newest else { return }
@@ -116,12 +116,12 @@ package final class Dispatcher {
     }
 
     private func serveOwed(_ sending: Sending, of keyState: KeyState) {
-        let followers = keyState.takeOwed(sending, now: now)
-        guard !followers.isEmpty else { return }
-        // An event that found no follower is settled by the answers of the first ones that come.
+        let subscribers = keyState.takeOwed(sending, now: now)
+        guard !subscribers.isEmpty else { return }
+        // An event that found no subscriber is settled by the answers of the first ones that come.
         if sending.isUnoffered { keyState.release(sending, now: now) }
         refreshStamp(sending, of: keyState)
-        offers.offer(sending, of: keyState, to: followers)
+        offers.offer(sending, of: keyState, to: subscribers)
     }
 
     /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.
@@ -142,7 +142,7 @@ package final class Dispatcher {
         if sending === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeBeside(keyState) }
     }
 
-    /// Offers a record that cannot be put back, because it may have reached a device, to the followers that lack it.
+    /// Offers a record that cannot be put back, because it may have reached a device, to the subscribers that lack it.
     private func finishGivenBack(_ keyState: KeyState) {
         guard keyState.recordToPutBack == nil, let sending = keyState.owedBeforeHandOver, !withhold(keyState) else {
             return

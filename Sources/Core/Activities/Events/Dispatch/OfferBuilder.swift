@@ -8,7 +8,7 @@ import Rows
 
 /// Turns an event and the subscribers that lack it into items for the lanes.
 final class OfferBuilder {
-    /// What followers must have in common to share an item.
+    /// What subscribers must have in common to share an item.
     private struct Treatment: Hashable {
         var isQuiet: Bool
         var counts: Bool
@@ -19,7 +19,7 @@ final class OfferBuilder {
         var isDemoted: Bool
     }
 
-    /// An offer to more followers is bulk. The lanes get offers in pieces, so only the core can count them.
+    /// An offer to more subscribers is bulk. The lanes get offers in pieces, so only the core can count them.
     static let smallAudienceMax = 100
     private static let hugeAudienceMin: Int = 500_000
 
@@ -44,30 +44,30 @@ final class OfferBuilder {
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
     /// intent even without an alert, so that a restart knows which of them may have left.
-    func offer(_ sending: Sending, of keyState: KeyState, to followers: [Follower]) {
-        guard !followers.isEmpty else { return }
+    func offer(_ sending: Sending, of keyState: KeyState, to subscribers: [Subscriber]) {
+        guard !subscribers.isEmpty else { return }
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
         if !sending.isSettled { monitor.unmarkTokenless(keyState) }
-        context.outbox.counters.offered += UInt64(followers.count)
+        context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
-        var flight: Follower.Flight?
+        var flight: Subscriber.Flight?
         let demotes: Bool =
             registry.table.hasInfrequentDevices
             && scheduler.priorities.exceedsReduced(sending, of: keyState, now: now.bootMilliseconds)
-        for follower in followers {
+        for subscriber in subscribers {
             let treatment = Treatment(
-                isQuiet: follower.sent >= sending.born, counts: sending.counts(follower),
-                registrant: follower.registrant, isChannel: follower.destination.kind == .channel,
-                isDemoted: demotes && isInfrequent(follower))
+                isQuiet: subscriber.sent >= sending.born, counts: sending.counts(subscriber),
+                registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
+                isDemoted: demotes && isInfrequent(subscriber))
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
-                groups[known].destinations.append(follower.destination)
+                groups[known].destinations.append(subscriber.destination)
             } else {
-                groups.insert((treatment, [follower.destination]), at: treatment.isChannel ? 0 : groups.count)
+                groups.insert((treatment, [subscriber.destination]), at: treatment.isChannel ? 0 : groups.count)
             }
             if treatment.counts { sending.enterLanes(1) } else { sending.noteSentToOthers() }
-            follower.noteOffer(of: sending, number: keyState.offerCount, sharing: &flight)
-            if context.mutant == .importantNotHeld { follower.giveWay() }
+            subscriber.noteOffer(of: sending, number: keyState.offerCount, sharing: &flight)
+            if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
         let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
         var batch = sending.batch
@@ -81,24 +81,24 @@ final class OfferBuilder {
             stamp: sending.record.stampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
-        item.isHuge = followers.count >= Self.hugeAudienceMin
+        item.isHuge = subscribers.count >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if context.settings.traces { item.traceMark = traceRelease(sending, of: keyState) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
             if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
-            item.isBulk = followers.count > Self.smallAudienceMax && !treatment.isChannel
-            let own = treatment.isChannel && !keyState.isChannel ? keyState.followers.channel(destinations[0]) : nil
+            item.isBulk = subscribers.count > Self.smallAudienceMax && !treatment.isChannel
+            let own = treatment.isChannel && !keyState.isChannel ? keyState.subscribers.channel(destinations[0]) : nil
             item.expirationSeconds =
-                own.flatMap { $0 as? ChannelFollower }?.account.scope == .channelUnstored ? 0 : expiration
+                own.flatMap { $0 as? ChannelSubscriber }?.account.scope == .channelUnstored ? 0 : expiration
             item.offer = Offer(event: sending.born, number: keyState.offerCount, counts: treatment.counts)
             context.buffer.after(keyState.shard, batch, .offer(item, destinations))
             item.traceMark = 0
         }
     }
 
-    private func isInfrequent(_ follower: Follower) -> Bool {
-        guard let token = follower as? TokenEntry else { return false }
+    private func isInfrequent(_ subscriber: Subscriber) -> Bool {
+        guard let token = subscriber as? TokenEntry else { return false }
         return registry.table.isInfrequent(token.deviceParts, app: token.destination.app)
     }
 

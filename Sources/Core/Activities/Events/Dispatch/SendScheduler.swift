@@ -45,7 +45,9 @@ package final class SendScheduler {
             turn.notBefore = now.wallMilliseconds + Self.withheldPauseMilliseconds
         }
         if context.mutant == .audienceNotCounted { turn.cost = 1 }
-        if !keyState.isChannel, !keyState.followers.channels.isEmpty { turn.charge = keyState.channelCharge(of: turn) }
+        if !keyState.isChannel, !keyState.subscribers.channels.isEmpty {
+            turn.charge = keyState.channelCharge(of: turn)
+        }
         guard keyState.ask(for: turn) else { return }
         admission.request(
             ticket: keyState.tickets.first, account: keyState.budgetAccount, payer: keyState.payer,

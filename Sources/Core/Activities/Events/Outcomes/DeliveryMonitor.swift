@@ -83,7 +83,9 @@ package final class DeliveryMonitor {
     /// Counts a settled key as unsent from now on if new tokens still lack its state. Each answer begins the wait
     /// anew, so that a stream of registrations does not look like one long delay.
     func noteTokensBehind(_ keyState: KeyState) {
-        guard keyState.newest?.isSettled == true, keyState.followers.hasTokensBehind(keyState.instance) else { return }
+        guard keyState.newest?.isSettled == true, keyState.subscribers.hasTokensBehind(keyState.instance) else {
+            return
+        }
         noteUnsent(keyState, since: now.bootMilliseconds)
     }
 
@@ -97,7 +99,7 @@ package final class DeliveryMonitor {
         noteUnsent(keyState, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
     }
 
-    /// How many destinations have no outcome for the last offered event; all followers if no event is in flight.
+    /// How many destinations have no outcome for the last offered event; all subscribers if no event is in flight.
     package func unservedCount(_ keyState: KeyState) -> Int {
         if let found = stragglers[keyState], found.areOvertaken { return found.since.count }
         return keyState.unservedCount
@@ -153,7 +155,7 @@ package final class DeliveryMonitor {
         // The channel of a start that found no device has no subscribers.
         let hasSubscribers =
             keyState.isChannel || keyState.tokenCount > 0
-            || !keyState.followers.channels.isEmpty && keyState.newest?.isStart == false
+            || !keyState.subscribers.channels.isEmpty && keyState.newest?.isStart == false
         // Tokens die whenever users close activities, and then no phone shows anything wrong.
         guard isRefusal || outcome.blamesSettings || hasSubscribers
         else {

@@ -5,7 +5,7 @@ import Keys
 import Primitives
 import Rows
 
-/// Applies the lanes' reports to followers, tokens and events.
+/// Applies the lanes' reports to subscribers, tokens and events.
 package final class ReportHandler {
     private let context: OwnerContext
     private let keys: KeyStore
@@ -47,34 +47,34 @@ package final class ReportHandler {
             rejections.noteDeath(report, keyState)
             return report
         }
-        let follower = follower(of: report, token, keyState)
-        if keyState.isReplayRecalled(report, from: follower, now: now) {
+        let subscriber = subscriber(of: report, token, keyState)
+        if keyState.isReplayRecalled(report, from: subscriber, now: now) {
             (report.outcome, report.mayHaveArrived) = (.superseded, true)
         }
-        if context.mutant == .givenBackForgotten, report.isGivenBack { follower?.skip(upTo: report.offer.event) }
-        let sending = keyState.take(report, from: follower, now: now)
-        if let follower { noteAnswer(report, of: follower, keyState) }
+        if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
+        let sending = keyState.take(report, from: subscriber, now: now)
+        if let subscriber { noteAnswer(report, of: subscriber, keyState) }
         rejections.noteDeath(report, keyState)
         if let sending, !sending.isSettled {
             advance(sending, by: report, keyState)
         } else {
             context.outbox.counters.reportsUnmatched += 1
         }
-        if let follower, sending?.isPassedOn == true { handoff.noteUnrung(follower, of: keyState) }
+        if let subscriber, sending?.isPassedOn == true { handoff.noteUnrung(subscriber, of: keyState) }
         handoff.putBack(keyState)
         settler.review(keyState)
         return nil
     }
 
-    /// The follower that an offer was made to; nil if it has left since, even if its destination has come back.
-    private func follower(of report: LaneReport, _ token: TokenEntry?, _ keyState: KeyState) -> Follower? {
-        let follower: Follower? =
+    /// The subscriber that an offer was made to; nil if it has left since, even if its destination has come back.
+    private func subscriber(of report: LaneReport, _ token: TokenEntry?, _ keyState: KeyState) -> Subscriber? {
+        let subscriber: Subscriber? =
             switch report.destination.kind {
-            case .channel: keyState.followers.channel(report.destination)
+            case .channel: keyState.subscribers.channel(report.destination)
             case .token: token.flatMap { $0.keyState === keyState ? $0 : nil }
             case .startToken, .ordinaryToken: nil
             }
-        return follower.flatMap { $0.since < report.offer.number ? $0 : nil }
+        return subscriber.flatMap { $0.since < report.offer.number ? $0 : nil }
     }
 
     /// What a report means for its event, whose tally has counted it already.
@@ -92,8 +92,8 @@ package final class ReportHandler {
         if keyState.maySettle(sending) { settler.conclude(sending, of: keyState, sending.outcome) }
     }
 
-    /// What an answer means for the follower's row and for the key's status, whether or not it counts for a receipt.
-    private func noteAnswer(_ report: LaneReport, of follower: Follower, _ keyState: KeyState) {
+    /// What an answer means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
+    private func noteAnswer(_ report: LaneReport, of subscriber: Subscriber, _ keyState: KeyState) {
         let isNewest = report.offer.event == keyState.newest?.born
         switch report.outcome {
         case .accepted:
@@ -109,7 +109,7 @@ package final class ReportHandler {
         case .failed(_, let reason) where !report.offer.counts:
             monitor.noteOutcome(keyState, report.sequence, .failed(reason: reason))
         // The answer was lost, so the report on the newer record decides.
-        case .unknown where !isNewest && follower.instance == keyState.instance: return
+        case .unknown where !isNewest && subscriber.instance == keyState.instance: return
         case .gone where keyState.isChannel: return
         case .failed, .unknown, .expired, .gone, .environmentUnavailable: break
         case .superseded, .stale, .overloaded, .deferred: return
@@ -117,9 +117,9 @@ package final class ReportHandler {
         // An event may be settled before it reaches the devices, as while APNs does not know their channel.
         if isNewest, keyState.newest?.isSettled == true { keyState.clearUnsent() }
         // The row may say that the token lacks a passed-on alert, which an answer about an older event does not change.
-        if follower.isBehind, !keyState.hasPassedOn(after: report.offer.event) {
-            keyState.setBehind(follower, false)
-            context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), nil)
+        if subscriber.isBehind, !keyState.hasPassedOn(after: report.offer.event) {
+            keyState.setBehind(subscriber, false)
+            context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), nil)
         }
         if isNewest { monitor.noteTokensBehind(keyState) }
     }

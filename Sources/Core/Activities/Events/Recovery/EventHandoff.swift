@@ -57,10 +57,10 @@ package final class EventHandoff {
         return recalledKeys.count > before
     }
 
-    private func recall(_ sending: Sending, of keyState: KeyState, from followers: [Follower]) {
+    private func recall(_ sending: Sending, of keyState: KeyState, from subscribers: [Subscriber]) {
         guard !sending.isRecalled else { return }
         sending.markRecalled()
-        for recall in followers.compactMap(keyState.recall) {
+        for recall in subscribers.compactMap(keyState.recall) {
             // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
             // They hear of it again after those writes, which the record's own offer may be waiting for.
             if context.buffer.heldCount(of: keyState.shard) > 0 { context.buffer.afterWrites(keyState.shard, recall) }
@@ -74,7 +74,7 @@ package final class EventHandoff {
         while let keyState = recalledKeys.popLast() {
             putBack(keyState)
             guard let alert = keyState.passedOnAlerts.first else { continue }
-            for follower in keyState.audience(of: alert) { noteUnrung(follower, of: keyState) }
+            for subscriber in keyState.audience(of: alert) { noteUnrung(subscriber, of: keyState) }
         }
     }
 
@@ -138,25 +138,25 @@ package final class EventHandoff {
     }
 
     /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
-    func noteUnrung(_ follower: Follower, of keyState: KeyState) {
+    func noteUnrung(_ subscriber: Subscriber, of keyState: KeyState) {
         let alerts = keyState.passedOnAlerts
-        guard let alert = alerts.first(where: { follower.sent < $0.born && follower.lacks($0) }),
-            let last = alerts.last, let token = tokens.active[follower.destination], token.doubt == nil
+        guard let alert = alerts.first(where: { subscriber.sent < $0.born && subscriber.lacks($0) }),
+            let last = alerts.last, let token = tokens.active[subscriber.destination], token.doubt == nil
         else { return }
-        follower.markSent(upTo: last.born)
-        keyState.setBehind(follower, true)
+        subscriber.markSent(upTo: last.born)
+        keyState.setBehind(subscriber, true)
         let epoch = alert === keyState.beside ? context.shards[keyState.shard].epoch : 0
         let row = UnrungRow(alert.record, wasServed: token.wasServed, besideIn: epoch)
-        context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), row.bytes)
+        context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), row.bytes)
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
     }
 
     /// The tokens whose rows say that a loaded alert has not reached them.
-    func tokensUnrung(by alert: Sending, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Follower] {
+    func tokensUnrung(by alert: Sending, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Subscriber] {
         guard !rows.isEmpty, keyState.mayPassOn(alert) else { return [] }
         let epoch = context.shards[keyState.shard].epoch
-        return keyState.audience(of: alert).filter { follower in
-            guard follower.isBehind, let row = rows[follower.destination] else { return false }
+        return keyState.audience(of: alert).filter { subscriber in
+            guard subscriber.isBehind, let row = rows[subscriber.destination] else { return false }
             return row.isAbout(alert.record) && (alert === keyState.newest || row.holdsForBeside(in: epoch))
         }
     }
@@ -169,14 +169,14 @@ package final class EventHandoff {
         for alert in keyState.unfinishedAlerts {
             let unrung = tokensUnrung(by: alert, of: keyState, rows)
             if alert === keyState.beside { keyState.releaseLoaded(alert, onlyTo: unrung, now: now) }
-            for follower in unrung {
-                context.buffer.write(keyState, .behind, tokens.tokenKey(follower.destination), [1])
-                tokens.active[follower.destination]?.setServed(rows[follower.destination]?.wasServed == true)
-                follower.allowAlerts()
-                keyState.owe(follower, now: now)
+            for subscriber in unrung {
+                context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), [1])
+                tokens.active[subscriber.destination]?.setServed(rows[subscriber.destination]?.wasServed == true)
+                subscriber.allowAlerts()
+                keyState.owe(subscriber, now: now)
             }
             if context.mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
-                for follower in keyState.audience(of: alert) { follower.allowAlerts() }
+                for subscriber in keyState.audience(of: alert) { subscriber.allowAlerts() }
             }
             // The newest alert also rings on the tokens that have yet to get the older one.
             guard !unrung.isEmpty || resumed != nil else { continue }

@@ -49,7 +49,7 @@ package final class KeyRecovery {
         }
     }
 
-    /// Decides what a loaded key's followers lack. The usual rules do the rest.
+    /// Decides what a loaded key's subscribers lack. The usual rules do the rest.
     package func resume(
         _ keyState: KeyState, _ adoption: Adoption, _ unrung: [Destination: UnrungRow], _ summary: inout RecoverySummary
     ) {
@@ -68,8 +68,10 @@ package final class KeyRecovery {
         if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
         let reasserts = adoption.isReassertion && context.mutant != .noReassertion && mayBeOvertaken(keyState)
         let sendsAgain = reasserts || mayHaveMissedChannel(keyState)
-        summary.tokensBehind += keyState.resumeFollowers(sendsAgain: sendsAgain, now: now)
-        if context.mutant == .reassertionRings { for follower in keyState.followers.all { follower.allowAlerts() } }
+        summary.tokensBehind += keyState.resumeSubscribers(sendsAgain: sendsAgain, now: now)
+        if context.mutant == .reassertionRings {
+            for subscriber in keyState.subscribers.all { subscriber.allowAlerts() }
+        }
         let rings = handoff.resumeAlerts(of: keyState, unrung)
         summary.count(keyState, isSentAgain: reasserts, rings: rings, now: now)
         if !newest.isSettled {

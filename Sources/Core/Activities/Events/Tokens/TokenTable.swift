@@ -49,8 +49,8 @@ package struct TokenTable {
     private var entries = LargeMap<ByDestination, Void>()
     private var sharedNotes: [[UInt8]: TokenEntry.Notes] = [:]
     private var hiddenCount = 0
-    /// The followers of keys that have left, until they are freed.
-    private var leaving: [[Follower]] = []
+    /// The subscribers of keys that have left, until they are freed.
+    private var leaving: [[Subscriber]] = []
 
     package var count: Int { entries.count - hiddenCount }
     /// How many devices have a token, hidden ones included.
@@ -66,7 +66,9 @@ package struct TokenTable {
 
     /// The same for a served key that may have the token. Most activities have one, which needs no hash.
     subscript(destination: Destination, likelyOf keyState: KeyState) -> TokenEntry? {
-        guard let last = keyState.followers.lastToken, last.destination == destination else { return self[destination] }
+        guard let last = keyState.subscribers.lastToken, last.destination == destination else {
+            return self[destination]
+        }
         return last as? TokenEntry
     }
 
@@ -142,9 +144,9 @@ package struct TokenTable {
         for (app, count) in part.byApp { counts.byApp[app]? -= count }
     }
 
-    /// Takes a key's followers from it and hides its tokens.
+    /// Takes a key's subscribers from it and hides its tokens.
     mutating func letGo(of keyState: KeyState) {
-        hiddenCount += keyState.followers.tokenCount
+        hiddenCount += keyState.subscribers.tokenCount
         leaving += keyState.leave()
     }
 
@@ -157,9 +159,9 @@ package struct TokenTable {
     mutating func freeSome() {
         guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {
-            guard let last = leaving.indices.last, let follower = leaving[last].popLast() else { return }
+            guard let last = leaving.indices.last, let subscriber = leaving[last].popLast() else { return }
             if leaving[last].isEmpty { leaving.removeLast() }
-            if let entry = follower as? TokenEntry { drop(entry) }
+            if let entry = subscriber as? TokenEntry { drop(entry) }
         }
     }
 

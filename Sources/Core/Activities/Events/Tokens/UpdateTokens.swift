@@ -80,7 +80,7 @@ package final class UpdateTokens {
         let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
         guard others < context.settings.tokensMax else { return false }
         guard let keyState else { return true }
-        return keyState.followers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
+        return keyState.subscribers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
     }
 
     /// Adds a token with a new row, which the caller writes.

@@ -3,7 +3,7 @@ package import Delivery
 import LiveActivity
 package import Primitives
 
-/// One event on its way to a name's followers: its record, and what has become of it so far.
+/// One event on its way to a name's subscribers: its record, and what has become of it so far.
 ///
 /// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
 package final class Sending {
@@ -30,7 +30,7 @@ package final class Sending {
     /// The batch whose commit acknowledges the event; 0 if the record was loaded from a row.
     package internal(set) var firstBatch: UInt64 = 0
     private var rare: Rare?
-    /// The name's `offerCount` when Admit released the record; nil while it waits for that. Followers that joined
+    /// The name's `offerCount` when Admit released the record; nil while it waits for that. Subscribers that joined
     /// later get it without its alert, and do not count for its receipt.
     var release: UInt64?
     /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
@@ -54,10 +54,10 @@ package final class Sending {
     package let origin: UInt64?
     package let wantsReceipts: Bool
     package internal(set) var isSettled = false
-    /// Whether it was offered to followers that `tally` knows nothing of: to latecomers, or by a former owner.
+    /// Whether it was offered to subscribers that `tally` knows nothing of: to latecomers, or by a former owner.
     var wentToOthers = false
-    /// How many followers have it under way and may get nothing newer meanwhile.
-    var heldFollowers: UInt32 = 0
+    /// How many subscribers have it under way and may get nothing newer meanwhile.
+    var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
     init(_ record: consuming Record, of event: PublishInput, ticket: UInt64, now: Moment) {
@@ -96,16 +96,16 @@ package final class Sending {
     package var keepsPlace: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
     /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
     package var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
-    /// Whether followers that it has not reached lose something if another owner has to finish it.
+    /// Whether subscribers that it has not reached lose something if another owner has to finish it.
     var isFragile: Bool { !isStart && (record.layout.hasAlert || keepsPlace) }
     /// Whether it leaves only after an intent is stored, so that a record without one was never sent. That lets a
     /// later owner tell whether an event has expired unsent.
     package var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }
     package var isReleased: Bool { release != nil }
     package var isDeferred: Bool { !deferral.isEmpty }
-    /// Whether it has yet to be handed to the lane of a follower that counts.
+    /// Whether it has yet to be handed to the lane of a subscriber that counts.
     var isUnsent: Bool { !isReleased || waitingCount > 0 }
-    /// Whether the event is unreleased or has found no follower. Without one it stays unsettled until one joins.
+    /// Whether the event is unreleased or has found no subscriber. Without one it stays unsettled until one joins.
     package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
     /// The stamp, if it was certainly never sent.
     package var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
@@ -115,8 +115,8 @@ package final class Sending {
         isSettledExpired || isRetired || record.expiresAtMilliseconds ?? .max <= now.wallMilliseconds
     }
 
-    /// Whether the follower was there when the record was released.
-    package func counts(_ follower: Follower) -> Bool { release.map { follower.since < $0 } ?? false }
+    /// Whether the subscriber was there when the record was released.
+    package func counts(_ subscriber: Subscriber) -> Bool { release.map { subscriber.since < $0 } ?? false }
 
     func markReleased(as number: UInt64, to count: Int) {
         (release, mayHaveLeft) = (number, true)
@@ -185,7 +185,7 @@ package final class Sending {
 
     // MARK: The outcome
 
-    /// Most events are accepted for all their followers, so the other counts are among the rare fields.
+    /// Most events are accepted for all their subscribers, so the other counts are among the rare fields.
     package internal(set) var tally: Tally {
         get {
             var tally = rare?.tally ?? Tally()
@@ -199,22 +199,22 @@ package final class Sending {
         }
     }
 
-    /// How many followers count for the receipt and have neither answered nor an offer in a lane.
+    /// How many subscribers count for the receipt and have neither answered nor an offer in a lane.
     var waitingCount: UInt32 { isSettled ? 0 : tally.outstanding - min(inLanes, tally.outstanding) }
 
     /// Whether a request may have arrived without this node knowing: its answer is lost, to come, or not counted.
     var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
 
-    /// Whether every follower that counts has an outcome, so that the event can be settled.
+    /// Whether every subscriber that counts has an outcome, so that the event can be settled.
     package var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 
-    /// Whether all the followers that count have left, or were called dead by APNs, before they had it.
+    /// Whether all the subscribers that count have left, or were called dead by APNs, before they had it.
     var areAllGone: Bool { isAnswered && tally.gone == tally.offered }
 
     /// Whether they have all left, and APNs has called none of them dead.
     package var isDeserted: Bool { areAllGone && refusal.isEmpty }
 
-    /// One outcome for many followers: accepted if APNs took the event for any; else unknown if it may have; else
+    /// One outcome for many subscribers: accepted if APNs took the event for any; else unknown if it may have; else
     /// superseded or expired if that kept it from being sent; else failed, with the recorded refusal.
     package var outcome: EventOutcome {
         if tally.accepted > 0 { return .apnsAccepted }
@@ -222,13 +222,13 @@ package final class Sending {
         if tally.superseded > 0 { return .superseded }
         if tally.expired > 0 { return .expired }
         if foundRunning, refusal.isEmpty { return .superseded }
-        return .failed(reason: refusal.isEmpty ? Self.followersLeft : refusal)
+        return .failed(reason: refusal.isEmpty ? Self.subscribersLeft : refusal)
     }
 
-    /// The reason of an event that failed because all its followers were removed before they had it.
-    static let followersLeft = "followers-left"
+    /// The reason of an event that failed because all its subscribers were removed before they had it.
+    static let subscribersLeft = "followers-left"
 
-    /// Counts one follower's final outcome.
+    /// Counts one subscriber's final outcome.
     package func count(_ outcome: LaneReport.Outcome) {
         switch outcome {
         case .accepted: tally.accepted += 1
@@ -248,7 +248,7 @@ package final class Sending {
         }
     }
 
-    /// Gives up the followers that still wait for it. Offers that are in lanes go on.
+    /// Gives up the subscribers that still wait for it. Offers that are in lanes go on.
     package func giveUpWaiting(as outcome: EventOutcome) {
         let count = waitingCount
         if outcome == .expired { tally.expired += count } else { tally.superseded += count }

@@ -3,25 +3,28 @@ package import Delivery
 import LiveActivity
 package import Primitives
 
-/// Decides which records each follower lacks. The reason is not kept: a token that has just registered, an offer that a
-/// lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
+/// Decides which records each subscriber lacks. The reason is not kept: a token that has just registered, an offer that
+/// a lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).
 extension KeyState {
-    /// What a follower is to be offered at the key's next turn; nil if it has everything, or has to wait for its lane.
-    func next(for follower: Follower, now: Moment) -> Sending? {
-        if let beside, isWanted(beside, by: follower, now: now) {
-            guard follower.hasUnderWay(beside) else { return beside }
-            if holdsBack(beside), follower.isHeld(by: beside) { return nil }
+    /// What a subscriber is to be offered at the key's next turn; nil if it has everything, or has to wait for its
+    /// lane.
+    func next(for subscriber: Subscriber, now: Moment) -> Sending? {
+        if let beside, isWanted(beside, by: subscriber, now: now) {
+            guard subscriber.hasUnderWay(beside) else { return beside }
+            if holdsBack(beside), subscriber.isHeld(by: beside) { return nil }
         }
-        guard let newest, isWanted(newest, by: follower, now: now), !follower.hasUnderWay(newest) else { return nil }
+        guard let newest, isWanted(newest, by: subscriber, now: now), !subscriber.hasUnderWay(newest) else {
+            return nil
+        }
         return newest
     }
 
-    /// Whether a follower is still to get one of the key's two records. A latecomer skips the older one, unless that
+    /// Whether a subscriber is still to get one of the key's two records. A latecomer skips the older one, unless that
     /// is the last state that its instance has.
-    func isWanted(_ sending: Sending, by follower: Follower, now: Moment) -> Bool {
-        guard sending.isReleased, follower.lacks(sending), !sending.isExpired(now: now) else { return false }
+    func isWanted(_ sending: Sending, by subscriber: Subscriber, now: Moment) -> Bool {
+        guard sending.isReleased, subscriber.lacks(sending), !sending.isExpired(now: now) else { return false }
         if sending === newest { return true }
-        return sending === beside && (sending.counts(follower) || sending.stands || isApart(sending))
+        return sending === beside && (sending.counts(subscriber) || sending.stands || isApart(sending))
     }
 
     /// Whether the older record goes to other tokens than the newest, because it is of an earlier instance.
@@ -30,15 +33,15 @@ extension KeyState {
     /// Whether the newest record is the end of the older one's instance. An end waits for nothing.
     package func isEndedByNewest(_ older: Sending) -> Bool { hasEnded && older.record.instance == instance }
 
-    /// Whether followers get nothing newer until their lanes have delivered the older record. A lane has only one place
-    /// to wait in, so the newer record would replace it.
+    /// Whether subscribers get nothing newer until their lanes have delivered the older record. A lane has only one
+    /// place to wait in, so the newer record would replace it.
     func holdsBack(_ older: Sending) -> Bool {
         older.keepsPlace && !isApart(older) && !isEndedByNewest(older)
     }
 
-    /// The followers that a record is meant for.
-    package func audience(of sending: Sending) -> [Follower] {
-        sending.isStart ? [] : followers.of(sending.record.instance)
+    /// The subscribers that a record is meant for.
+    package func audience(of sending: Sending) -> [Subscriber] {
+        sending.isStart ? [] : subscribers.of(sending.record.instance)
     }
 
     // MARK: Turns
@@ -47,7 +50,7 @@ extension KeyState {
     package struct Turn: Hashable {
         /// In milliseconds since 1970.
         package var notBefore: Int64?
-        /// Whether a record is released to all followers, besides what single ones are owed.
+        /// Whether a record is released to all subscribers, besides what single ones are owed.
         package var releases: Bool
         /// Whether it may use the reserve of the budgets.
         package var isUrgent: Bool
@@ -57,19 +60,19 @@ extension KeyState {
     }
 
     /// The record that is to be released next; nil if both are released. The newest is not released while every
-    /// follower is held by the older one, so that it goes on conflating here and costs no budget.
+    /// subscriber is held by the older one, so that it goes on conflating here and costs no budget.
     package var waiting: Sending? {
         if let beside, !beside.isReleased { return beside }
         guard let newest, !newest.isReleased else { return nil }
         return heldCount > 0 && takerCount(of: newest) == 0 ? nil : newest
     }
 
-    /// How many followers cannot take the newest record yet.
-    var heldCount: Int { beside.map { holdsBack($0) ? Int($0.heldFollowers) : 0 } ?? 0 }
+    /// How many subscribers cannot take the newest record yet.
+    var heldCount: Int { beside.map { holdsBack($0) ? Int($0.heldSubscribers) : 0 } ?? 0 }
 
-    /// How many followers could take a record now.
+    /// How many subscribers could take a record now.
     private func takerCount(of sending: Sending) -> Int {
-        let count = followers.count(of: sending.record.instance)
+        let count = subscribers.count(of: sending.record.instance)
         return sending === newest ? max(0, count - heldCount) : count
     }
 
@@ -103,16 +106,16 @@ extension KeyState {
     /// Changes the budgets that the key's turns are charged to.
     package func charge(to budgets: Account) { account = budgets }
 
-    /// The turn that serves the followers in `owed`; nil if there are none.
+    /// The turn that serves the subscribers in `owed`; nil if there are none.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
         let isUrgent = [beside, newest].contains { $0.map { $0.isImportant && $0.waitingCount > 0 } ?? false }
         return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: owedCount))
     }
 
-    /// Releases a record to its audience, and returns the followers that can take it now. The others are held by the
+    /// Releases a record to its audience, and returns the subscribers that can take it now. The others are held by the
     /// older record, and are owed this one when their lanes have reported.
-    @discardableResult package func release(_ sending: Sending, now: Moment) -> [Follower] {
+    @discardableResult package func release(_ sending: Sending, now: Moment) -> [Subscriber] {
         var lacking = audience(of: sending)
         if !lacking.allSatisfy({ $0.lacks(sending) }) { lacking.removeAll { !$0.lacks(sending) } }
         offerCount += 1
@@ -121,28 +124,28 @@ extension KeyState {
         return beside == nil ? lacking : lacking.filter { next(for: $0, now: now) === sending }
     }
 
-    /// Removes and returns the followers that are owed this record. Those that are owed nothing are dropped too.
-    @discardableResult package func takeOwed(_ sending: Sending?, now: Moment) -> [Follower] {
+    /// Removes and returns the subscribers that are owed this record. Those that are owed nothing are dropped too.
+    @discardableResult package func takeOwed(_ sending: Sending?, now: Moment) -> [Subscriber] {
         guard !owed.isEmpty else { return [] }
         dismissedCount = 0
-        var taken: [Follower] = []
-        owed = owed.filter { follower in
-            let next = next(for: follower, now: now)
-            if next != nil, next === sending { taken.append(follower) }
-            follower.isOwed = next != nil && next !== sending
-            return follower.isOwed
+        var taken: [Subscriber] = []
+        owed = owed.filter { subscriber in
+            let next = next(for: subscriber, now: now)
+            if next != nil, next === sending { taken.append(subscriber) }
+            subscriber.isOwed = next != nil && next !== sending
+            return subscriber.isOwed
         }
         return taken
     }
 
     // MARK: Reports
 
-    /// Applies a lane's report. `follower` is nil if the destination has left since the offer. Returns the event that
+    /// Applies a lane's report. `subscriber` is nil if the destination has left since the offer. Returns the event that
     /// the report is about, unless that is settled and replaced.
-    package func take(_ report: LaneReport, from follower: Follower?, now: Moment) -> Sending? {
+    package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> Sending? {
         let sending = sending(born: report.offer.event)
-        let awaiting = follower?.awaits(report.offer) == true ? follower : nil
-        defer { if let follower { owe(follower, now: now) } }
+        let awaiting = subscriber?.awaits(report.offer) == true ? subscriber : nil
+        defer { if let subscriber { owe(subscriber, now: now) } }
         if report.mayHaveArrived { sending?.mayHaveArrived = true }
         guard report.isFinal else {
             if report.givesWay { awaiting?.giveWay() }
@@ -152,10 +155,10 @@ extension KeyState {
         let counted = report.offer.counts && sending?.isSettled == false ? sending : nil
         if let counted { counted.inLanes -= min(1, counted.inLanes) }
         if report.outcome == .stale, sending?.sequence == report.sequence { sending?.isTooOld = true }
-        // A follower whose offer was given back still lacks the record, and nothing is counted yet.
+        // A subscriber whose offer was given back still lacks the record, and nothing is counted yet.
         if report.isGivenBack, let awaiting, let sending, isWanted(sending, by: awaiting, now: now) { return sending }
-        if let follower { follower.has = max(follower.has, report.offer.event) }
-        if report.isGivenBack, follower?.hasLeft ?? true {
+        if let subscriber { subscriber.has = max(subscriber.has, report.offer.event) }
+        if report.isGivenBack, subscriber?.hasLeft ?? true {
             counted?.tally.gone += 1
             return sending
         }

@@ -5,16 +5,17 @@ package import Primitives
 
 /// What a key can put back or pass on when its shard is handed off.
 extension KeyState {
-    /// The offer that takes back what a follower's lane has of this key; nil if it has nothing.
-    package func recall(from follower: Follower) -> OwnerEffect? {
-        follower.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [follower.destination]) }
+    /// The offer that takes back what a subscriber's lane has of this key; nil if it has nothing.
+    package func recall(from subscriber: Subscriber) -> OwnerEffect? {
+        subscriber.underWay.map { .offer(PushItem(recalling: $0.ticket, upTo: offerCount), [subscriber.destination]) }
     }
 
     /// Whether a recall has stopped the retry after a lost answer. The event must stay unsettled to be sent again.
-    package func isReplayRecalled(_ report: LaneReport, from follower: Follower?, now: Moment) -> Bool {
-        guard report.outcome == .unknown, let follower, follower.awaits(report.offer), let sending = follower.underWay
+    package func isReplayRecalled(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> Bool {
+        guard report.outcome == .unknown, let subscriber, subscriber.awaits(report.offer),
+            let sending = subscriber.underWay
         else { return false }
-        return sending.isRecalled && isWanted(sending, by: follower, now: now)
+        return sending.isRecalled && isWanted(sending, by: subscriber, now: now)
     }
 
     package var isSendingFragile: Bool {
@@ -26,13 +27,13 @@ extension KeyState {
         unsettled.first {
             ($0 === newest || $0 === beside) && intended <= $0.born && $0.tally.outstanding > 0
                 && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
-                && isPutOffForOnlyFollower($0)
+                && isPutOffForOnlySubscriber($0)
         }
     }
 
     /// Whether APNs has put off a record that a hand-over would harm, or an older one that it waits behind. A record
-    /// with several followers is left alone, because a recall would hold up those that APNs does serve.
-    private func isPutOffForOnlyFollower(_ sending: Sending) -> Bool {
+    /// with several subscribers is left alone, because a recall would hold up those that APNs does serve.
+    private func isPutOffForOnlySubscriber(_ sending: Sending) -> Bool {
         guard sending.isFragile, sending.tally.offered == 1, !sending.wentToOthers, !sending.isPassedOn,
             sending.isRecalled || unsettled.contains(where: { $0.isDeferred && $0.ticket == sending.ticket })
         else { return false }
@@ -70,10 +71,10 @@ extension KeyState {
 
     /// Releases the loaded record beside the newest to these tokens alone, because any other may show a newer state.
     /// Tokens that register from now on are latecomers, and skip it.
-    package func releaseLoaded(_ older: Sending, onlyTo unrung: [Follower], now: Moment) {
-        for follower in audience(of: older) { follower.has = older.born }
-        for follower in unrung { follower.has = 0 }
+    package func releaseLoaded(_ older: Sending, onlyTo unrung: [Subscriber], now: Moment) {
+        for subscriber in audience(of: older) { subscriber.has = older.born }
+        for subscriber in unrung { subscriber.has = 0 }
         release(older, now: now)
-        for follower in audience(of: older) { catchUp(follower, hasSettled: false) }
+        for subscriber in audience(of: older) { catchUp(subscriber, hasSettled: false) }
     }
 }

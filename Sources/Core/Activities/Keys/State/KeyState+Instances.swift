@@ -98,10 +98,10 @@ extension KeyState {
     }
 
     /// How many tokens follow the newest instance.
-    package var tokenCount: Int { followers.tokenCount(of: instance) }
+    package var tokenCount: Int { subscribers.tokenCount(of: instance) }
 
     /// The tokens that follow the newest instance.
-    package var tokens: [Follower] { followers.tokens(of: instance) }
+    package var tokens: [Subscriber] { subscribers.tokens(of: instance) }
 }
 
 extension PublishInput {

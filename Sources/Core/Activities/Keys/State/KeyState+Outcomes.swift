@@ -4,12 +4,12 @@ import Wire
 
 /// What has become of a key's events, and since when its devices have lacked the newest state.
 extension KeyState {
-    /// Whether an event can be settled. If all its followers have left, a token that came later may yet take it.
+    /// Whether an event can be settled. If all its subscribers have left, a token that came later may yet take it.
     package func maySettle(_ sending: Sending) -> Bool {
         guard sending.isAnswered else { return false }
         guard sending.areAllGone, sending === newest || sending === beside
         else { return true }
-        return !followers.hasTokensBehind(sending.record.instance)
+        return !subscribers.hasTokensBehind(sending.record.instance)
     }
 
     /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
@@ -59,7 +59,7 @@ extension KeyState {
             isDemoted: sending?.isDemoted ?? false)
     }
 
-    /// How many followers have no outcome for the last released event; all tokens if no event is on its way.
+    /// How many subscribers have no outcome for the last released event; all tokens if no event is on its way.
     package var unservedCount: Int {
         unsettled.last { $0.tally.offered > 0 }.map { Int($0.tally.outstanding) } ?? tokenCount
     }
@@ -72,7 +72,7 @@ extension KeyState {
     package var awaitsReports: Bool { unsettled.contains { $0.inLanes > 0 } }
 
     /// Whether a lane may have any offer of the key, also one that counts for no receipt.
-    package var hasOffersUnderWay: Bool { awaitsReports || followers.all.contains { $0.underWay != nil } }
+    package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
     /// The recalled record that a lane has given back, and that is yet to be offered again.
     package var owedBeforeHandOver: Sending? {
@@ -96,7 +96,7 @@ extension KeyState {
     /// Clears the mark that a new token has set, if that token has left again. No event's outcome would clear it.
     func clearUnsentIfNobodyWaits() {
         guard let newest, newest.isReleased, newest.isSettled || newest.isUnoffered,
-            !followers.hasTokensBehind(instance)
+            !subscribers.hasTokensBehind(instance)
         else { return }
         unsentSinceMilliseconds = nil
     }

@@ -12,7 +12,7 @@ extension KeyState {
     /// other state to show.
     package func isAwaited(_ sending: Sending) -> Bool {
         !sending.isReleased || !sending.isSettled && sending.tally.outstanding > 0
-            || sending.isEnd && followers.hasTokensBehind(sending.record.instance)
+            || sending.isEnd && subscribers.hasTokensBehind(sending.record.instance)
     }
 
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
@@ -37,11 +37,11 @@ extension KeyState {
     /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
     /// their lanes have it, so that one token cannot hold up every further instance.
     private func isOwedToLateTokens(_ end: Sending, now: Moment) -> Bool {
-        guard followers.hasTokensBehind(end.record.instance) else { return false }
-        return end.heldFollowers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
+        guard subscribers.hasTokensBehind(end.record.instance) else { return false }
+        return end.heldSubscribers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
     }
 
-    /// Whether the record in the place has yet to be handed to a lane for some follower.
+    /// Whether the record in the place has yet to be handed to a lane for some subscriber.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let beside, !beside.isExpired(now: now) else { return false }
         return beside.isUnsent
@@ -50,7 +50,7 @@ extension KeyState {
     /// What becomes of the newest record when another event arrives.
     package enum Fate {
         case replaced
-        /// The record moves to the place beside the newest until its followers have it.
+        /// The record moves to the place beside the newest until its subscribers have it.
         case kept
         /// The record moves to the place beside the newest until the new event is due.
         case stands
@@ -82,12 +82,12 @@ extension KeyState {
         beside = old
     }
 
-    /// Empties the place. Followers that its record held may get the newest now.
+    /// Empties the place. Subscribers that its record held may get the newest now.
     package func clearBeside(now: Moment) {
         let held = heldCount > 0 ? beside : nil
         beside = nil
         guard let held else { return }
-        for follower in audience(of: held) { owe(follower, now: now) }
+        for subscriber in audience(of: held) { owe(subscriber, now: now) }
     }
 
     /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the

@@ -92,7 +92,7 @@ extension KeyState {
         guard let beside, let newest else { return false }
         if beside.stands { return true }
         let isOpen = !isLoadedSettled(beside)
-        if beside.isEnd, isApart(beside) { return isOpen || followers.hasTokensBehind(beside.record.instance) }
+        if beside.isEnd, isApart(beside) { return isOpen || subscribers.hasTokensBehind(beside.record.instance) }
         return isOpen && beside.sequence < newest.sequence
             && (beside.isEnd ? intended <= beside.born : !hasIntent(for: beside))
     }
@@ -132,18 +132,18 @@ extension KeyState {
         return !lost.isEmpty
     }
 
-    /// Tells the followers how far they have come. They have every settled record, except tokens that a row says are
+    /// Tells the subscribers how far they have come. They have every settled record, except tokens that a row says are
     /// behind, and except that after `sendsAgain` nobody has anything. Returns how many tokens are behind.
-    package func resumeFollowers(sendsAgain: Bool, now: Moment) -> Int {
+    package func resumeSubscribers(sendsAgain: Bool, now: Moment) -> Int {
         var behind = 0
-        for follower in followers.all {
-            catchUp(follower, hasSettled: !sendsAgain && !follower.isBehind)
-            owe(follower, now: now)
-            guard follower.isBehind else { continue }
-            if [beside, newest].contains(where: { $0.map(follower.follows) ?? false }) {
+        for subscriber in subscribers.all {
+            catchUp(subscriber, hasSettled: !sendsAgain && !subscriber.isBehind)
+            owe(subscriber, now: now)
+            guard subscriber.isBehind else { continue }
+            if [beside, newest].contains(where: { $0.map(subscriber.follows) ?? false }) {
                 behind += 1
             } else {
-                followers.setBehind(follower, false)
+                subscribers.setBehind(subscriber, false)
             }
         }
         return behind

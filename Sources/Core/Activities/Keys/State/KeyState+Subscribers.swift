@@ -4,31 +4,32 @@ package import Primitives
 
 /// How subscribers join and leave a key.
 extension KeyState {
-    /// Marks the events that may have rung as sent to a follower, and with `hasSettled` the released ones as answered.
-    package func catchUp(_ follower: Follower, hasSettled: Bool) {
-        for case let sending? in [beside, newest] where follower.follows(sending) {
-            if sending.isReleased || hasIntent(for: sending) { follower.sent = sending.born }
+    /// Marks the events that may have rung as sent to a subscriber, and with `hasSettled` the released ones as
+    /// answered.
+    package func catchUp(_ subscriber: Subscriber, hasSettled: Bool) {
+        for case let sending? in [beside, newest] where subscriber.follows(sending) {
+            if sending.isReleased || hasIntent(for: sending) { subscriber.sent = sending.born }
             guard sending.isReleased else { return }
-            if hasSettled { follower.has = sending.born }
+            if hasSettled { subscriber.has = sending.born }
         }
     }
 
-    /// Notes that a follower may have something to get.
-    package func owe(_ follower: Follower, now: Moment) {
-        guard !follower.isOwed, next(for: follower, now: now) != nil else { return }
-        follower.isOwed = true
-        owed.append(follower)
+    /// Notes that a subscriber may have something to get.
+    package func owe(_ subscriber: Subscriber, now: Moment) {
+        guard !subscriber.isOwed, next(for: subscriber, now: now) != nil else { return }
+        subscriber.isOwed = true
+        owed.append(subscriber)
     }
 
-    /// Takes a follower out of use. Events that it was still waiting for count it as gone.
-    func dismiss(_ follower: Follower, now: Moment) {
-        for case let sending? in [beside, newest] where sending.waitingCount > 0 && sending.counts(follower) {
-            if isWanted(sending, by: follower, now: now), !follower.hasUnderWay(sending) { sending.tally.gone += 1 }
+    /// Takes a subscriber out of use. Events that it was still waiting for count it as gone.
+    func dismiss(_ subscriber: Subscriber, now: Moment) {
+        for case let sending? in [beside, newest] where sending.waitingCount > 0 && sending.counts(subscriber) {
+            if isWanted(sending, by: subscriber, now: now), !subscriber.hasUnderWay(sending) { sending.tally.gone += 1 }
         }
-        follower.finishOffer(mayHaveArrived: true)
-        follower.has = .max
-        guard follower.isOwed else { return }
-        // Followers that have left must not fill the list while the key waits for its turn.
+        subscriber.finishOffer(mayHaveArrived: true)
+        subscriber.has = .max
+        guard subscriber.isOwed else { return }
+        // Subscribers that have left must not fill the list while the key waits for its turn.
         dismissedCount += 1
         if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
     }
@@ -37,26 +38,26 @@ extension KeyState {
 
     package func add(_ token: TokenEntry, to instance: UInt32) {
         catchUp(token, hasSettled: false)
-        followers.add(token, to: instance)
+        subscribers.add(token, to: instance)
     }
 
     package func remove(_ token: TokenEntry, now: Moment) {
         dismiss(token, now: now)
-        followers.remove(token)
+        subscribers.remove(token)
         clearUnsentIfNobodyWaits()
     }
 
-    package func setBehind(_ token: Follower, _ isBehind: Bool) { followers.setBehind(token, isBehind) }
+    package func setBehind(_ token: Subscriber, _ isBehind: Bool) { subscribers.setBehind(token, isBehind) }
 
     /// The finished instance whose tokens the caller must remove to make room for those of `next`, if any.
     package func evictInstance(for next: UInt32) -> UInt32? {
-        followers.evictInstance(for: next, newest: instance, ending: beside?.record.instance)
+        subscribers.evictInstance(for: next, newest: instance, ending: beside?.record.instance)
     }
 
     /// Parts a key that this node no longer serves from its subscribers. Returns its tokens by instance.
-    @discardableResult package func leave() -> [[Follower]] {
-        defer { (hasLeft, followers) = (true, Followers()) }
-        return followers.tokensByInstance
+    @discardableResult package func leave() -> [[Subscriber]] {
+        defer { (hasLeft, subscribers) = (true, Subscribers()) }
+        return subscribers.tokensByInstance
     }
 
     // MARK: Channels
@@ -70,22 +71,22 @@ extension KeyState {
         if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
         let outcome = current.flatMap { recent.outcome(ofSequence: $0.sequence) }
         let wasRefused = outcome?.isFailure == true
-        let kept = followers.channels.filter { channel in
+        let kept = subscribers.channels.filter { channel in
             let startsAfresh = isRevised && (wasRefused || outcome == .unknown || doubted.contains(channel.destination))
             // An unsettled event goes on waiting for the channels that have not answered.
             let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
             return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)
         }
-        for channel in followers.channels where !kept.contains(where: { $0 === channel }) {
+        for channel in subscribers.channels where !kept.contains(where: { $0 === channel }) {
             // The answer to this offer will not correct the outcome any more.
             if wasRefused, channel.underWay === current { current?.mayHaveArrived = true }
             dismiss(channel, now: now)
         }
         // A refused record has not rung, unless an answer was lost or a former owner has sent it again.
         let rings = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
-        followers.channels = destinations.map { destination in
+        subscribers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
-            let channel = Follower(destination, instance: nil, since: offerCount)
+            let channel = Subscriber(destination, instance: nil, since: offerCount)
             catchUp(channel, hasSettled: false)
             if rings { channel.sent = 0 }
             owe(channel, now: now)
@@ -94,9 +95,9 @@ extension KeyState {
     }
 
     /// Sets the channels of an activity's instance. With `repeats`, one that has the state joins anew.
-    package func setChannels(_ wanted: [Follower], of instance: UInt32, repeats: Bool, now: Moment) {
-        let former: [Follower] = followers.channels.filter { $0.instance == instance }
-        let kept: [Follower] = wanted.map { fresh in
+    package func setChannels(_ wanted: [Subscriber], of instance: UInt32, repeats: Bool, now: Moment) {
+        let former: [Subscriber] = subscribers.channels.filter { $0.instance == instance }
+        let kept: [Subscriber] = wanted.map { fresh in
             if let known = former.first(where: { $0.destination == fresh.destination }),
                 !repeats || current.map(known.lacks) ?? true
             {
@@ -107,9 +108,9 @@ extension KeyState {
             return fresh
         }
         for channel in former where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }
-        followers.channels = followers.channels.filter { $0.instance != instance } + kept
+        subscribers.channels = subscribers.channels.filter { $0.instance != instance } + kept
     }
 
     /// Adds an activity's stored channels, before its subscribers are resumed.
-    package func restore(channels: [Follower]) { followers.channels += channels }
+    package func restore(channels: [Subscriber]) { subscribers.channels += channels }
 }

@@ -5,7 +5,7 @@ import LiveActivity
 import Rows
 package import Wire
 
-/// A channel or activity on its owner: its two records, its followers, and its events that have no outcome yet.
+/// A channel or activity on its owner: its two records, its subscribers, and its events that have no outcome yet.
 ///
 /// All instances of a key share this state: versions and stamps go on growing from one instance to the next, because
 /// on a channel they reach the same devices.
@@ -29,7 +29,7 @@ package final class KeyState {
 
     /// The most recent event; nil while only tokens are registered.
     package internal(set) var newest: Sending?
-    /// The one older record that is kept: the oldest important one that followers still wait for, the end of the
+    /// The one older record that is kept: the oldest important one that subscribers still wait for, the end of the
     /// previous instance, or the state that stands until the newest one is due.
     package internal(set) var beside: Sending?
     /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
@@ -42,9 +42,9 @@ package final class KeyState {
     /// Alerts of events up to this one may have been handed to a lane.
     package internal(set) var intended: UInt64 = 0
 
-    package internal(set) var followers = Followers()
-    /// The followers that may have a `next`, so that a turn need not look at all of them.
-    package internal(set) var owed: [Follower] = []
+    package internal(set) var subscribers = Subscribers()
+    /// The subscribers that may have a `next`, so that a turn need not look at all of them.
+    package internal(set) var owed: [Subscriber] = []
     /// How many offers and releases the key has numbered.
     package internal(set) var offerCount: UInt64 = 0
     /// When the newest record was last released, in milliseconds since 1970.
@@ -116,7 +116,7 @@ package final class KeyState {
     package var instanceKey: Key { instance == 1 ? key : key.with(instance: instance) }
 
     /// Whether the key is that of a channel which cannot be sent to now.
-    package var lacksChannel: Bool { isChannel && followers.channels.isEmpty }
+    package var lacksChannel: Bool { isChannel && subscribers.channels.isEmpty }
 
     /// The tickets by which lanes may know the key.
     package var ticketsInLanes: [UInt64] { newest == nil ? [] : tickets.all }
@@ -152,7 +152,7 @@ package final class KeyState {
         set { madeRare().formerRepeatsUntil = newValue }
     }
 
-    /// How many of the followers in `owed` have left.
+    /// How many of the subscribers in `owed` have left.
     var dismissedCount: Int {
         get { rare?.dismissedCount ?? 0 }
         set { (newValue == 0 ? rare : madeRare())?.dismissedCount = newValue }

@@ -125,8 +125,8 @@ package final class KeyStore {
 
     /// Tells the coordinator that APNs does not know a channel, if the key still uses it.
     package func reportLostChannel(_ channel: Destination, of keyState: KeyState) {
-        guard let follower = keyState.followers.channel(channel) else { return }
-        let key = (follower as? ChannelFollower)?.key ?? keyState.key
+        guard let subscriber = keyState.subscribers.channel(channel) else { return }
+        let key = (subscriber as? ChannelSubscriber)?.key ?? keyState.key
         channels.watch.noteDoubted(channel, of: key, now: now.bootMilliseconds)
         context.outbox.emit(.channelLost(key))
     }

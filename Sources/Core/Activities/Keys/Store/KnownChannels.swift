@@ -43,7 +43,7 @@ package struct KnownChannels {
         guard keyState.isChannel, let current = keyState.current, !current.isExpired(now: now),
             keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
-        for channel in keyState.followers.channels {
+        for channel in keyState.subscribers.channels {
             watch.noteDoubted(channel.destination, of: keyState.key, now: now.bootMilliseconds)
         }
     }

@@ -13,8 +13,8 @@ extension WriteBuffer {
         write(keyState.shard, keyState.row(kind, value))
     }
 
-    /// Takes back what a follower's lane may still be retrying, which could otherwise ring minutes later.
-    package func recall(from follower: Follower, of keyState: KeyState) {
-        if let offer = keyState.recall(from: follower) { afterWrites(keyState.shard, offer) }
+    /// Takes back what a subscriber's lane may still be retrying, which could otherwise ring minutes later.
+    package func recall(from subscriber: Subscriber, of keyState: KeyState) {
+        if let offer = keyState.recall(from: subscriber) { afterWrites(keyState.shard, offer) }
     }
 }

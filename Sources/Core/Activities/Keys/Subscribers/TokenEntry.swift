@@ -6,7 +6,7 @@ package import Wire
 
 /// A registered update token. Its destination points into its stored row, from which it also reads its user, its device
 /// and its time.
-package final class TokenEntry: Follower {
+package final class TokenEntry: Subscriber {
     /// What the row does not say. The tokens of a producer share one, and a token copies it to make a change.
     package final class Notes {
         package struct Fields {

@@ -26,8 +26,8 @@ package struct Remains {
     private var tokenCount: Int {
         switch tokens {
         case .none: 0
-        case .instance(let instance): keyState?.followers.tokenCount(of: instance) ?? 0
-        case .all: keyState?.followers.tokenCount ?? 0
+        case .instance(let instance): keyState?.subscribers.tokenCount(of: instance) ?? 0
+        case .all: keyState?.subscribers.tokenCount ?? 0
         }
     }
 
@@ -36,8 +36,8 @@ package struct Remains {
         case .none: nil
         // Once the key is forgotten or has moved away, its tokens are no longer for this deletion to remove.
         case .instance(let instance):
-            keyState?.isUsed == true ? keyState?.followers.tokens(of: instance).last?.destination : nil
-        case .all: keyState?.followers.lastToken?.destination
+            keyState?.isUsed == true ? keyState?.subscribers.tokens(of: instance).last?.destination : nil
+        case .all: keyState?.subscribers.lastToken?.destination
         }
     }
 }

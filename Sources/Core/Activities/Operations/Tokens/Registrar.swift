@@ -250,7 +250,7 @@ package final class Registrar {
     }
 
     private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
-        if events.keys.states[input.key]?.followers.tokenCount(of: instance) ?? 0
+        if events.keys.states[input.key]?.subscribers.tokenCount(of: instance) ?? 0
             >= context.settings.tokensPerActivityMax
         {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
@@ -264,7 +264,7 @@ package final class Registrar {
     }
 
     private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32) -> Reply {
-        .registered(isNew: isNew, instance: instance, tokens: keyState.followers.tokenCount(of: instance))
+        .registered(isNew: isNew, instance: instance, tokens: keyState.subscribers.tokenCount(of: instance))
     }
 
     /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity

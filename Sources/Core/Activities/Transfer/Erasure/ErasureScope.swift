@@ -31,7 +31,7 @@ struct ErasureScope {
             guard !row.device.isEmpty else { return isOnlyToken }
             return cards.queries.startedDevice(meantBy: row.deviceName(app: keyState.account.app), in: keyState) != nil
         }
-        return keyState.followers.tokensByInstance.joined().allSatisfy {
+        return keyState.subscribers.tokensByInstance.joined().allSatisfy {
             ($0 as? TokenEntry).map { isOwn($0.row) } ?? true
         }
             && tokens.quarantine.destinations(of: keyState).compactMap { tokens.quarantine[$0]?.row }.allSatisfy(isOwn)

@@ -123,7 +123,7 @@ package struct Exporter {
     /// Tokens come first, so that an unsent event finds all of them when it is imported.
     private func sections(of keyState: KeyState, instance: UInt32) -> [ExportSection] {
         let (key, rest) = (keyState.key, UInt64(UInt32.max))
-        var sections: [ExportSection] = keyState.followers.tokensByInstance.map { list in
+        var sections: [ExportSection] = keyState.subscribers.tokensByInstance.map { list in
             ExportSection(id: UInt64(list[0].instance ?? 1), count: list.count) { index in
                 guard let token = list[index] as? TokenEntry else { return nil }
                 return record(

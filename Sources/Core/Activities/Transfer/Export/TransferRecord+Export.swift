@@ -21,7 +21,7 @@ extension TransferRecord {
         (record.key, record.instance, record.channel) = (key, keyState?.newest == nil ? 0 : row.instance, channel.name)
         (record.createdAt, record.deleteAt) = (row.createdAt, row.deleteAt)
         if let keyState, let state = keyState.current {
-            record.isBehind = keyState.followers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
+            record.isBehind = keyState.subscribers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
         }
         self = .activityChannel(record)
     }

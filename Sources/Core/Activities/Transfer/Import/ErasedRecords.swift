@@ -21,7 +21,7 @@ struct ErasedRecords {
         guard importer.registry.erasures.count > 0 else { return }
         for case (let key?, let lines) in Dictionary(grouping: records, by: \.key) where coversWhole(lines, of: key) {
             // Tokens from before the export have come in an earlier batch, and are not an erased user's.
-            let earlier = (importer.events.keys.states[key]?.followers.tokensByInstance ?? []).joined().contains {
+            let earlier = (importer.events.keys.states[key]?.subscribers.tokensByInstance ?? []).joined().contains {
                 ($0 as? TokenEntry).map { $0.registeredAtMilliseconds <= exportedAt } ?? false
             }
             if !earlier { whole.insert(key) }

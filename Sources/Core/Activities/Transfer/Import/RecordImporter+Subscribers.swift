@@ -82,7 +82,7 @@ extension RecordImporter {
         if let keyState, keyState.newest != nil, link.instance > keyState.instance {
             throw conflict(keyState, link.instance)
         }
-        guard keyState?.followers.channels.contains(where: { $0.instance == link.instance }) != true else {
+        guard keyState?.subscribers.channels.contains(where: { $0.instance == link.instance }) != true else {
             let detail = "\(link.key.name) was started again here and has another channel"
             throw Fault(.badField, detail + "; phones on \(link.channel) get no updates", at: "channel")
         }
@@ -94,9 +94,9 @@ extension RecordImporter {
             deleteAt: link.deleteAt.map(Moment.bounded(milliseconds:)))
         cards.importer.link(channel, row, in: shard, to: keyState)
         guard let keyState else { return true }
-        for follower in keyState.followers.channels where follower.instance == link.instance {
-            keyState.catchUp(follower, hasSettled: !lacksState(of: keyState, isBehind: link.isBehind))
-            keyState.owe(follower, now: now)
+        for subscriber in keyState.subscribers.channels where subscriber.instance == link.instance {
+            keyState.catchUp(subscriber, hasSettled: !lacksState(of: keyState, isBehind: link.isBehind))
+            keyState.owe(subscriber, now: now)
         }
         events.settler.review(keyState)
         return true

@@ -125,14 +125,14 @@ package final class KeyInspector {
         return counts
     }
 
-    /// One page of the followers whose user or device holds a text, and where the next page begins (nil at the end).
+    /// One page of the subscribers whose user or device holds a text, and where the next page begins (nil at the end).
     /// Tokens in quarantine come first, then those in use, then devices that got a start and have no update token.
-    package func followerPage(
+    package func subscriberPage(
         of key: Key, holding text: [UInt8], from first: Int, atMost count: Int
     ) -> (rows: [ActivityToken], next: Int?) {
         guard let keyState = events.keys.states[key] else { return ([], nil) }
         let held: [Destination] = events.tokens.quarantine.destinations(of: keyState)
-        let used: [Follower] = keyState.tokens
+        let used: [Subscriber] = keyState.tokens
         let started: StartList = cards.queries.starts(of: keyState)
         let total: Int = held.count + used.count + started.count
         var place = min(max(0, first), total)

@@ -11,8 +11,8 @@ import Transfer
 @testable import Keys
 @testable import Owner
 
-/// Each follower gets the record beside the newest first, and is not held up by other followers.
-@Suite struct FollowerTests {
+/// Each subscriber gets the record beside the newest first, and is not held up by other subscribers.
+@Suite struct SubscriberTests {
     private let slow = CoreDriver.token("slow")
     private let fast = CoreDriver.token("fast")
 
@@ -51,7 +51,7 @@ import Transfer
         #expect(order.count == 102 && order.prefix(2).contains(first.destinations[100]))
     }
 
-    @Test func aSlowFollowerGetsTheImportantEventFirstAndHoldsUpNobody() {
+    @Test func aSlowSubscriberGetsTheImportantEventFirstAndHoldsUpNobody() {
         var (driver, goal) = afterGoal()
         let first = driver.wait(milliseconds: 1_000).offers
         #expect(first.map(\.item.eventName) == ["ball"] && first[0].destinations == [fast])
@@ -62,7 +62,7 @@ import Transfer
         #expect(driver.report(second[0].item, slow, .accepted).receipts.map(\.tally.accepted) == [2])
     }
 
-    @Test func aFollowerThatIsSentTheImportantEventAgainCostsTheOthersNoTurn() {
+    @Test func aSubscriberThatIsSentTheImportantEventAgainCostsTheOthersNoTurn() {
         var (driver, goal) = afterGoal()
         driver.report(goal, slow, .stale)
         let offers = driver.wait(milliseconds: 1_000).offers
@@ -86,7 +86,7 @@ import Transfer
         #expect(driver.wait(milliseconds: 1_000).offers.isEmpty)
     }
 
-    @Test func aFollowerThatLeavesWhileItWaitsCountsAsGone() {
+    @Test func aSubscriberThatLeavesWhileItWaitsCountsAsGone() {
         var (driver, _) = afterGoal()
         let ball = driver.wait(milliseconds: 1_000).offers[0].item
         driver.report(ball, fast, .accepted)
@@ -202,7 +202,7 @@ import Transfer
     @Test func everyPromiseHoldsUnderRandomTrouble() {
         var heldBack = 0
         for seed in 1...UInt64(300) {
-            var world = FollowerWorld(seed: seed)
+            var world = SubscriberWorld(seed: seed)
             world.live(steps: 600)
             heldBack += world.heldBack
             guard world.problems.isEmpty else { return #expect(world.problems == [], "seed \(seed)") }

@@ -5,8 +5,8 @@ package import Delivery
 /// Events are named by `Sending.born`, which grows within a name.
 ///
 /// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
-package class Follower {
-    /// The latest offer that the follower's lane has not finished. Followers that have come equally far share it.
+package class Subscriber {
+    /// The latest offer that the subscriber's lane has not finished. Subscribers that have come equally far share it.
     package final class Flight {
         let sending: Sending
         let number: UInt64
@@ -24,23 +24,23 @@ package class Follower {
     package internal(set) var forestallsStart = false
     /// The name's `offerCount` when it joined.
     package let since: UInt64
-    /// The follower needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
+    /// The subscriber needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
     package internal(set) var has: UInt64 = 0
     /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
     package internal(set) var sent: UInt64 = 0
     private var flight: Flight?
     /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
     package internal(set) var registrant: UInt32 = 0
-    /// The follower's index among the tokens of its instance.
+    /// The subscriber's index among the tokens of its instance.
     var position: Int32 = 0
     /// The instance whose records it gets; nil for the channel of a channel's name, which gets those of every instance.
     package let instance: UInt32?
-    /// Whether `flight` counts in `Sending.heldFollowers`.
+    /// Whether `flight` counts in `Sending.heldSubscribers`.
     private var holds = false
     /// Whether it is in `KeyState.owed`.
     var isOwed = false
     /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
-    /// settled record means that all other followers have it.
+    /// settled record means that all other subscribers have it.
     package internal(set) var isBehind = false
 
     init(_ destination: Destination, instance: UInt32?, since: UInt64) {
@@ -52,7 +52,7 @@ package class Follower {
     /// Whether it was taken out of use by `KeyState.dismiss`.
     var hasLeft: Bool { has == .max }
 
-    /// Whether the record is meant for this follower at all.
+    /// Whether the record is meant for this subscriber at all.
     package func follows(_ sending: Sending) -> Bool {
         !sending.isStart && (instance == nil || instance == sending.record.instance)
     }
@@ -76,7 +76,7 @@ package class Follower {
 
     package func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
 
-    /// Whether a newer offer would replace this record in the follower's lane.
+    /// Whether a newer offer would replace this record in the subscriber's lane.
     func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && holds }
 
     /// Whether no earlier offer can have delivered this record or a newer one.
@@ -88,13 +88,13 @@ package class Follower {
     /// Whether a report is about the latest offer.
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
-    /// `shared` is the flight of the previous follower of the same offer.
+    /// `shared` is the flight of the previous subscriber of the same offer.
     package func noteOffer(of sending: Sending, number: UInt64, sharing shared: inout Flight?) {
         giveWay()
         if shared?.sentBefore != sent { shared = Flight(sending: sending, number: number, sentBefore: sent) }
         flight = shared
         holds = true
-        sending.heldFollowers += 1
+        sending.heldSubscribers += 1
         sent = sending.born
     }
 
@@ -102,7 +102,7 @@ package class Follower {
     package func giveWay() {
         guard holds else { return }
         holds = false
-        flight?.sending.heldFollowers -= 1
+        flight?.sending.heldSubscribers -= 1
     }
 
     /// The lane is done with the latest offer.
@@ -113,10 +113,10 @@ package class Follower {
     }
 }
 
-extension [Follower] {
-    /// The followers in an order for sending. If a stamp grows old before the last of them is reached, those that were
-    /// left out come first with the next event.
-    package var furthestBehindFirst: [Follower] {
+extension [Subscriber] {
+    /// The subscribers in an order for sending. If a stamp grows old before the last of them is reached, those that
+    /// were left out come first with the next event.
+    package var furthestBehindFirst: [Subscriber] {
         guard contains(where: { $0.sent != self[0].sent }) else { return self }
         return Dictionary(grouping: self, by: \.sent).sorted { $0.key < $1.key }.flatMap(\.value)
     }

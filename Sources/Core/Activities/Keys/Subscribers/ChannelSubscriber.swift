@@ -2,7 +2,7 @@ package import Delivery
 package import Wire
 
 /// A channel that subscribes to one instance of an activity (`ActivityChannels`).
-package final class ChannelFollower: Follower {
+package final class ChannelSubscriber: Subscriber {
     /// The channel's name in the catalog.
     package let key: Key
     package let account: Account
@@ -17,13 +17,13 @@ package final class ChannelFollower: Follower {
 extension KeyState {
     /// The budgets that the key's events are charged to. An activity with a channel is paced like that channel.
     package var budgetAccount: Account {
-        guard !isChannel, !followers.channels.isEmpty else { return account }
-        return (followers.channels.first { $0.instance == instance } as? ChannelFollower)?.account ?? account
+        guard !isChannel, !subscribers.channels.isEmpty else { return account }
+        return (subscribers.channels.first { $0.instance == instance } as? ChannelSubscriber)?.account ?? account
     }
 
     /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
     package func channelCharge(of turn: Turn) -> ChannelCharge {
-        guard turn.releases else { return followers.channels.contains(where: \.isOwed) ? .broadcast : .free }
+        guard turn.releases else { return subscribers.channels.contains(where: \.isOwed) ? .broadcast : .free }
         return waiting?.keepsPlace == true ? .broadcast : .routineBroadcast
     }
 }

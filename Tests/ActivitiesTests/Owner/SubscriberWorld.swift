@@ -12,7 +12,7 @@ import Wire
 
 /// One name between a producer and real lanes, with tokens that come and go and an APNs that is slow, refuses and loses
 /// answers. It sees what the simulated cluster does not: every tally, and every single request.
-struct FollowerWorld {
+struct SubscriberWorld {
     /// What one destination has been sent.
     private struct Phone {
         var shows = 0
@@ -183,15 +183,15 @@ struct FollowerWorld {
         guard problems.isEmpty, let keyState = driver.core.events.keys.states[key], let newest = keyState.newest else {
             return
         }
-        // An event that found no follower stays open for the first one that comes.
+        // An event that found no subscriber stays open for the first one that comes.
         let open = acknowledged.filter { outcomes[$0] == nil && !($0 == last && keyState.audience(of: newest).isEmpty) }
         if !open.isEmpty { problems.append("\(open) have no outcome") }
         if driver.core.status.waitingCount > 0 || !keyState.owed.isEmpty {
             problems.append("the name does not come to rest")
         }
         guard !mayExpire.contains(last) else { return }
-        for follower in keyState.followers.all where phones[follower.destination]?.shows != last {
-            problems.append("a phone shows \(phones[follower.destination]?.shows ?? 0), not \(last)")
+        for subscriber in keyState.subscribers.all where phones[subscriber.destination]?.shows != last {
+            problems.append("a phone shows \(phones[subscriber.destination]?.shows ?? 0), not \(last)")
         }
     }
 }

@@ -12,7 +12,7 @@ extension World {
         var mark: EventMark
         /// The owner that delivered the previous important event; nil if there was none.
         var owner: ReceiptChecks.Owner?
-        /// The followers that existed when the event was made and have not been sent it yet.
+        /// The subscribers that existed when the event was made and have not been sent it yet.
         var lacking: Set<Destination>
     }
 
@@ -38,7 +38,7 @@ extension World {
 
     // MARK: The important event comes first
 
-    /// Notes that all followers have an important event, so that nothing older holds the place beside the newest.
+    /// Notes that all subscribers have an important event, so that nothing older holds the place beside the newest.
     mutating func noteDelivered(_ receipt: Receipt, by node: SimulatedNode) {
         guard receipt.outcome == .apnsAccepted, receipt.tally.accepted + receipt.tally.gone == receipt.tally.offered,
             let mark = EventMark(eventID: receipt.eventID), mark.number % Producer.importantEvery == 0
@@ -64,7 +64,7 @@ extension World {
         importants[mark.producer] = Important(mark: mark, owner: producer.delivered?.owner, lacking: Set(places.keys))
     }
 
-    /// I32: the owner that has acknowledged an important event sends it to each follower before any newer update.
+    /// I32: the owner that has acknowledged an important event sends it to each subscriber before any newer update.
     mutating func checkOrder(_ node: SimulatedNode, _ place: Destination, _ mark: EventMark, _ item: PushItem) {
         guard let important = importants[mark.producer], mark.instance == 1, mark >= important.mark,
             important.lacking.contains(place)
@@ -80,10 +80,12 @@ extension World {
         guard item.event == .update, checks.receipts.owner(of: important.mark) == here, important.owner ?? here == here,
             audience[place]?.contains(where: { $0.isDead }) == false
         else { return }
-        fail(.followersAreServed, node, "writes \(mark) to a follower that has not had the important \(important.mark)")
+        fail(
+            .subscribersAreServed, node, "writes \(mark) to a follower that has not had the important \(important.mark)"
+        )
     }
 
-    /// Notes that a follower has an event, as far as its node can know.
+    /// Notes that a subscriber has an event, as far as its node can know.
     mutating func noteReached(_ place: Destination, _ mark: EventMark) {
         guard importants[mark.producer]?.mark == mark else { return }
         if importants[mark.producer]?.lacking.remove(place) != nil { report.importantsOwed += 1 }
@@ -94,7 +96,7 @@ extension World {
         return ReceiptChecks.Owner(node: node.index, run: node.run, epoch: epoch)
     }
 
-    // MARK: A slow follower holds up no other
+    // MARK: A slow subscriber holds up no other
 
     /// Schedules `checkServed` for the tokens that are not throttled.
     mutating func expectServed(_ mark: EventMark) {
@@ -112,6 +114,6 @@ extension World {
     mutating func checkServed(_ phone: Phone, _ number: Int) {
         guard phone.newestTaken < number else { return }
         let (name, taken) = (phone.producer, phone.newestTaken)
-        fail(.followersAreServed, nil, "a token of name \(name) has \(taken), 4 s after the ack of \(number)")
+        fail(.subscribersAreServed, nil, "a token of name \(name) has \(taken), 4 s after the ack of \(number)")
     }
 }

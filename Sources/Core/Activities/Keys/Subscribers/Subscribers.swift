@@ -1,11 +1,11 @@
 package import Delivery
 
 /// Where a name's events go: to its channels, or to the update tokens of an instance.
-package struct Followers {
+package struct Subscribers {
     /// The update tokens of one instance.
     private struct Group {
         var instance: UInt32
-        var tokens: [Follower] = []
+        var tokens: [Subscriber] = []
         /// How many of them are behind.
         var behindCount = 0
         /// Whether its tokens are being forgotten.
@@ -17,11 +17,11 @@ package struct Followers {
 
     /// The name's channel, and after it those that it had before and that devices may still follow. Empty while the
     /// channel is not in use. An activity has the channels that were created for its instances.
-    package var channels: [Follower] = []
+    package var channels: [Subscriber] = []
     private var groups: [Group] = []
 
     /// The channels and tokens that get the records of an instance.
-    func of(_ instance: UInt32) -> [Follower] {
+    func of(_ instance: UInt32) -> [Subscriber] {
         guard let first = channels.first else { return tokens(of: instance) }
         return first.instance == nil ? channels : channels.filter { $0.instance == instance } + tokens(of: instance)
     }
@@ -30,13 +30,13 @@ package struct Followers {
         channels.count { $0.instance ?? instance == instance } + tokenCount(of: instance)
     }
 
-    package func tokens(of instance: UInt32) -> [Follower] { group(of: instance).map { groups[$0].tokens } ?? [] }
+    package func tokens(of instance: UInt32) -> [Subscriber] { group(of: instance).map { groups[$0].tokens } ?? [] }
 
-    package var all: [Follower] {
+    package var all: [Subscriber] {
         groups.count == 1 && channels.isEmpty ? groups[0].tokens : channels + groups.flatMap(\.tokens)
     }
 
-    package func channel(_ destination: Destination) -> Follower? { channels.first { $0.destination == destination } }
+    package func channel(_ destination: Destination) -> Subscriber? { channels.first { $0.destination == destination } }
 
     // MARK: Tokens
 
@@ -48,10 +48,10 @@ package struct Followers {
     package func tokenCount(of instance: UInt32) -> Int { group(of: instance).map { groups[$0].tokens.count } ?? 0 }
 
     /// None of these lists is empty.
-    package var tokensByInstance: [[Follower]] { groups.map(\.tokens) }
+    package var tokensByInstance: [[Subscriber]] { groups.map(\.tokens) }
 
     /// An arbitrary token, for a caller that removes all of them one by one.
-    package var lastToken: Follower? { groups.last?.tokens.last }
+    package var lastToken: Subscriber? { groups.last?.tokens.last }
 
     /// Whether an instance can take another token.
     package func hasRoom(in instance: UInt32, tokensMax: Int) -> Bool {
@@ -59,14 +59,14 @@ package struct Followers {
         return groups[group].tokens.count < tokensMax
     }
 
-    mutating func add(_ token: Follower, to instance: UInt32) {
+    mutating func add(_ token: Subscriber, to instance: UInt32) {
         let group = group(of: instance) ?? groups.count
         if group == groups.count { groups.append(Group(instance: instance)) }
         token.position = Int32(truncatingIfNeeded: groups[group].tokens.count)
         groups[group].tokens.append(token)
     }
 
-    mutating func remove(_ token: Follower) {
+    mutating func remove(_ token: Subscriber) {
         guard let group = token.instance.flatMap(group(of:)) else { return }
         setBehind(token, false)
         let last = groups[group].tokens.removeLast()
@@ -77,7 +77,7 @@ package struct Followers {
         if groups[group].tokens.isEmpty { groups.remove(at: group) }
     }
 
-    mutating func setBehind(_ token: Follower, _ isBehind: Bool) {
+    mutating func setBehind(_ token: Subscriber, _ isBehind: Bool) {
         guard token.isBehind != isBehind, let group = token.instance.flatMap(group(of:)) else { return }
         token.isBehind = isBehind
         groups[group].behindCount += isBehind ? 1 : -1
