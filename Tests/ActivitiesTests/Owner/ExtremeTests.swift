@@ -63,13 +63,13 @@ import Wire
     private func poisoned(_ kind: StoredKind?, _ value: [UInt8], _ time: Int64) -> [UInt8] {
         switch kind {
         case .record, .beside:
-            guard let stored = Record.decode(value: value) else { return [] }
+            guard let stored = EventRecord.decode(value: value) else { return [] }
             var record = stored.record.fields
             record.stampSeconds = time
             record.notBeforeMilliseconds = time
             record.expiresAtMilliseconds = time
             record.acceptedAtMilliseconds = time
-            return Record(record).value(recent: stored.recent)
+            return EventRecord(record).value(recent: stored.recent)
         case .token:
             guard var row = TokenRow(bytes: value) else { return [] }
             row.registeredAtMilliseconds = time

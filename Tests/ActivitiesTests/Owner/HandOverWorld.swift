@@ -16,7 +16,7 @@ struct HandOverWorld {
     /// How many alerts have rung at a later owner than the one that passed them on.
     struct Figures {
         var newest = 0
-        var beside = 0
+        var protected = 0
         /// Those of them that had to ring.
         var owed = 0
     }
@@ -59,7 +59,7 @@ struct HandOverWorld {
     private var excused = 0
     /// The events of which it is decided whether they are owed.
     private var judged: Set<Int> = []
-    private var passedOn: [Int: (epoch: UInt64, isBeside: Bool)] = [:]
+    private var passedOn: [Int: (epoch: UInt64, isProtected: Bool)] = [:]
     private(set) var figures = Figures()
     private(set) var problems: [String] = []
     private(set) var trace: [String] = []
@@ -76,7 +76,7 @@ struct HandOverWorld {
 
     private var time: Int64 { driver.now.bootMilliseconds }
     private var keyState: KeyState? { driver.core.events.keys.states[key] }
-    private var records: [Sending] { [keyState?.beside, keyState?.newest].compactMap { $0 } }
+    private var records: [StoredEvent] { [keyState?.protected, keyState?.newest].compactMap { $0 } }
 
     mutating func live(steps: Int) {
         for step in 0..<steps where problems.isEmpty {
@@ -148,7 +148,7 @@ struct HandOverWorld {
             _ = driver.core.handoff.passOnAlerts(of: shard)
             let alerts = keyState?.passedOnAlerts ?? []
             note("pass on \(alerts.map(\.eventNumber))")
-            for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === keyState?.beside) }
+            for alert in alerts { passedOn[alert.eventNumber] = (epoch, alert === keyState?.protected) }
             take(driver.endTurn())
         case .passingOn:
             note("relinquish, quiet \(isQuiet)")
@@ -302,7 +302,7 @@ struct HandOverWorld {
             if !phone.rung.insert(number).inserted { problems.append("\(number) rings twice on \(token.label)") }
             let wasOwed = owed[number]?.remove(token) != nil
             if let passed = passedOn[number], passed.epoch < flight.epoch {
-                if passed.isBeside { figures.beside += 1 } else { figures.newest += 1 }
+                if passed.isProtected { figures.protected += 1 } else { figures.newest += 1 }
                 if wasOwed { figures.owed += 1 }
             }
         }
@@ -343,7 +343,7 @@ struct HandOverWorld {
     }
 }
 
-extension Sending {
+extension StoredEvent {
     fileprivate var eventNumber: Int { Int(String(decoding: record.eventID, as: UTF8.self))! }
 }
 

@@ -26,10 +26,11 @@ import Testing
                 return
             }
             total.newest += world.figures.newest
-            total.beside += world.figures.beside
+            total.protected += world.figures.protected
             total.owed += world.figures.owed
         }
         guard seeds.count >= Self.usualSeeds else { return }
-        #expect(total.newest > 0 && total.beside > 0 && total.owed > 0, "the seeds miss a way of passing on: \(total)")
+        #expect(
+            total.newest > 0 && total.protected > 0 && total.owed > 0, "the seeds miss a way of passing on: \(total)")
     }
 }

@@ -86,7 +86,7 @@ import Testing
     }
 
     /// An important alert has reached two tokens, and the next update one of them, when the shard is handed over.
-    private func handOverBeside(clockRings: Bool = false, tokensMax: Int = 8) throws -> CoreDriver {
+    private func handOffProtected(clockRings: Bool = false, tokensMax: Int = 8) throws -> CoreDriver {
         var settings = OwnerSettings(apps: ["shop"])
         settings.passedOnTokensMax = tokensMax
         var driver = CoreDriver(settings: settings)
@@ -104,8 +104,8 @@ import Testing
     }
 
     @Test(arguments: [false, true], [Int64(500), 20_000])
-    func anImportantAlertBesideTheNewestGoesOnlyWhereNeitherHasArrived(clockRings: Bool, pause: Int64) throws {
-        var driver = try handOverBeside(clockRings: clockRings)
+    func aProtectedAlertGoesOnlyWhereNeitherEventHasArrived(clockRings: Bool, pause: Int64) throws {
+        var driver = try handOffProtected(clockRings: clockRings)
         driver.restart(afterMilliseconds: pause)
         #expect(driver.effects.offers.isEmpty && driver.summary.quieted == 0)
         let first = driver.commit() + driver.wait(milliseconds: 2_000)
@@ -120,20 +120,20 @@ import Testing
         #expect(clock.item.stampSeconds > goal.stampSeconds && !clock.item.quiet)
     }
 
-    @Test func anAlertBesideTheNewestIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
-        var beyond = try handOverBeside(tokensMax: 1)
+    @Test func aProtectedAlertIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
+        var beyond = try handOffProtected(tokensMax: 1)
         #expect(ringingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
-        #expect(beyond.core.events.keys.states[CoreDriver.activity()]?.beside == nil)
-        var twice = try handOverBeside()
+        #expect(beyond.core.events.keys.states[CoreDriver.activity()]?.protected == nil)
+        var twice = try handOffProtected()
         #expect(ringingAtNextOwner(&twice).contains("slow"))
         _ = ringingAtNextOwner(&twice)
-        #expect(twice.core.events.keys.states[CoreDriver.activity()]?.beside == nil && twice.summary.quieted == 1)
+        #expect(twice.core.events.keys.states[CoreDriver.activity()]?.protected == nil && twice.summary.quieted == 1)
     }
 
-    @Test func aRowAboutTheRecordBesideHoldsOnlyForTheVeryNextOwner() throws {
-        let rows = try handOverBeside().disk.filter { $0.key.kind == StoredKind.behind.rawValue }
+    @Test func aRowAboutTheProtectedEventHoldsOnlyForTheVeryNextOwner() throws {
+        let rows = try handOffProtected().disk.filter { $0.key.kind == StoredKind.behind.rawValue }
         let row = try #require(rows.values.compactMap(UnrungRow.init(bytes:)).first)
-        #expect(row.holdsForBeside(in: 2) && !row.holdsForBeside(in: 3))
+        #expect(row.holdsForProtected(in: 2) && !row.holdsForProtected(in: 3))
     }
 
     @Test func anAlertBeyondTheBoundIsCutShort() throws {

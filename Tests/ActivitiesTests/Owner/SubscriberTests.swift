@@ -11,7 +11,7 @@ import Transfer
 @testable import Keys
 @testable import Owner
 
-/// Each subscriber gets the record beside the newest first, and is not held up by other subscribers.
+/// Each subscriber gets the protected event first, and is not held up by other subscribers.
 @Suite struct SubscriberTests {
     private let slow = CoreDriver.token("slow")
     private let fast = CoreDriver.token("fast")
@@ -153,7 +153,7 @@ import Transfer
         }
         #expect(outcomes == ["e failed"])
         driver.publishDurably(CoreDriver.event("n", instance: 2))
-        #expect(driver.core.events.keys.states[CoreDriver.activity()]?.beside == nil)
+        #expect(driver.core.events.keys.states[CoreDriver.activity()]?.protected == nil)
     }
 
     @Test func aStandingEventThatHasLeftDoesNotFollowANewerOneAfterARestart() {

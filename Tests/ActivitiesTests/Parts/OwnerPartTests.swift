@@ -42,7 +42,7 @@ import Wire
         registry.add(token, to: CoreDriver.name("phone"), producer: [])
     }
 
-    @discardableResult private func accept(_ event: PublishInput) -> Sending {
+    @discardableResult private func accept(_ event: PublishInput) -> StoredEvent {
         keyState.accept(event, instance: 1, epoch: 1, rule: .next, priority: 10, now: context.now)
     }
 

@@ -5,8 +5,8 @@ import Wire
 @testable import Rows
 
 /// Encodes and decodes values without their keys.
-extension Record {
-    static func decode(value: [UInt8]) -> (record: Record, recent: RecentEvents)? {
+extension EventRecord {
+    static func decode(value: [UInt8]) -> (record: EventRecord, recent: RecentEvents)? {
         decode(RowContent(kind: StoredKind.record.rawValue, key: [1, 2, 3], value: value))
     }
 

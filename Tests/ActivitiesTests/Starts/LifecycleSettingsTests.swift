@@ -106,7 +106,7 @@ import Wire
         var stadium = make(LifecycleOptions(endAfterIdleSeconds: 600))
         stadium.driver.core.featureLevel = .release02
         stadium.publish(Stadium.event("u"))
-        let record: Record = try #require(stadium.driver.core.events.keys.newestRecord(of: CoreDriver.activity()))
+        let record: EventRecord = try #require(stadium.driver.core.events.keys.newestRecord(of: CoreDriver.activity()))
         #expect(record.lifecycle == nil)
         var event: PublishInput = Stadium.event("v")
         event.lifecycle.staleAfterSeconds = 5

@@ -16,7 +16,7 @@ import Testing
 
     @Test func theObjectsOfKeysAndTokensStayInTheirSizeClasses() {
         #expect((193...224).contains(size(of: KeyState.self)))
-        #expect((97...112).contains(size(of: Sending.self)))
+        #expect((97...112).contains(size(of: StoredEvent.self)))
         #expect((81...96).contains(size(of: TokenEntry.self)))
         #expect(MemoryLayout<ShardTable.Row>.stride == 32)
     }

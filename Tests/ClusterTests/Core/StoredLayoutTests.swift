@@ -64,7 +64,7 @@ import Wire
     private func isRead(_ kind: StoredKind, _ shard: UInt16, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let apps = StoredRows.apps
         return switch kind {
-        case .record, .beside: Record.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
+        case .record, .beside: EventRecord.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token:

@@ -110,7 +110,7 @@ enum StoredRows {
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
         let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
-        let unrung = UnrungRow(Record.decode(alert)!.record, wasServed: true, besideIn: 3)
+        let unrung = UnrungRow(EventRecord.decode(alert)!.record, wasServed: true, protectedIn: 3)
         var traits = DeviceTraits()
         (traits.osVersion, traits.language) = ([49], [100])
         let profile = DeviceProfile(traits: traits, topics: [[1], [2, 3]], updatedAtMilliseconds: 4)
@@ -165,7 +165,8 @@ enum StoredRows {
         func key(_ part: StartRowKey.Part) -> [UInt8] {
             StartRowKey(activity: name, plan: 5, part: part, number: 4).bytes
         }
-        let start = Record.decode(RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.start)))!.record
+        let start = EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.start)))!
+            .record
         var targets = StartTargets(
             topics: [[1], [2, 3]], recipients: [StartTargets.Recipient(user: [7], device: [8])])
         targets.alerts = [StartTargets.Alert(language: [100], json: [123, 125])]
@@ -198,7 +199,7 @@ enum StoredRows {
 
     private static func record(_ event: EventKind) -> [UInt8] {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
-        let fields = RecordFields(
+        let fields = EventRecordFields(
             version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, stampSeconds: 1_800_000_000, event: event,
             important: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
             expiresAtMilliseconds: 8, acceptedAtMilliseconds: 9, eventID: [2, 3], producer: [4],
@@ -206,7 +207,7 @@ enum StoredRows {
             layout: PayloadLayout(
                 stampOffset: 1, stampLength: 1, stampInsertion: .replace, alertOffset: 2, alertLength: 1),
             payload: [123, 48, 49, 125])
-        var (stored, recent) = (Record(fields), Self.recent)
+        var (stored, recent) = (EventRecord(fields), Self.recent)
         return stored.moveIntoRow(.record, key: [1], recent: &recent).value!
     }
 }

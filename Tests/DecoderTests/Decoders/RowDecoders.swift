@@ -32,10 +32,10 @@ extension Decoder {
     }
 
     private static func complaint(aboutRecord value: [UInt8]) -> String? {
-        guard var (record, recent) = Record.decode(RowContent(kind: 1, key: [7], value: value)) else { return nil }
-        record = Record(record.fields)
+        guard var (record, recent) = EventRecord.decode(RowContent(kind: 1, key: [7], value: value)) else { return nil }
+        record = EventRecord(record.fields)
         recent.append(id: [1], sequence: 1, instance: 1)
-        let again = Record.decode(record.moveIntoRow(.record, key: [], recent: &recent))?.record
+        let again = EventRecord.decode(record.moveIntoRow(.record, key: [], recent: &recent))?.record
         return again == record ? nil : "another record when read again"
     }
 

@@ -15,7 +15,7 @@ extension OwnerContext {
             name: keyState.stem.ownNameBytes)
     }
 
-    package func mayLeave(_ record: Record, _ keyState: KeyState) -> Bool { mayPublish(keyState, record.producer) }
+    package func mayLeave(_ record: EventRecord, _ keyState: KeyState) -> Bool { mayPublish(keyState, record.producer) }
 
     /// Whether the key's creator or `registrant` may use the key, and `producer` may not.
     package func isOfOtherProducer(_ keyState: KeyState, registrant: [UInt8]?, for producer: [UInt8]) -> Bool {
@@ -26,9 +26,9 @@ extension OwnerContext {
     }
 
     /// The feedback on an outcome; nil if none is due.
-    package func feedback(on outcome: EventOutcome, of sending: Sending, _ keyState: KeyState) -> OwnerEffect? {
+    package func feedback(on outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) -> OwnerEffect? {
         guard outcome.isFailure || outcome == .expired, settings.emitsFeedback else { return nil }
-        return .notice(.feedback(.eventFailed(keyState.receipt(for: sending, outcome))))
+        return .notice(.feedback(.eventFailed(keyState.receipt(for: event, outcome))))
     }
 
     /// The rule itself, unless the simulation has switched its fault on.

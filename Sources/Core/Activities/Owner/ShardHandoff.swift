@@ -59,12 +59,10 @@ package final class ShardHandoff {
     }
 
     private func letGo(_ keyState: KeyState, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
-        for sending in cards.unsettledEvents(of: keyState) where sending.wantsReceipts {
-            guard context.shards.isAcknowledged(sending.origin, sending.firstBatch, in: keyState.shard) else {
-                continue
-            }
-            let isFollowed = sending.isStart || !keyState.audience(of: sending).isEmpty
-            receipts.add(keyState.receipt(for: sending, .accepted), isFollowed: isFollowed)
+        for event in cards.unsettledEvents(of: keyState) where event.wantsReceipts {
+            guard context.shards.isAcknowledged(event.origin, event.firstBatch, in: keyState.shard) else { continue }
+            let isFollowed = event.isStart || !keyState.audience(of: event).isEmpty
+            receipts.add(keyState.receipt(for: event, .accepted), isFollowed: isFollowed)
         }
         tickets += keyState.ticketsInLanes
         events.tokens.unload(keyState)

@@ -104,7 +104,8 @@ package final class ShardLoader {
 
     /// Returns false if the row is unusable.
     private func restoreRecord(_ shard: UInt16, _ row: RowContent) -> Bool {
-        guard let (record, recent) = Record.decode(row), let keyState = events.keys.keyState(for: row.key, in: shard)
+        guard let (record, recent) = EventRecord.decode(row),
+            let keyState = events.keys.keyState(for: row.key, in: shard)
         else {
             return false
         }

@@ -231,7 +231,7 @@ struct ActivityDocuments {
         }
     }
 
-    private func write(_ record: Record, _ showsPayloads: Bool, _ json: inout JSONWriter) {
+    private func write(_ record: EventRecord, _ showsPayloads: Bool, _ json: inout JSONWriter) {
         json.member("id", String(decoding: record.eventID, as: UTF8.self))
         json.member("producer", String(decoding: record.producer, as: UTF8.self))
         json.member("event", record.event.name)

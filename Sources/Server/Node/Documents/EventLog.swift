@@ -11,7 +11,7 @@ struct EventLog {
         let ticket: UInt64
         let atMilliseconds: Int64
         let bytes: Int
-        let record: Record
+        let record: EventRecord
     }
 
     /// The approximate memory of an entry without its payload.
@@ -29,7 +29,7 @@ struct EventLog {
 
     init(bytesMax: Int = 4 << 20) { (self.bytesMax, capacity) = (bytesMax, bytesMax / Self.overhead + 1) }
 
-    mutating func add(_ record: Record, id: TraceID, ticket: UInt64, at milliseconds: Int64) {
+    mutating func add(_ record: EventRecord, id: TraceID, ticket: UInt64, at milliseconds: Int64) {
         let size = record.payload.count + Self.overhead
         bytes += size
         while bytes > bytesMax, oldest < next, let old = entries[oldest % capacity].take() {
@@ -43,9 +43,9 @@ struct EventLog {
     }
 
     /// The last `count` records of a key, newest first.
-    func records(of key: Key, atMost count: Int) -> [Record] {
+    func records(of key: Key, atMost count: Int) -> [EventRecord] {
         let hash = TraceID.hash(key.nameBytes)
-        var found: [Record] = []
+        var found: [EventRecord] = []
         for number in (oldest..<next).reversed() where found.count < count {
             if let entry = entries[number % capacity], entry.id.key == hash { found.append(entry.record) }
         }

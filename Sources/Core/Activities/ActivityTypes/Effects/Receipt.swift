@@ -45,7 +45,7 @@ package struct Receipt: Hashable, Sendable {
     package var tally: Tally
     /// Whether a request for the event may have arrived, although `tally` may not say so.
     package var mayHaveArrived: Bool
-    /// `Sending.firstBatch`. A receipt that waits for a commit may outlive its `Sending`.
+    /// `StoredEvent.firstBatch`. A receipt that waits for a commit may outlive its `StoredEvent`.
     package var firstBatch: UInt64
     /// Whether its priority was lowered from 10 to 5.
     package var isDemoted: Bool = false

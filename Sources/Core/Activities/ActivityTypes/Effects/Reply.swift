@@ -76,11 +76,11 @@ package struct StateAnswer: Hashable, Sendable {
     /// App, kind, name and instance.
     package var key: Key
     /// The current record.
-    package var record: Record
+    package var record: EventRecord
     /// What has become of its event so far.
     package var outcome: EventOutcome
 
-    package init(key: Key, record: Record, outcome: EventOutcome) {
+    package init(key: Key, record: EventRecord, outcome: EventOutcome) {
         self.key = key
         self.record = record
         self.outcome = outcome

@@ -4,7 +4,7 @@ package import Delivery
 /// Replicate.
 package enum TraceStage: Hashable, Sendable {
     /// The event became the latest record of the key that has this ticket.
-    case accepted(Record, ticket: UInt64)
+    case accepted(EventRecord, ticket: UInt64)
     /// The event was released to the lanes.
     case admitted
     /// The event was released to the lanes after being deferred for this reason.

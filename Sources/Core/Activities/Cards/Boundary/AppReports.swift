@@ -95,7 +95,7 @@ package final class AppReports {
 
     private func recall(_ place: Int, in plan: StartPlan) {
         for token in registry.table.tokens(of: plan.ledger.device(at: place)) {
-            for request in sender.recall(from: token.destination, in: plan) { request.sending.noteFoundRunning() }
+            for request in sender.recall(from: token.destination, in: plan) { request.storedEvent.noteFoundRunning() }
         }
     }
 

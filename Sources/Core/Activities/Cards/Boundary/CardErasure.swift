@@ -86,7 +86,7 @@ package final class CardErasure {
 
     private func covers(_ recipient: StartTargets.Recipient, of request: StartRequest) -> Bool {
         let user = DeviceName(app: request.plan.ledger.app, user: recipient.user, device: [])
-        return registry.wasErased(user, since: request.sending.record.acceptedAtMilliseconds)
+        return registry.wasErased(user, since: request.storedEvent.record.acceptedAtMilliseconds)
     }
 
     /// A record's time also advances by itself, so a later one is kept only if the device has registered again.
@@ -98,7 +98,7 @@ package final class CardErasure {
     /// Takes the other recipients out of a request and all rows that hold it.
     private func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient]) {
         reconciler.narrow(request, to: recipients) { records.store(request) }
-        if request.keyState.newest === request.sending { writer.touchRecord(request.keyState) }
-        if request.keyState.beside === request.sending { writer.writeBeside(request.keyState) }
+        if request.keyState.newest === request.storedEvent { writer.touchRecord(request.keyState) }
+        if request.keyState.protected === request.storedEvent { writer.writeProtected(request.keyState) }
     }
 }

@@ -37,7 +37,7 @@ package final class CardExporter {
 extension TransferRecord {
     fileprivate init(_ request: StartRequest) {
         var record = TransferRecord.Audience()
-        (record.key, record.event) = (request.keyState.key, Event(request.sending.record, request.outcome))
+        (record.key, record.event) = (request.keyState.key, Event(request.storedEvent.record, request.outcome))
         (record.topics, record.channelStorage) = (request.targets.topics, request.targets.channelStorage)
         record.recipients = request.targets.recipients.map { recipient in
             var entry = Recipient()

@@ -40,21 +40,21 @@ package final class CardImporter {
     /// without targets.
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
-            $0.sending.isRetired && $0.sending.record.acceptedAtMilliseconds == audience.event.acceptedAt
+            $0.storedEvent.isRetired && $0.storedEvent.record.acceptedAtMilliseconds == audience.event.acceptedAt
                 && (opens || $0.storage != .ownRow)
         }
     }
 
     package func add(
-        _ audience: TransferRecord.Audience, _ fields: RecordFields, options: StartAudience, outcome: EventOutcome,
+        _ audience: TransferRecord.Audience, _ fields: EventRecordFields, options: StartAudience, outcome: EventOutcome,
         to keyState: KeyState
     ) {
         let known: StartRequest? = request(for: audience, of: keyState)
-        var fields: RecordFields = fields
-        fields.born = known?.sending.born ?? freeSequence(for: audience.event, in: keyState)
+        var fields: EventRecordFields = fields
+        fields.born = known?.storedEvent.born ?? freeSequence(for: audience.event, in: keyState)
         fields.version.sequence = fields.born
         let request: StartRequest = StartRequest(
-            Sending(loaded: Record(fields), ticket: keyState.tickets.current), options: options,
+            StoredEvent(loaded: EventRecord(fields), ticket: keyState.tickets.current), options: options,
             targets: StartTargets(audience), in: records.plan(of: keyState))
         request.outcome = outcome
         install(request, replacing: known)
@@ -102,21 +102,21 @@ package final class CardImporter {
         let isOwn: Bool =
             keyState.recent.find(id: event.id, instance: event.instance)?.sequence == event.version
             || keyState.recent.items.allSatisfy { $0.sequence > event.version }
-        if isOwn, records[keyState]?.anchor == nil, keyState.sending(born: event.version) == nil {
+        if isOwn, records[keyState]?.anchor == nil, keyState.storedEvent(born: event.version) == nil {
             return event.version
         }
         return keyState.nextSequence()
     }
 
     private func install(_ request: StartRequest, replacing known: StartRequest?) {
-        let (keyState, plan, sending) = (request.keyState, request.plan, request.sending)
+        let (keyState, plan, event) = (request.keyState, request.plan, request.storedEvent)
         if let known { reconciler.stop(known, as: .expired) }
         if let anchor = plan.anchor, anchor !== known {
             if anchor.storage != .ownRow { records.store(anchor) }
         } else {
             plan.anchor = request
         }
-        if keyState.restore(importedStart: sending, outcome: request.outcome, replacing: known?.sending) {
+        if keyState.restore(importedStart: event, outcome: request.outcome, replacing: known?.storedEvent) {
             events.writer.touchRecord(keyState)
             events.writer.touchSettlement(keyState)
         }
@@ -125,7 +125,7 @@ package final class CardImporter {
         keyState.noteUse(stored: request.dueAt)
         records.store(request)
         reconciler.open(request)
-        if sending.isRetired { reconciler.stop(request, as: .expired) }
+        if event.isRetired { reconciler.stop(request, as: .expired) }
     }
 }
 

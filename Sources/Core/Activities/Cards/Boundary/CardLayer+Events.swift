@@ -70,7 +70,7 @@ extension CardLayer {
             !keyState.mayReuseIDs(event, now: context.now) || plan.isJoined(by: event, now: context.now),
             let start = plan.requests[EventID.mark(of: event.eventID)]
         else { return nil }
-        let record: Record = start.sending.record
+        let record: EventRecord = start.storedEvent.record
         let entry: RecentEvents.Entry = RecentEvents.Entry(
             sequence: record.version.sequence, instance: record.instance, outcome: start.outcome,
             content: record.lifecycle?.payloadHash ?? RecentEvents.content(of: Array(record.payload), record.layout))
@@ -88,16 +88,16 @@ extension CardLayer {
     }
 
     package func hasScheduledStart(_ keyState: KeyState) -> Bool {
-        records[keyState]?.anchor?.sending.isDue(now: context.now) == false
+        records[keyState]?.anchor?.storedEvent.isDue(now: context.now) == false
     }
 
     // MARK: Changes
 
     /// Adds an accepted start to the plan of its instance.
-    package func add(_ sending: Sending, _ event: PublishInput, to keyState: KeyState) {
+    package func add(_ stored: StoredEvent, _ event: PublishInput, to keyState: KeyState) {
         guard let options = event.audience else { return }
         let plan = records.plan(of: keyState)
-        let request = StartRequest(sending, options: options, targets: event.targets, in: plan)
+        let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.channelsMax
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
         plan.anchor = plan.anchor ?? request
@@ -110,9 +110,11 @@ extension CardLayer {
     package func preserveStart(of keyState: KeyState) {
         guard let start = records[keyState]?.anchor, start.storage == .newestRecord else { return }
         guard !context.featureLevel.supports(.audiences) else { return records.store(start) }
-        guard !start.outcome.isFinal, start.sending.isDue(now: context.now), keyState.beside == nil else { return }
-        context.buffer.write(keyState.shard, keyState.moveIntoBesideRow(start.sending))
-        start.storage = .besideRecord
+        guard !start.outcome.isFinal, start.storedEvent.isDue(now: context.now), keyState.protected == nil else {
+            return
+        }
+        context.buffer.write(keyState.shard, keyState.moveIntoProtectedRow(start.storedEvent))
+        start.storage = .protectedRow
     }
 
     /// The newest record is an end, which was just accepted or has become due.
@@ -132,5 +134,7 @@ extension CardLayer {
     }
 
     /// Sends the alert of an event that was just released to the devices without a card.
-    package func beginFallbacks(of event: Sending, _ keyState: KeyState) { eventFallbacks.begin(event, of: keyState) }
+    package func beginFallbacks(of event: StoredEvent, _ keyState: KeyState) {
+        eventFallbacks.begin(event, of: keyState)
+    }
 }

@@ -41,8 +41,8 @@ extension CardLayer {
     }
 
     /// The key's events without an outcome, including the starts that were added to it.
-    package func unsettledEvents(of keyState: KeyState) -> [Sending] {
-        let added = records[keyState]?.requests.all.map(\.value.sending) ?? []
+    package func unsettledEvents(of keyState: KeyState) -> [StoredEvent] {
+        let added = records[keyState]?.requests.all.map(\.value.storedEvent) ?? []
         return keyState.unsettled
             + added.filter { start in !start.isSettled && !keyState.unsettled.contains { $0 === start } }
     }

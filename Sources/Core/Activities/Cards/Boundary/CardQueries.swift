@@ -67,7 +67,7 @@ package final class CardQueries {
 
     /// What the newest event waits for, if it is a start that waits.
     package func delay(of keyState: KeyState) -> Delay? {
-        guard let start = records[keyState]?.anchor, start.sending === keyState.newest else { return nil }
+        guard let start = records[keyState]?.anchor, start.storedEvent === keyState.newest else { return nil }
         switch start.wait {
         case .timer(let delay): return delay
         case .budget: return .budget(.app)

@@ -74,15 +74,15 @@ final class EventFallbacks {
     }
 
     /// Begins the pass of an event that has just been released for the first time.
-    func begin(_ sending: Sending, of keyState: KeyState) {
-        guard let plan = records[keyState], plan.instance == sending.record.instance, !plan.ledger.isEmpty,
-            let payload = FallbackPayload(start: Array(sending.record.payload))
+    func begin(_ event: StoredEvent, of keyState: KeyState) {
+        guard let plan = records[keyState], plan.instance == event.record.instance, !plan.ledger.isEmpty,
+            let payload = FallbackPayload(start: Array(event.record.payload))
         else { return }
-        if !keyState.hasIntent(for: sending) {
-            events.writer.writeIntent(for: sending, of: keyState)
+        if !keyState.hasIntent(for: event) {
+            events.writer.writeIntent(for: event, of: keyState)
             keyState.queueOffer(after: context.buffer.batchNumber)
         }
-        let pass = Pass(FallbackEvent(sending, of: keyState), plan, payload)
+        let pass = Pass(FallbackEvent(event, of: keyState), plan, payload)
         // The pass counts as a notification until it is over, so that the event is not settled before.
         pass.event.open()
         passCounts[keyState, default: 0] += 1
@@ -101,7 +101,7 @@ final class EventFallbacks {
         guard isWanted(pass) else { return }
         let storedSeconds: Int64 = context.settings.storedSeconds
         var item = PushItem(
-            pass.event.sending, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
+            pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
             stamp: now.wallSeconds, storedSeconds: storedSeconds)
         // In a lane, an end would replace the notification before it.
         (item.event, item.important, item.isBulk) = (.update, true, pass.plan.ledger.count > Self.recordsPerStep)
@@ -148,7 +148,7 @@ final class EventFallbacks {
         waiting.append(TimeLine.Entry(item: pass, milliseconds: now.bootMilliseconds + milliseconds))
     }
 
-    private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.sending.isExpired(now: now) }
+    private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.storedEvent.isExpired(now: now) }
 
     /// Returns nil unless the device is still in the audience and is known to have no card.
     private func ordinaryToken(ifCardlessAt place: Int, _ pass: Pass) -> DeviceToken? {

@@ -7,28 +7,28 @@ import Keys
 /// so there they count only in `Tally.fallbacks`.
 final class FallbackEvent {
     let keyState: KeyState
-    let sending: Sending
+    let storedEvent: StoredEvent
     /// Set for a start.
     let request: StartRequest?
     /// How many notifications have no result yet.
     private(set) var openCount: Int = 0
 
-    init(_ sending: Sending, of keyState: KeyState, request: StartRequest? = nil) {
-        (self.keyState, self.sending, self.request) = (keyState, sending, request)
+    init(_ event: StoredEvent, of keyState: KeyState, request: StartRequest? = nil) {
+        (self.keyState, self.storedEvent, self.request) = (keyState, event, request)
     }
 
     func open() {
         openCount += 1
-        sending.enterLanes(1)
-        if request == nil { sending.addDestinations(1) }
+        storedEvent.enterLanes(1)
+        if request == nil { storedEvent.addDestinations(1) }
     }
 
     /// Counts a notification's result; nil takes the notification out of the counts.
     func close(as outcome: LaneReport.Outcome?) {
         openCount -= 1
-        sending.leaveLane()
-        if outcome == .accepted { sending.countFallback() }
+        storedEvent.leaveLane()
+        if outcome == .accepted { storedEvent.countFallback() }
         guard request == nil else { return }
-        if let outcome { sending.count(outcome) } else { sending.removeDestination() }
+        if let outcome { storedEvent.count(outcome) } else { storedEvent.removeDestination() }
     }
 }

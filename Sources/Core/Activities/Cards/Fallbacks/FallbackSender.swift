@@ -30,7 +30,7 @@ final class FallbackSender {
 
     /// Queues the alert for a device's record, if the request asks for that. Returns whether it did.
     @discardableResult func add(_ place: Int, of request: StartRequest) -> Bool {
-        guard request.options.fallback, request.sending.record.layout.hasAlert, request.closure == nil else {
+        guard request.options.fallback, request.storedEvent.record.layout.hasAlert, request.closure == nil else {
             return false
         }
         let device = request.plan.ledger.device(at: place)
@@ -42,7 +42,7 @@ final class FallbackSender {
         status.marks.insert(.hadFallback)
         records.set(status, at: place, in: request.plan)
         if due.last?.event.request !== request {
-            let event = FallbackEvent(request.sending, of: request.keyState, request: request)
+            let event = FallbackEvent(request.storedEvent, of: request.keyState, request: request)
             // This holds the start's outcome back until `sendQueued` has counted the alerts.
             event.open()
             due.append((event, []))
@@ -76,7 +76,7 @@ final class FallbackSender {
     /// Offers a notification once everything that its shard has written so far is committed.
     func offer(_ item: PushItem, to tokens: [Destination], for event: FallbackEvent) {
         var item: PushItem = item
-        item.offer.event = event.sending.born
+        item.offer.event = event.storedEvent.born
         for token in tokens {
             inFlight.add(item, token, event)
             event.open()
@@ -98,7 +98,7 @@ final class FallbackSender {
             if let request = event.request {
                 reviewStart(request)
             } else {
-                settler.noteFallbacksDone(of: event.sending, event.keyState)
+                settler.noteFallbacksDone(of: event.storedEvent, event.keyState)
             }
         }
     }
@@ -121,7 +121,7 @@ final class FallbackSender {
     func settle(_ report: LaneReport) {
         guard let event = inFlight.settle(report) else { return }
         guard case .deferred(let reason) = report.outcome else { return close(event, as: report.outcome) }
-        if !event.sending.isSettled { settler.noteDeferred(event.sending, reason, event.keyState) }
+        if !event.storedEvent.isSettled { settler.noteDeferred(event.storedEvent, reason, event.keyState) }
     }
 
     func dropUnserved() { inFlight.dropUnserved() }

@@ -57,32 +57,32 @@ final class StartLoader {
 
     /// Takes over a start that is stored only as one of the key's records, as in 0.2.
     func loadFromRecords(of keyState: KeyState) {
-        let beside = keyState.beside?.isPushToStart == true ? keyState.takeLoadedBeside() : nil
-        guard let sending = keyState.newest?.isPushToStart == true ? keyState.newest : beside else { return }
+        let protected = keyState.protected?.isPushToStart == true ? keyState.takeLoadedProtected() : nil
+        guard let event = keyState.newest?.isPushToStart == true ? keyState.newest : protected else { return }
         var request: StartRequest?
-        if sending.record.instance == keyState.instance, records[keyState]?.anchor == nil {
-            let outcome = keyState.recent.outcome(ofSequence: sending.sequence) ?? .accepted
-            request = open(sending, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
+        if event.record.instance == keyState.instance, records[keyState]?.anchor == nil {
+            let outcome = keyState.recent.outcome(ofSequence: event.sequence) ?? .accepted
+            request = open(event, nil, outcome, in: records.plan(of: keyState), isAnchor: true)
         }
-        guard beside != nil else { return }
-        guard let request, sending === beside else { return context.buffer.writeKeyRow(keyState, .beside, nil) }
-        request.storage = .besideRecord
+        guard protected != nil else { return }
+        guard let request, event === protected else { return context.buffer.writeKeyRow(keyState, .beside, nil) }
+        request.storage = .protectedRow
         records.store(request)
     }
 
     /// Closes the requests for good that were accepted before `time`. Their records may be incomplete, so going
     /// through their audience again could start a device twice.
     func retire(_ plan: StartPlan, before time: Int64) {
-        for (_, request) in plan.requests.all where request.sending.record.acceptedAtMilliseconds < time {
-            guard !request.sending.isRetired else { continue }
-            request.sending.expire()
+        for (_, request) in plan.requests.all where request.storedEvent.record.acceptedAtMilliseconds < time {
+            guard !request.storedEvent.isRetired else { continue }
+            request.storedEvent.expire()
             reconciler.stop(request, as: .expired)
             if !request.outcome.isFinal {
                 request.outcome = .unknown
-                plan.keyState.settle(request.sending, .unknown)
+                plan.keyState.settle(request.storedEvent, .unknown)
                 keys.writer.touchSettlement(plan.keyState)
             }
-            records.leaveBesideRow(request)
+            records.leaveProtectedRow(request)
             records.store(request)
         }
     }
@@ -127,7 +127,7 @@ final class StartLoader {
     /// broadcast that may have overtaken it.
     private func followStarts(of keyState: KeyState, sentUpTo time: Int64) {
         keyState.resumeStarts(sentUpTo: time)
-        for case let event? in [keyState.beside, keyState.newest] where !event.isStart {
+        for case let event? in [keyState.protected, keyState.newest] where !event.isStart {
             if event.record.acceptedAtMilliseconds <= time { channels.repeatSoon(keyState) }
         }
     }
@@ -152,24 +152,25 @@ final class StartLoader {
         guard let row = StartRequestRow(value), let record = row.record, record.instance == plan.instance else {
             return false
         }
-        let sending =
-            plan.keyState.sending(born: record.born) ?? Sending(loaded: record, ticket: plan.keyState.tickets.current)
-        if record.expiresAtMilliseconds != sending.record.expiresAtMilliseconds { sending.expire() }
-        guard let request = open(sending, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
+        let event =
+            plan.keyState.storedEvent(born: record.born)
+            ?? StoredEvent(loaded: record, ticket: plan.keyState.tickets.current)
+        if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.expire() }
+        guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }
         (request.storage, request.channelsMax) = (.ownRow, row.channelsMax)
         return true
     }
 
     private func open(
-        _ sending: Sending, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
+        _ event: StoredEvent, _ targets: StartTargets?, _ outcome: EventOutcome, in plan: StartPlan, isAnchor: Bool
     ) -> StartRequest? {
-        guard let options = StartAudience(packed: sending.record.audience) else { return nil }
-        let (keyState, request) = (plan.keyState, StartRequest(sending, options: options, targets: targets, in: plan))
+        guard let options = StartAudience(packed: event.record.audience) else { return nil }
+        let (keyState, request) = (plan.keyState, StartRequest(event, options: options, targets: targets, in: plan))
         if isAnchor { plan.anchor = request }
         request.loadedAt = context.now.wallMilliseconds
         request.outcome = outcome
         let wasSent: Bool = plan.ledger.totals.contains { $0.status.marks.contains(.sent) }
-        keyState.restore(start: sending, outcome: outcome, mayHaveArrived: wasSent)
+        keyState.restore(start: event, outcome: outcome, mayHaveArrived: wasSent)
         keyState.noteUse(stored: request.dueAt)
         reconciler.open(request)
         return request

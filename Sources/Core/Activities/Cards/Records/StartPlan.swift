@@ -14,7 +14,7 @@ final class StartPlan {
         let offer: UInt64
         /// When it was offered, in milliseconds since boot.
         let offeredAt: Int64
-        /// `Sending.born` of the event whose state it carries.
+        /// `StoredEvent.born` of the event whose state it carries.
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false
@@ -79,10 +79,10 @@ final class StartPlan {
     /// The answer to `status`; nil if no request has this event ID.
     func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusAnswer? {
         guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
-        let isDeferred = !request.outcome.isFinal && request.sending.isDeferred
+        let isDeferred = !request.outcome.isFinal && request.storedEvent.isDeferred
         return StatusAnswer(
-            eventID: eventID, key: keyState.instanceKey, sequence: request.sending.sequence,
-            outcome: isDeferred ? .deferred : request.outcome, tally: request.sending.tally)
+            eventID: eventID, key: keyState.instanceKey, sequence: request.storedEvent.sequence,
+            outcome: isDeferred ? .deferred : request.outcome, tally: request.storedEvent.tally)
     }
 
     /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins

@@ -142,17 +142,17 @@ final class StartRecords {
         guard request.plan.isCurrent, context.featureLevel.supports(.audiences) || request.storage == .ownRow else {
             return
         }
-        leaveBesideRow(request)
+        leaveProtectedRow(request)
         request.storage = .ownRow
         let row = StartRequestRow(
-            request.sending.record, request.targets, request.outcome, channelsMax: request.channelsMax)
+            request.storedEvent.record, request.targets, request.outcome, channelsMax: request.channelsMax)
         context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, row.bytes)
     }
 
-    func leaveBesideRow(_ request: StartRequest) {
-        guard request.storage == .besideRecord else { return }
+    func leaveProtectedRow(_ request: StartRequest) {
+        guard request.storage == .protectedRow else { return }
         request.storage = .newestRecord
-        if request.keyState.beside?.isStored != true { context.buffer.writeKeyRow(request.keyState, .beside, nil) }
+        if request.keyState.protected?.isStored != true { context.buffer.writeKeyRow(request.keyState, .beside, nil) }
     }
 
     func hasUnwritten(in shard: UInt16) -> Bool { dirty.all.contains { $0.key.shard == shard } }

@@ -15,7 +15,7 @@ struct StartRowKey: Hashable {
     var activity: [UInt8] = []
     var plan: UInt64 = 0
     var part: Part = .anchor
-    /// `Sending.born` of a request, or the number of a page.
+    /// `StoredEvent.born` of a request, or the number of a page.
     var number: UInt64 = 0
 
     var bytes: [UInt8] {
@@ -42,7 +42,7 @@ extension StartRowKey {
     }
 
     init(_ request: StartRequest) {
-        self.init(request.plan, request === request.plan.anchor ? .anchor : .request, request.sending.born)
+        self.init(request.plan, request === request.plan.anchor ? .anchor : .request, request.storedEvent.born)
     }
 }
 
@@ -53,7 +53,7 @@ struct StartRequestRow {
     private(set) var outcome: EventOutcome = .accepted
     private(set) var channelsMax: Int = 0
 
-    init(_ record: Record, _ targets: StartTargets, _ outcome: EventOutcome, channelsMax: Int) {
+    init(_ record: EventRecord, _ targets: StartTargets, _ outcome: EventOutcome, channelsMax: Int) {
         var (record, none) = (record, RecentEvents())
         recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
         (self.targets, self.outcome, self.channelsMax) = (targets, outcome, channelsMax)
@@ -63,8 +63,8 @@ struct StartRequestRow {
         guard Coder.decode(bytes, { code(&$0) }) else { return nil }
     }
 
-    var record: Record? {
-        Record.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
+    var record: EventRecord? {
+        EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
     }
 
     var bytes: [UInt8] {

@@ -75,7 +75,7 @@ extension Card {
     func exported(from plan: StartPlan) -> TransferRecord.Card? {
         guard let start = plan.requests[request] else { return nil }
         var line = TransferRecord.Card()
-        (line.startID, line.sentAt, line.expiresAt) = (start.sending.record.eventID, sentAt, expiresAt)
+        (line.startID, line.sentAt, line.expiresAt) = (start.storedEvent.record.eventID, sentAt, expiresAt)
         (line.generation, line.confirmed) = (generation, confirmed)
         (line.attempts, line.isOnChannel) = (attempts, isOnChannel)
         return line

@@ -152,7 +152,7 @@ final class Renewer {
             registry.table.profileWithoutTopics(of: plan.ledger.device(at: place))?.hasMissed(card, of: plan) == true
         {
             if card.isRenewing || card.confirmed > 0 { return policy.renews ? renewal : nil }
-            return plan.requests[card.request]?.sending.isExpired(now: context.now) == false ? .restart : nil
+            return plan.requests[card.request]?.storedEvent.isExpired(now: context.now) == false ? .restart : nil
         }
         guard let time = policy.renewalTime(of: card) else { return nil }
         guard time <= now, state != .sending else {
@@ -172,7 +172,7 @@ final class Renewer {
         // The updates and the end may go only to the producer's own channel, which this activity knows nothing about.
         if request.options.followsChannel, state.isStart { return false }
         return CardLabel.fits(
-            Array(request.sending.record.payload), activity: keyState.key.name, targets: request.targets)
+            Array(request.storedEvent.record.payload), activity: keyState.key.name, targets: request.targets)
     }
 
     private func isAbandoned(_ keyState: KeyState) -> Bool {
@@ -182,7 +182,7 @@ final class Renewer {
 
     private func choose(_ due: Due, _ request: StartRequest) -> StartSelector.Choice? {
         let name: DeviceName = request.plan.ledger.device(at: due.place)
-        let producer: UInt32 = StartTime.number(of: request.sending.record.producer)
+        let producer: UInt32 = StartTime.number(of: request.storedEvent.record.producer)
         guard let device = registry.table.candidate(name, attributesType: request.options.attributesType),
             let token = device.token, token.fault == nil, device.activitiesEnabled != false,
             request.targets.stillIncludes(name, in: registry.table), !limits.isLimited(name, producer)

@@ -69,7 +69,7 @@ final class ActivityChannels {
         guard keys.channelCounts[binding.key.app] ?? 0 < context.settings.channelsPerAppMax else { return false }
         if binding.askedAt.map({ now.bootMilliseconds - $0 >= 1_000 }) ?? true {
             binding.askedAt = now.bootMilliseconds
-            let producer = ChannelProducer(name: request.sending.record.producer, channelsMax: request.channelsMax)
+            let producer = ChannelProducer(name: request.storedEvent.record.producer, channelsMax: request.channelsMax)
             context.buffer.afterWrites(
                 binding.shard, .channelWanted(binding.key, request.targets.channelStorage, producer))
         }

@@ -4,7 +4,7 @@ import Devices
 /// What the registry knows of the devices that a start for one user is for.
 extension DeviceRegistry {
     /// Whether a start is for a device whose token APNs has refused and that is to be tried.
-    func hasRefusedDevice(_ record: Record, _ app: UInt16) -> Bool {
+    func hasRefusedDevice(_ record: EventRecord, _ app: UInt16) -> Bool {
         guard let audience = StartAudience(packed: record.audience) else { return false }
         return table.devices(of: audience, app: app).contains { name in
             guard let token = table.startToken(of: name, for: audience.attributesType) else { return false }
@@ -13,7 +13,7 @@ extension DeviceRegistry {
     }
 
     /// Whether none of the devices that a start is for has a token that is in use or worth a trial.
-    func findsNoToken(_ record: Record, _ app: UInt16) -> Bool {
+    func findsNoToken(_ record: EventRecord, _ app: UInt16) -> Bool {
         guard let audience = StartAudience(packed: record.audience) else { return false }
         return !table.devices(of: audience, app: app).contains { name in
             guard let token = table.startToken(of: name, for: audience.attributesType) else { return false }

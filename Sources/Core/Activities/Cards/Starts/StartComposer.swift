@@ -35,7 +35,7 @@ struct StartComposer {
     private static let channelsSince: UInt8 = 18
 
     private let request: StartRequest
-    private let update: Sending?
+    private let update: StoredEvent?
     private let channel: [UInt8]?
     private let languages: [[UInt8]]
     private let stamp: Int64
@@ -43,12 +43,12 @@ struct StartComposer {
     private let storedSeconds: Int64
 
     /// `update` is the event whose state the start carries; nil for its own.
-    init(_ request: StartRequest, update: Sending?, storedSeconds: Int64, now: Moment) {
+    init(_ request: StartRequest, update: StoredEvent?, storedSeconds: Int64, now: Moment) {
         let keyState = request.keyState
         (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
         let own = request.wantsChannel ? keyState.subscribers.channels.first { $0.instance == keyState.instance } : nil
         // An older event that the channel still waits for would take the phone back, so the phone gets a token.
-        let isBehind = keyState.beside.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
+        let isBehind = keyState.protected.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
         stamp = keyState.startTimestamp(now: now)
@@ -68,7 +68,7 @@ struct StartComposer {
     /// Returns the push, the event whose state it carries, and whether it subscribes to a channel. If attributes and
     /// newest state are too large together, the start keeps its own state, and the newest follows as an update.
     func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
-        let record = request.sending.record
+        let record = request.storedEvent.record
         let merged = update.flatMap { payload(variant, update: Array($0.record.payload)) }
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
@@ -90,7 +90,7 @@ struct StartComposer {
     /// The ordinary notification that stands in for the start; nil if the start has no alert.
     func fallback(_ variant: Variant) -> PushItem? {
         let plain = Variant(subscription: .unchanged, alert: variant.alert, registrant: variant.registrant)
-        let start = payload(plain, update: nil)?.bytes ?? Array(request.sending.record.payload)
+        let start = payload(plain, update: nil)?.bytes ?? Array(request.storedEvent.record.payload)
         guard let payload = FallbackPayload(start: start) else { return nil }
         var item = item(payload.bytes, payload.layout, variant)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
@@ -108,7 +108,7 @@ struct StartComposer {
     }
 
     private func labeledStart(_ variant: Variant) -> [UInt8] {
-        let start: [UInt8] = Array(request.sending.record.payload)
+        let start: [UInt8] = Array(request.storedEvent.record.payload)
         guard variant.generation > 0 else { return start }
         let isOnChannel: Bool =
             variant.subscription == .unchanged ? request.options.followsChannel : variant.subscription != .token
@@ -120,7 +120,7 @@ struct StartComposer {
 
     private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
         var item = PushItem(
-            request.sending, of: request.keyState, payload: payload, layout: layout, stamp: stamp,
+            request.storedEvent, of: request.keyState, payload: payload, layout: layout, stamp: stamp,
             storedSeconds: storedSeconds)
         (item.ticket, item.registrant, item.important) = (request.keyState.tickets.current, variant.registrant, true)
         return item

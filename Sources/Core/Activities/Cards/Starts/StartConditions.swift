@@ -41,11 +41,11 @@ final class StartConditions {
 
     func verdict(on request: StartRequest) -> Verdict {
         if request.plan.hasEnded(now: now) { return .close(.superseded) }
-        if request.sending.isExpired(now: now) { return .close(.expired) }
+        if request.storedEvent.isExpired(now: now) { return .close(.expired) }
         if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds {
             return .close(.expired)
         }
-        if request.sending.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
+        if request.storedEvent.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
             return .wait(.budget(.notBefore))
         }
         if let since = hold(request) {
@@ -57,7 +57,7 @@ final class StartConditions {
         guard !request.walk.hasBegun else { return .send }
         if request.wantsChannel, channels.awaitsChannel(for: request) { return .wait(.channel) }
         // The end of the previous instance goes first.
-        if let end = request.keyState.beside, end.isEnd, !end.isReleased { return .wait(.turn) }
+        if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send
     }
 
@@ -71,7 +71,7 @@ final class StartConditions {
 
     /// Whether the first pass would fail only because this node has not heard of a token yet.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
-        let (record, app) = (request.sending.record, request.keyState.account.app)
+        let (record, app) = (request.storedEvent.record, request.keyState.account.app)
         if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
         guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
@@ -85,19 +85,20 @@ final class StartConditions {
     private func awaitsTrials(_ request: StartRequest) -> Bool {
         let app = request.keyState.account.app
         return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
-            && request.sending.tally.offered == 0 && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
-            && registry.hasRefusedDevice(request.sending.record, app)
+            && request.storedEvent.tally.offered == 0
+            && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
+            && registry.hasRefusedDevice(request.storedEvent.record, app)
     }
 
     /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when
     /// the hold began, in milliseconds since boot; nil if the start may go.
     private func hold(_ start: StartRequest) -> Int64? {
-        guard start.sending.acceptedHereAt ?? .min <= context.rightsSince, !context.mayStart(start) else {
+        guard start.storedEvent.acceptedHereAt ?? .min <= context.rightsSince, !context.mayStart(start) else {
             endHold(of: start)
             return nil
         }
         let since = withheldStarts[ObjectIdentifier(start)]?.since ?? now.bootMilliseconds
-        withheldStarts[ObjectIdentifier(start)] = (start.sending.record.producer, since)
+        withheldStarts[ObjectIdentifier(start)] = (start.storedEvent.record.producer, since)
         return since
     }
 
@@ -108,7 +109,7 @@ final class StartConditions {
 
 extension OwnerContext {
     func mayStart(_ start: StartRequest) -> Bool {
-        let producer = start.sending.record.producer
+        let producer = start.storedEvent.record.producer
         guard let rights, !producer.isEmpty else { return true }
         let (user, app) = (
             String(decoding: producer, as: UTF8.self), settings.apps[Int(start.keyState.account.app)]

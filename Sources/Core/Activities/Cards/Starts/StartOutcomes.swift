@@ -15,42 +15,42 @@ final class StartOutcomes {
 
     /// Settles a request whose first pass has no start left to send or in flight.
     func conclude(_ request: StartRequest) {
-        let (sending, keyState) = (request.sending, request.keyState)
-        request.outcome = keyState.allowingForLostAnswers(outcome(of: request), of: sending)
+        let (event, keyState) = (request.storedEvent, request.keyState)
+        request.outcome = keyState.allowingForLostAnswers(outcome(of: request), of: event)
         records.flush(request.plan)
-        records.leaveBesideRow(request)
+        records.leaveProtectedRow(request)
         records.store(request)
         // Only the start that began the instance is among the key's events, and bears on its health.
-        if keyState.unsettled.contains(where: { $0 === sending }) {
-            events.settler.conclude(sending, of: keyState, request.outcome)
+        if keyState.unsettled.contains(where: { $0 === event }) {
+            events.settler.conclude(event, of: keyState, request.outcome)
         } else {
-            sending.settleAddedStart()
-            events.settler.announce(request.outcome, of: sending, keyState)
+            event.settleAddedStart()
+            events.settler.announce(request.outcome, of: event, keyState)
         }
     }
 
     func note(_ report: LaneReport, of request: StartRequest) {
         if case .deferred(let reason) = report.outcome, report.offer.counts {
-            events.settler.noteDeferred(request.sending, reason, request.keyState)
+            events.settler.noteDeferred(request.storedEvent, reason, request.keyState)
         }
         if report.outcome == .accepted { request.noteAccepted() }
         guard report.outcome == .accepted, request.outcome.isFinal, request.outcome != .apnsAccepted else { return }
         // A late device was started after all. The status changes, but there is no second receipt.
         request.outcome = .apnsAccepted
         records.store(request)
-        guard request.keyState.correctOutcome(of: request.sending.sequence, .apnsAccepted) else { return }
+        guard request.keyState.correctOutcome(of: request.storedEvent.sequence, .apnsAccepted) else { return }
         events.writer.touchSettlement(request.keyState)
-        events.monitor.clearMiss(request.keyState, upTo: request.sending.sequence)
-        if request.keyState.newest === request.sending { events.monitor.unmarkTokenless(request.keyState) }
+        events.monitor.clearMiss(request.keyState, upTo: request.storedEvent.sequence)
+        if request.keyState.newest === request.storedEvent { events.monitor.unmarkTokenless(request.keyState) }
     }
 
     private func outcome(of request: StartRequest) -> EventOutcome {
-        let sending = request.sending
-        if sending.tally.accepted > 0 || request.finding == .apnsAccepted { return .apnsAccepted }
-        if sending.tally.unknown > 0 || request.finding == .unknown { return .unknown }
-        if sending.tally.offered > 0 { return sending.outcome }
+        let event = request.storedEvent
+        if event.tally.accepted > 0 || request.finding == .apnsAccepted { return .apnsAccepted }
+        if event.tally.unknown > 0 || request.finding == .unknown { return .unknown }
+        if event.tally.offered > 0 { return event.outcome }
         if let closure = request.closure { return closure }
-        if sending.foundRunning { return .superseded }
+        if event.foundRunning { return .superseded }
         return request.finding ?? .failed(reason: request.hasTopics ? "no-follower" : StartState.tokenless.name)
     }
 }

@@ -77,7 +77,7 @@ final class StartQueue {
         let ticket = ChunkKind.starts.ticket(serial: serial)
         chunks[ticket] = chunk
         chunk.request.wait = .budget(ticket: ticket)
-        let isUrgent = chunk.request.sending.record.important && !chunk.request.hasTopics
+        let isUrgent = chunk.request.storedEvent.record.important && !chunk.request.hasTopics
         scheduler.request(ticket: ticket, for: chunk.request.keyState, cost: chunk.devices.count, isUrgent: isUrgent)
     }
 

@@ -54,7 +54,7 @@ final class StartReconciler {
     var deadline: Int64 { min(queue.deadline, renewer.deadline) }
 
     func open(_ request: StartRequest) {
-        let replaced = request.plan.requests.updateValue(request, forKey: request.sending.record.eventMark)
+        let replaced = request.plan.requests.updateValue(request, forKey: request.storedEvent.record.eventMark)
         if let replaced { renewer.unwatch(replaced) }
         renewer.watch(request)
         index.add(request)
@@ -156,7 +156,7 @@ final class StartReconciler {
             if outcome == .expired { discard(request) }
         case .wait(.budget(.notBefore)):
             request.wait = .timer(.budget(.notBefore))
-            queue.setAlarm(for: request, at: request.sending.record.notBeforeMilliseconds ?? 0)
+            queue.setAlarm(for: request, at: request.storedEvent.record.notBeforeMilliseconds ?? 0)
         case .wait(let delay): queue.pause(request, for: delay == .rights ? 1_000 : 50, because: delay)
         }
         return false
@@ -200,7 +200,7 @@ final class StartReconciler {
     /// Gives the request another turn if it can use one, and its outcome once the first pass is over.
     func review(_ request: StartRequest) {
         if request.walk.hasMore, request.window.room > 0 { queue.wake(request) }
-        guard request.sending.inLanes == 0, !request.outcome.isFinal,
+        guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
             request.closure != nil || !request.walk.isInPass && !queue.holdsFirstPass(of: request)
         else { return }
         outcomes.conclude(request)
@@ -215,7 +215,7 @@ final class StartReconciler {
 
     private func close(_ request: StartRequest, as outcome: EventOutcome) {
         // An expired record stays closed under the next owner, and if the clocks are set back.
-        if outcome != .superseded, !request.outcome.isFinal { request.sending.expire() }
+        if outcome != .superseded, !request.outcome.isFinal { request.storedEvent.expire() }
         stop(request, as: outcome)
         review(request)
     }
@@ -224,7 +224,7 @@ final class StartReconciler {
     private func discard(_ request: StartRequest) {
         guard request.outcome.isFinal, request !== request.plan.anchor, !renewer.needs(request) else { return }
         renewer.unwatch(request)
-        request.plan.requests.removeValue(forKey: request.sending.record.eventMark)
+        request.plan.requests.removeValue(forKey: request.storedEvent.record.eventMark)
         context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, nil)
     }
 }

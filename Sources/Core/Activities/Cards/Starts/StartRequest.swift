@@ -11,7 +11,7 @@ final class StartRequest {
         /// Only as the activity's newest record, as in 0.2.
         case newestRecord
         /// In the row beside the newest record, where a node of 0.2 finds it.
-        case besideRecord
+        case protectedRow
         case ownRow
     }
 
@@ -25,7 +25,7 @@ final class StartRequest {
     }
 
     let plan: StartPlan
-    let sending: Sending
+    let storedEvent: StoredEvent
     private(set) var options: StartAudience
     private(set) var targets: StartTargets
     /// Whether the payload says how the activity gets its updates.
@@ -45,12 +45,12 @@ final class StartRequest {
     /// The outcome if the first pass sends nothing.
     private(set) var finding: EventOutcome?
 
-    init(_ sending: Sending, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
+    init(_ event: StoredEvent, options: StartAudience, targets: StartTargets?, in plan: StartPlan) {
         self.plan = plan
-        self.sending = sending
+        self.storedEvent = event
         self.options = options
         self.targets = targets ?? StartTargets(options)
-        choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(sending.record.payload))
+        choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(event.record.payload))
     }
 
     var keyState: KeyState { plan.keyState }
@@ -60,13 +60,15 @@ final class StartRequest {
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 
     /// In milliseconds since 1970.
-    var dueAt: Int64 { max(sending.record.acceptedAtMilliseconds, sending.record.notBeforeMilliseconds ?? .min) }
+    var dueAt: Int64 {
+        max(storedEvent.record.acceptedAtMilliseconds, storedEvent.record.notBeforeMilliseconds ?? .min)
+    }
 
     /// Keeps only some of the recipients. The walk begins anew.
     func narrow(to recipients: [StartTargets.Recipient]) {
         (targets.recipients, walk) = (recipients, AudienceWalk())
         (options.user, options.device) = ([], [])
-        sending.narrowAudience(to: options)
+        storedEvent.narrowAudience(to: options)
     }
 
     /// APNs has accepted a start, perhaps a late device's while the first pass is still in flight.
@@ -74,13 +76,15 @@ final class StartRequest {
 
     /// Notes a device that the first pass leaves out because of its record.
     func skip(_ status: StartLedger.Status) {
-        if sending.acceptedHereAt == nil, status.marks.contains(.sent), status.since >= dueAt, !status.state.hasFailed {
+        if storedEvent.acceptedHereAt == nil, status.marks.contains(.sent), status.since >= dueAt,
+            !status.state.hasFailed
+        {
             // A former owner has sent this start.
             if finding != .apnsAccepted { finding = status.marks.contains(.accepted) ? .apnsAccepted : .unknown }
         } else if status.state.hasFailed || status.state == .dismissed || status.state == .ended {
             finding = finding ?? .failed(reason: status.state.name)
         } else {
-            sending.noteFoundRunning()
+            storedEvent.noteFoundRunning()
         }
     }
 }

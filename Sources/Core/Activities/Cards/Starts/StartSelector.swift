@@ -45,7 +45,7 @@ final class StartSelector {
     func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
         let (plan, app) = (records[keyState], keyState.account.app)
         func open(_ requests: [StartRequest]) -> [StartRequest] {
-            requests.filter { $0.plan === plan && !$0.sending.isExpired(now: context.now) }
+            requests.filter { $0.plan === plan && !$0.storedEvent.isExpired(now: context.now) }
         }
         let earlier = targets.topics.map { open(index.requests(topic: $0, app: app)) }
         if earlier.contains(where: \.isEmpty) { return true }
@@ -80,7 +80,7 @@ final class StartSelector {
 
     /// How many of the first devices `choose` can decide on with about this much effort; at least one.
     func prepare(_ devices: [DeviceName], for request: StartRequest, effortMax: Int) -> Int {
-        let (producer, effort) = (StartTime.number(of: request.sending.record.producer), Effort(in: registry.table))
+        let (producer, effort) = (StartTime.number(of: request.storedEvent.record.producer), Effort(in: registry.table))
         let last: Int? = devices.firstIndex { device in
             limits.prepare(for: device, producer)
             return effort.spent >= effortMax
@@ -90,10 +90,10 @@ final class StartSelector {
 
     /// Returns the devices to start, whose records are then `sending`.
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [Choice] {
-        let (plan, publisher) = (request.plan, request.sending.record.producer)
+        let (plan, publisher) = (request.plan, request.storedEvent.record.producer)
         let (producer, mayTry) = (StartTime.number(of: publisher), registry.mayTryDevices(plan.ledger.app))
         // Starts that waited were accepted below the limit, so it is checked again.
-        let most = request.sending.startsMax ?? context.settings.startsPerProducerMax
+        let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: publisher, plan.keyState)
         var chosen: [Choice] = []
         chosen.reserveCapacity(devices.count)
@@ -159,7 +159,7 @@ final class StartSelector {
         guard records.policy(of: plan) != nil,
             let token = tokens.reportedToken(of: plan.ledger[place], plan.keyState).flatMap({ tokens.active[$0] })
         else { return }
-        var card = Card(request: request.sending.record.eventMark, sentAt: token.followsSinceMilliseconds)
+        var card = Card(request: request.storedEvent.record.eventMark, sentAt: token.followsSinceMilliseconds)
         card.generation = plan.ledger.card(at: place)?.generation ?? 0
         records.setCard(card, at: place, in: plan)
     }
@@ -197,7 +197,7 @@ final class StartSelector {
         guard request.isSingle, request === request.plan.anchor else {
             return updateToken(of: device, user: device.user, request.keyState) != nil
         }
-        let accepted = request.sending.record.acceptedAtMilliseconds
+        let accepted = request.storedEvent.record.acceptedAtMilliseconds
         // While an activity has one user, its app may register a token without naming the user.
         return [device.user, []].contains { user in
             guard let token = updateToken(of: device, user: user, request.keyState),

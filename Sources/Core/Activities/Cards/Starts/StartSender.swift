@@ -46,9 +46,9 @@ final class StartSender {
 
     /// The offers wait until the devices' records are committed, so no start is sent without its record.
     func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
-        let (plan, keyState, sending) = (request.plan, request.keyState, request.sending)
+        let (plan, keyState, event) = (request.plan, request.keyState, request.storedEvent)
         let policy: CardPolicy? = records.policy(of: plan)
-        let update: Sending? =
+        let update: StoredEvent? =
             stateToCarry(of: keyState) ?? (choices.first?.purpose == .first ? nil : lastState(of: keyState))
         let composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
@@ -68,15 +68,15 @@ final class StartSender {
         for (variant, group) in groups.all {
             let built = composer.start(variant)
             var item = built.item
-            item.offer = Offer(event: sending.born, number: keyState.offerCount, counts: counts)
+            item.offer = Offer(event: event.born, number: keyState.offerCount, counts: counts)
             item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
-            if context.settings.traces, counts, sending.tally.offered == 0 {
-                context.outbox.emit(.stage(TraceID(sending, of: keyState), .admitted))
-                item.traceMark = sending.record.eventMark
+            if context.settings.traces, counts, event.tally.offered == 0 {
+                context.outbox.emit(.stage(TraceID(event, of: keyState), .admitted))
+                item.traceMark = event.record.eventMark
             }
             if case .renewal(let attempt) = variant.purpose, let policy {
                 // A channel's renewal is not repeated once APNs has it, so it is stored as long as any start.
-                let own = Int64(sending.record.lifecycle?.startExpirationSeconds ?? 0)
+                let own = Int64(event.record.lifecycle?.startExpirationSeconds ?? 0)
                 let stored: Int64 = own > 0 ? own : context.settings.storedSeconds
                 let seconds: Int64 = built.isOnChannel ? stored : policy.timeout(ofAttempt: attempt) / 1_000
                 (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
@@ -92,10 +92,10 @@ final class StartSender {
 
     /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
     /// would take the phone back. The newest then follows as for everybody else.
-    private func stateToCarry(of keyState: KeyState) -> Sending? {
-        var states: [Sending?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
+    private func stateToCarry(of keyState: KeyState) -> StoredEvent? {
+        var states: [StoredEvent?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
         if keyState.newest?.isReleased == false {
-            if keyState.beside?.isReleased == false { states.insert(keyState.beside, at: 0) }
+            if keyState.protected?.isReleased == false { states.insert(keyState.protected, at: 0) }
             if let broadcast = keyState.subscribers.channels.first(where: { $0.instance == keyState.instance })?
                 .underWay,
                 broadcast.record.stampSeconds >= keyState.startTimestamp(now: now)
@@ -110,7 +110,7 @@ final class StartSender {
     }
 
     /// The newest update even if it has expired, because the start's own state is older still.
-    private func lastState(of keyState: KeyState) -> Sending? {
+    private func lastState(of keyState: KeyState) -> StoredEvent? {
         keyState.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
     }
 
@@ -119,7 +119,7 @@ final class StartSender {
         isOnChannel: Bool
     ) {
         var card = Card(
-            request: request.sending.record.eventMark, sentAt: now.wallMilliseconds,
+            request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
             isOnChannel: isOnChannel)
         for choice in group {
@@ -138,7 +138,7 @@ final class StartSender {
         let plan = request.plan
         plan.ticket = item.ticket
         busy.updateValue(plan, forKey: item.ticket)
-        if state != request.sending.born { plan.keyState.sending(born: state)?.noteSentToOthers() }
+        if state != request.storedEvent.born { plan.keyState.storedEvent(born: state)?.noteSentToOthers() }
         for choice in group {
             if choice.purpose == .first {
                 records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
@@ -150,10 +150,10 @@ final class StartSender {
             plan.attempts.updateValue(attempt, forKey: choice.key)
             request.window.take()
         }
-        if !item.offer.counts { request.sending.noteSentToOthers() }
+        if !item.offer.counts { request.storedEvent.noteSentToOthers() }
         if item.offer.counts {
-            request.sending.addDestinations(group.count)
-            request.sending.enterLanes(group.count)
+            request.storedEvent.addDestinations(group.count)
+            request.storedEvent.enterLanes(group.count)
         }
         context.outbox.counters.offered += UInt64(group.count)
         context.outbox.counters.startsSent += UInt64(group.count)
@@ -188,18 +188,18 @@ final class StartSender {
     }
 
     private func tally(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
-        let sending = attempt.request.sending
-        sending.leaveLane()
+        let event = attempt.request.storedEvent
+        event.leaveLane()
         if !report.isGivenBack {
-            sending.count(report.outcome)
+            event.count(report.outcome)
         } else if attempt.isObsolete {
-            sending.countRemoved()
+            event.countRemoved()
         } else if let closure = attempt.request.closure {
-            sending.count(closure == .expired ? .expired : .superseded)
+            event.count(closure == .expired ? .expired : .superseded)
         } else {
-            sending.removeDestination()
+            event.removeDestination()
         }
-        guard case .failed(let status, let reason) = report.outcome, sending.tally.failed == 1 else { return }
+        guard case .failed(let status, let reason) = report.outcome, event.tally.failed == 1 else { return }
         context.outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
     }
 

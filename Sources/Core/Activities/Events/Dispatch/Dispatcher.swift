@@ -52,7 +52,7 @@ package final class Dispatcher {
         guard newestMayLeave || now.bootMilliseconds - since >= KeyHolds.withheldMilliseconds else { return true }
         scheduler.holds.endHold(of: keyState)
         let refusal = EventOutcome.failed(reason: Code.notAllowed.slug)
-        if waiting !== newest { settler.dropBeside(keyState, as: refusal) }
+        if waiting !== newest { settler.dropProtected(keyState, as: refusal) }
         guard newestIsDue, !newestMayLeave else { return false }
         // The record stays stored but expires, so that tokens that register later do not get it.
         newest.expire()
@@ -63,7 +63,7 @@ package final class Dispatcher {
 
     /// The name's turn. No subscriber gets more than one record in it. Returns the record that is ready for
     /// `release`, if any; the caller then reviews the key.
-    package func takeTurn(_ keyState: KeyState) -> Sending? {
+    package func takeTurn(_ keyState: KeyState) -> StoredEvent? {
         // The budgets were charged for what was asked, so a record that has become due since waits for its own turn.
         let releases = keyState.takeAskedTurn()?.releases == true
         guard !context.shards[keyState.shard].isPaused else {
@@ -87,14 +87,16 @@ package final class Dispatcher {
     }
 
     /// Serves the subscribers that are owed a record. Returns `waiting` if that is to be released now.
-    private func serve(_ keyState: KeyState, waiting: Sending?) -> Sending? {
-        if let waiting, waiting === keyState.beside { return waiting }
+    private func serve(_ keyState: KeyState, waiting: StoredEvent?) -> StoredEvent? {
+        if let waiting, waiting === keyState.protected { return waiting }
         let releasesNewest = waiting?.isDue(now: now) == true
         if releasesNewest {
             conflation.endStanding(keyState)
-            if let beside = keyState.beside, keyState.isEndedByNewest(beside) { settler.dropBeside(keyState) }
+            if let protected = keyState.protected, keyState.isEndedByNewest(protected) {
+                settler.dropProtected(keyState)
+            }
         }
-        if let beside = keyState.beside { serveOwed(beside, of: keyState) }
+        if let protected = keyState.protected { serveOwed(protected, of: keyState) }
         guard let newest = keyState.newest else { return nil }
         if releasesNewest, keyState.waiting === newest { return newest }
         serveOwed(newest, of: keyState)
@@ -102,51 +104,51 @@ package final class Dispatcher {
     }
 
     /// Offers a record to its whole audience, for the first time.
-    package func release(_ sending: Sending, of keyState: KeyState, awaitsStart: @autoclosure () -> Bool) {
-        let isBulk: Bool = keyState.subscribers.count(of: sending.record.instance) > OfferBuilder.smallAudienceMax
-        let subscribers = keyState.release(sending, now: now)
-        if !sending.isUnoffered { scheduler.chargePriority(sending, of: keyState) }
-        offers.offer(sending, of: keyState, to: isBulk ? subscribers.furthestBehindFirst : subscribers)
-        guard sending.isUnoffered else { return }
-        if sending.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
-        guard sending === keyState.newest else { return }
+    package func release(_ event: StoredEvent, of keyState: KeyState, awaitsStart: @autoclosure () -> Bool) {
+        let isBulk: Bool = keyState.subscribers.count(of: event.record.instance) > OfferBuilder.smallAudienceMax
+        let subscribers = keyState.release(event, now: now)
+        if !event.isUnoffered { scheduler.chargePriority(event, of: keyState) }
+        offers.offer(event, of: keyState, to: isBulk ? subscribers.furthestBehindFirst : subscribers)
+        guard event.isUnoffered else { return }
+        if event.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
+        guard event === keyState.newest else { return }
         // A start that is still to be sent will carry the state.
-        if sending.record.event == .update, !awaitsStart() { monitor.noteTokenless(keyState) }
+        if event.record.event == .update, !awaitsStart() { monitor.noteTokenless(keyState) }
         if !keys.channels.isAwaited(by: keyState) { keyState.clearUnsent() }
     }
 
-    private func serveOwed(_ sending: Sending, of keyState: KeyState) {
-        let subscribers = keyState.takeOwed(sending, now: now)
+    private func serveOwed(_ event: StoredEvent, of keyState: KeyState) {
+        let subscribers = keyState.takeOwed(event, now: now)
         guard !subscribers.isEmpty else { return }
         // An event that found no subscriber is settled by the answers of the first ones that come.
-        if sending.isUnoffered { keyState.release(sending, now: now) }
-        refreshStamp(sending, of: keyState)
-        offers.offer(sending, of: keyState, to: subscribers)
+        if event.isUnoffered { keyState.release(event, now: now) }
+        refreshStamp(event, of: keyState)
+        offers.offer(event, of: keyState, to: subscribers)
     }
 
     /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.
-    private func refreshStamp(_ sending: Sending, of keyState: KeyState) {
-        guard sending.isTooOld || Stamp.isStale(sending.record.stampSeconds, clockSeconds: now.wallSeconds),
+    private func refreshStamp(_ event: StoredEvent, of keyState: KeyState) {
+        guard event.isTooOld || Stamp.isStale(event.record.stampSeconds, clockSeconds: now.wallSeconds),
             context.mutant != .staleStampSent, let newest = keyState.newest
         else { return }
-        guard !keyState.isApart(sending) else { return restamp(sending, of: keyState, by: context.effective(.next)) }
-        restamp(sending, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
-        if sending !== newest { restamp(newest, of: keyState, by: .reusing(sending.record.stampSeconds + 1)) }
+        guard !keyState.isApart(event) else { return restamp(event, of: keyState, by: context.effective(.next)) }
+        restamp(event, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
+        if event !== newest { restamp(newest, of: keyState, by: .reusing(event.record.stampSeconds + 1)) }
     }
 
-    private func restamp(_ sending: Sending, of keyState: KeyState, by rule: KeyTimestamps.Rule) {
+    private func restamp(_ event: StoredEvent, of keyState: KeyState, by rule: KeyTimestamps.Rule) {
         context.outbox.counters.restamped += 1
-        let former = sending.sequence
-        keyState.restamp(sending, by: rule, epoch: context.shards[keyState.shard].epoch, now: now)
-        monitor.renumberMiss(former, to: sending.sequence, of: keyState)
-        if sending === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeBeside(keyState) }
+        let former = event.sequence
+        keyState.restamp(event, by: rule, epoch: context.shards[keyState.shard].epoch, now: now)
+        monitor.renumberMiss(former, to: event.sequence, of: keyState)
+        if event === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeProtected(keyState) }
     }
 
     /// Offers a record that cannot be put back, because it may have reached a device, to the subscribers that lack it.
     private func finishGivenBack(_ keyState: KeyState) {
-        guard keyState.recordToPutBack == nil, let sending = keyState.owedBeforeHandOver, !withhold(keyState) else {
+        guard keyState.recordToPutBack == nil, let event = keyState.owedBeforeHandOver, !withhold(keyState) else {
             return
         }
-        serveOwed(sending, of: keyState)
+        serveOwed(event, of: keyState)
     }
 }

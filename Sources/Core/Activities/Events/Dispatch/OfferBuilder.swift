@@ -44,20 +44,20 @@ final class OfferBuilder {
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
     /// intent even without an alert, so that a restart knows which of them may have left.
-    func offer(_ sending: Sending, of keyState: KeyState, to subscribers: [Subscriber]) {
+    func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) {
         guard !subscribers.isEmpty else { return }
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
-        if !sending.isSettled { monitor.unmarkTokenless(keyState) }
+        if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
         var groups: [(treatment: Treatment, destinations: [Destination])] = []
         var flight: Subscriber.Flight?
         let demotes: Bool =
             registry.table.hasInfrequentDevices
-            && scheduler.priorities.exceedsReduced(sending, of: keyState, now: now.bootMilliseconds)
+            && scheduler.priorities.exceedsReduced(event, of: keyState, now: now.bootMilliseconds)
         for subscriber in subscribers {
             let treatment = Treatment(
-                isQuiet: subscriber.sent >= sending.born, counts: sending.counts(subscriber),
+                isQuiet: subscriber.sent >= event.born, counts: event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: demotes && isInfrequent(subscriber))
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
@@ -65,25 +65,25 @@ final class OfferBuilder {
             } else {
                 groups.insert((treatment, [subscriber.destination]), at: treatment.isChannel ? 0 : groups.count)
             }
-            if treatment.counts { sending.enterLanes(1) } else { sending.noteSentToOthers() }
-            subscriber.noteOffer(of: sending, number: keyState.offerCount, sharing: &flight)
+            if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
+            subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
-        let isOpen = !sending.isSettled || groups.contains { !$0.treatment.isQuiet }
-        var batch = sending.batch
-        if sending.needsIntent && isOpen || keyState.beside != nil, !keyState.hasIntent(for: sending) {
-            writer.writeIntent(for: sending, of: keyState)
+        let isOpen = !event.isSettled || groups.contains { !$0.treatment.isQuiet }
+        var batch = event.batch
+        if event.needsIntent && isOpen || keyState.protected != nil, !keyState.hasIntent(for: event) {
+            writer.writeIntent(for: event, of: keyState)
             batch = context.buffer.batchNumber
         }
         batch = keyState.queueOffer(after: batch)
         var item = PushItem(
-            sending, of: keyState, payload: Array(sending.record.payload), layout: sending.record.layout,
-            stamp: sending.record.stampSeconds,
+            event, of: keyState, payload: Array(event.record.payload), layout: event.record.layout,
+            stamp: event.record.stampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
         item.isHuge = subscribers.count >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
-        if context.settings.traces { item.traceMark = traceRelease(sending, of: keyState) }
+        if context.settings.traces { item.traceMark = traceRelease(event, of: keyState) }
         for (treatment, destinations) in groups {
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
             if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
@@ -91,7 +91,7 @@ final class OfferBuilder {
             let own = treatment.isChannel && !keyState.isChannel ? keyState.subscribers.channel(destinations[0]) : nil
             item.expirationSeconds =
                 own.flatMap { $0 as? ChannelSubscriber }?.account.scope == .channelUnstored ? 0 : expiration
-            item.offer = Offer(event: sending.born, number: keyState.offerCount, counts: treatment.counts)
+            item.offer = Offer(event: event.born, number: keyState.offerCount, counts: treatment.counts)
             context.buffer.after(keyState.shard, batch, .offer(item, destinations))
             item.traceMark = 0
         }
@@ -104,11 +104,11 @@ final class OfferBuilder {
 
     /// Returns the mark by which the item traces its arrival at the lanes. An effect of its own would take a place in
     /// the gate.
-    private func traceRelease(_ sending: Sending, of keyState: KeyState) -> UInt64 {
+    private func traceRelease(_ event: StoredEvent, of keyState: KeyState) -> UInt64 {
         let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)
-        let id = TraceID(sending, of: keyState)
+        let id = TraceID(event, of: keyState)
         context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
-        if sending.sequence != sending.born { context.outbox.emit(.stage(id, .restamped)) }
+        if event.sequence != event.born { context.outbox.emit(.stage(id, .restamped)) }
         return id.event
     }
 }

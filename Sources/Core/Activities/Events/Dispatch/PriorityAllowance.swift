@@ -31,17 +31,17 @@ package struct PriorityAllowance {
     init(perHour: Int?) { self.perHour = perHour }
 
     /// Counts or demotes an event that is being released. `now` is in milliseconds since boot.
-    mutating func charge(_ sending: Sending, of keyState: KeyState, now: Int64) {
-        guard sending.record.priority == 10 else { return }
-        let (app, instance) = (Int(keyState.account.app), sending.record.instance)
+    mutating func charge(_ event: StoredEvent, of keyState: KeyState, now: Int64) {
+        guard event.record.priority == 10 else { return }
+        let (app, instance) = (Int(keyState.account.app), event.record.instance)
         while apps.count <= app { apps.append(App()) }
         var hour = hours[keyState.tickets.first] ?? Hour()
         if hour.end <= now || hour.instance < instance {
             hour = Hour(end: now + Self.hourMilliseconds, instance: instance)
         }
-        if let perHour, hour.count >= perHour, !sending.isImportant, !sending.record.layout.hasAlert {
+        if let perHour, hour.count >= perHour, !event.isImportant, !event.record.layout.hasAlert {
             apps[app].use.demoted += 1
-            return sending.demote()
+            return event.demote()
         }
         hour.count += 1
         hours.set(hour, for: keyState.tickets.first)
@@ -51,8 +51,8 @@ package struct PriorityAllowance {
     }
 
     /// Whether a released event goes at priority 5 to devices with frequent updates off, whose allowance is a quarter.
-    func exceedsReduced(_ sending: Sending, of keyState: KeyState, now: Int64) -> Bool {
-        guard let perHour, sending.record.priority == 10, !sending.isImportant, !sending.record.layout.hasAlert,
+    func exceedsReduced(_ event: StoredEvent, of keyState: KeyState, now: Int64) -> Bool {
+        guard let perHour, event.record.priority == 10, !event.isImportant, !event.record.layout.hasAlert,
             let hour = hours[keyState.tickets.first]
         else { return false }
         return hour.end > now && Int(hour.count) > (perHour + 3) / 4

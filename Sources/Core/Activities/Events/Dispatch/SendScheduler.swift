@@ -69,8 +69,8 @@ package final class SendScheduler {
     package func withdraw(ticket: UInt64) { admission.withdraw(ticket: ticket) }
 
     /// Counts an event that is being released against its key's allowance, which may lower its priority.
-    func chargePriority(_ sending: Sending, of keyState: KeyState) {
-        priorities.charge(sending, of: keyState, now: now.bootMilliseconds)
+    func chargePriority(_ event: StoredEvent, of keyState: KeyState) {
+        priorities.charge(event, of: keyState, now: now.bootMilliseconds)
     }
 
     func remove(_ keyState: KeyState) {

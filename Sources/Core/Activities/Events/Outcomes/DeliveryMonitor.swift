@@ -41,12 +41,12 @@ package final class DeliveryMonitor {
     package var tokenlessCount: Int { misses.tokenless.keyStates.count }
 
     /// Ends or restarts a key's delay after one of its events is settled.
-    func noteSettled(_ sending: Sending, of keyState: KeyState, _ outcome: EventOutcome) {
-        switch keyState.clearUnsent(after: sending, outcome) {
+    func noteSettled(_ event: StoredEvent, of keyState: KeyState, _ outcome: EventOutcome) {
+        switch keyState.clearUnsent(after: event, outcome) {
         case .unchanged: break
         case .newestIsPending(let since):
             noteUnsent(keyState, since: since)
-            keepLateForStragglers(keyState, after: sending)
+            keepLateForStragglers(keyState, after: event)
         case .cleared:
             stragglers.removeValue(forKey: keyState)
         }
@@ -165,7 +165,7 @@ package final class DeliveryMonitor {
     }
 
     /// An event counts as accepted when APNs took it for one device, which says nothing of the others.
-    func notePartialMiss(_ keyState: KeyState, _ event: Sending) {
+    func notePartialMiss(_ keyState: KeyState, _ event: StoredEvent) {
         guard event.tally.failed > 0 || event.tally.expired > 0, misses[keyState] == nil else { return }
         if keyState.recent.hasAccepted(where: { $0 > event.sequence }) { return }
         let outcome: EventOutcome = event.tally.failed > 0 ? .failed(reason: event.refusal) : .expired
@@ -215,7 +215,7 @@ package final class DeliveryMonitor {
     }
 
     /// Keeps a key late after `event` has concluded, for the stragglers that still follow it.
-    private func keepLateForStragglers(_ keyState: KeyState, after event: Sending) {
+    private func keepLateForStragglers(_ keyState: KeyState, after event: StoredEvent) {
         guard event.tally.superseded > 0, var found = stragglers.removeValue(forKey: keyState) else { return }
         found.since = found.since.filter {
             tokens.active[$0.key]?.keyState == keyState && tokens.active[$0.key]?.instance == event.record.instance

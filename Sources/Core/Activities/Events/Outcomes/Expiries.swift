@@ -14,8 +14,8 @@ struct Expiries {
 
     /// Notes the expiries of the key's events that have found no follower.
     mutating func watch(_ keyState: KeyState) {
-        for sending in keyState.unsettled where sending.isReleased && sending.isUnoffered {
-            guard let time = sending.record.expiresAtMilliseconds, time < times[keyState] ?? .max else { continue }
+        for event in keyState.unsettled where event.isReleased && event.isUnoffered {
+            guard let time = event.record.expiresAtMilliseconds, time < times[keyState] ?? .max else { continue }
             times.updateValue(time, forKey: keyState)
             line.append(TimeLine.Entry(item: keyState, milliseconds: time))
         }

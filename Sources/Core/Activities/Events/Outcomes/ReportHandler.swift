@@ -52,15 +52,15 @@ package final class ReportHandler {
             (report.outcome, report.mayHaveArrived) = (.superseded, true)
         }
         if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
-        let sending = keyState.take(report, from: subscriber, now: now)
+        let event = keyState.take(report, from: subscriber, now: now)
         if let subscriber { noteAnswer(report, of: subscriber, keyState) }
         rejections.noteDeath(report, keyState)
-        if let sending, !sending.isSettled {
-            advance(sending, by: report, keyState)
+        if let event, !event.isSettled {
+            advance(event, by: report, keyState)
         } else {
             context.outbox.counters.reportsUnmatched += 1
         }
-        if let subscriber, sending?.isPassedOn == true { handoff.noteUnrung(subscriber, of: keyState) }
+        if let subscriber, event?.isPassedOn == true { handoff.noteUnrung(subscriber, of: keyState) }
         handoff.putBack(keyState)
         settler.review(keyState)
         return nil
@@ -78,18 +78,18 @@ package final class ReportHandler {
     }
 
     /// What a report means for its event, whose tally has counted it already.
-    private func advance(_ sending: Sending, by report: LaneReport, _ keyState: KeyState) {
+    private func advance(_ event: StoredEvent, by report: LaneReport, _ keyState: KeyState) {
         switch report.outcome {
-        case .deferred(let reason) where report.offer.counts: settler.noteDeferred(sending, reason, keyState)
-        case .failed(let status, let reason) where report.offer.counts && sending.tally.failed == 1:
+        case .deferred(let reason) where report.offer.counts: settler.noteDeferred(event, reason, keyState)
+        case .failed(let status, let reason) where report.offer.counts && event.tally.failed == 1:
             context.outbox.emit(.notice(.refused(app: report.destination.app, status: status, reason: reason)))
         // Otherwise an event that found only tokens that were replaced since would not count as sent.
-        case .accepted where !report.offer.counts && sending.tally.accepted == 0:
-            sending.addDestinations(1)
-            sending.count(.accepted)
+        case .accepted where !report.offer.counts && event.tally.accepted == 0:
+            event.addDestinations(1)
+            event.count(.accepted)
         default: break
         }
-        if keyState.maySettle(sending) { settler.conclude(sending, of: keyState, sending.outcome) }
+        if keyState.maySettle(event) { settler.conclude(event, of: keyState, event.outcome) }
     }
 
     /// What an answer means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
@@ -102,7 +102,7 @@ package final class ReportHandler {
             // An event that failed because APNs did not know its channel is sent again when there is one.
             guard keyState.isChannel else { break }
             // The event may have got a new version for another channel while this request was out.
-            let sequence = keyState.sending(born: report.offer.event)?.sequence ?? report.sequence
+            let sequence = keyState.storedEvent(born: report.offer.event)?.sequence ?? report.sequence
             guard keyState.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
             keyState.correctOutcome(of: sequence, .apnsAccepted)
             keys.writer.touchSettlement(keyState)

@@ -41,7 +41,7 @@ package final class Settler {
     /// Notes, also on disk, that a token which has just joined lacks the state. It gets that at the key's next turn.
     package func welcome(_ token: TokenEntry) {
         let keyState = token.keyState
-        if let state = token.instance == keyState.instance ? keyState.newest : keyState.beside, token.follows(state),
+        if let state = token.instance == keyState.instance ? keyState.newest : keyState.protected, token.follows(state),
             !state.isExpired(now: now)
         {
             keyState.setBehind(token, true)
@@ -69,90 +69,92 @@ package final class Settler {
 
     package func settleWhatIsOver(_ keyState: KeyState) {
         if !keyState.unsettled.isEmpty {
-            if let beside = keyState.beside, !beside.isReleased, beside.isExpired(now: now) {
-                dropBeside(keyState, as: .expired)
+            if let protected = keyState.protected, !protected.isReleased, protected.isExpired(now: now) {
+                dropProtected(keyState, as: .expired)
             }
-            if let beside = keyState.beside { settleIfOver(beside, of: keyState) }
+            if let protected = keyState.protected { settleIfOver(protected, of: keyState) }
             if let newest = keyState.newest { settleIfOver(newest, of: keyState) }
         }
-        if let beside = keyState.beside, !beside.stands, !keyState.isAwaited(beside) { dropBeside(keyState) }
+        if let protected = keyState.protected, !protected.stands, !keyState.isAwaited(protected) {
+            dropProtected(keyState)
+        }
     }
 
-    private func settleIfOver(_ sending: Sending, of keyState: KeyState) {
-        guard !sending.isPushToStart else { return }
-        if keyState.maySettle(sending) { conclude(sending, of: keyState, sending.outcome) }
-        if sending.isExpired(now: now) { giveUp(sending, of: keyState, as: .expired) }
+    private func settleIfOver(_ event: StoredEvent, of keyState: KeyState) {
+        guard !event.isPushToStart else { return }
+        if keyState.maySettle(event) { conclude(event, of: keyState, event.outcome) }
+        if event.isExpired(now: now) { giveUp(event, of: keyState, as: .expired) }
     }
 
     /// Offers an event to nobody any more. It is settled once the lanes have reported on the offers that they have.
-    func giveUp(_ sending: Sending, of keyState: KeyState, as outcome: EventOutcome) {
-        guard !sending.isSettled, !sending.isPushToStart else { return }
-        guard !sending.isUnoffered, !sending.isDeserted else { return conclude(sending, of: keyState, outcome) }
-        sending.giveUpWaiting(as: outcome)
-        if sending.isAnswered { conclude(sending, of: keyState, sending.outcome) }
+    func giveUp(_ event: StoredEvent, of keyState: KeyState, as outcome: EventOutcome) {
+        guard !event.isSettled, !event.isPushToStart else { return }
+        guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }
+        event.giveUpWaiting(as: outcome)
+        if event.isAnswered { conclude(event, of: keyState, event.outcome) }
     }
 
     /// Settles an update or end whose last fallback notification has a result, unless subscribers still wait for it.
-    package func noteFallbacksDone(of sending: Sending, _ keyState: KeyState) {
-        if sending !== keyState.newest, sending !== keyState.beside { giveUp(sending, of: keyState, as: .superseded) }
+    package func noteFallbacksDone(of event: StoredEvent, _ keyState: KeyState) {
+        if event !== keyState.newest, event !== keyState.protected { giveUp(event, of: keyState, as: .superseded) }
         review(keyState)
         expiries.watch(keyState)
     }
 
-    /// Gives up the record beside the newest, and deletes its row.
-    func dropBeside(_ keyState: KeyState, as outcome: EventOutcome = .superseded) {
-        guard let beside = keyState.beside else { return }
-        giveUp(beside, of: keyState, as: outcome)
-        keyState.clearBeside(now: now)
-        guard beside.isStored else { return }
+    /// Gives up the protected event, and deletes its row.
+    func dropProtected(_ keyState: KeyState, as outcome: EventOutcome = .superseded) {
+        guard let protected = keyState.protected else { return }
+        giveUp(protected, of: keyState, as: outcome)
+        keyState.clearProtected(now: now)
+        guard protected.isStored else { return }
         context.buffer.writeKeyRow(keyState, .beside, nil)
         // From now on the newest record gets no intent, so it must not leave while a restart would still find this row.
         keyState.queueOffer(after: context.buffer.batchNumber)
     }
 
     /// Settles an event.
-    package func conclude(_ sending: Sending, of keyState: KeyState, _ found: EventOutcome) {
-        let outcome = keyState.allowingForLostAnswers(found, of: sending)
-        keyState.settle(sending, outcome)
+    package func conclude(_ event: StoredEvent, of keyState: KeyState, _ found: EventOutcome) {
+        let outcome = keyState.allowingForLostAnswers(found, of: event)
+        keyState.settle(event, outcome)
         // Devices may lack a state that has expired or failed, whatever its producer is told.
-        monitor.noteOutcome(keyState, sending.sequence, found, isRefusal: sending.tally.failed > 0)
-        if outcome == .apnsAccepted { monitor.notePartialMiss(keyState, sending) }
+        monitor.noteOutcome(keyState, event.sequence, found, isRefusal: event.tally.failed > 0)
+        if outcome == .apnsAccepted { monitor.notePartialMiss(keyState, event) }
         writer.touchSettlement(keyState)
-        announce(outcome, of: sending, keyState)
+        announce(outcome, of: event, keyState)
         // The devices go on waiting for the event that replaces this one, whatever its producer is told.
-        monitor.noteSettled(sending, of: keyState, found == .superseded ? found : outcome)
+        monitor.noteSettled(event, of: keyState, found == .superseded ? found : outcome)
     }
 
     /// Emits an event's receipt and the end of its trace.
-    package func announce(_ outcome: EventOutcome, of sending: Sending, _ keyState: KeyState) {
-        if sending.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
-            let told = context.mutant == .receiptUntrue && sending !== keyState.newest ? .superseded : outcome
-            let receipt = OwnerEffect.receipt(keyState.receipt(for: sending, told))
+    package func announce(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
+        if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
+            let told = context.mutant == .receiptUntrue && event !== keyState.newest ? .superseded : outcome
+            let receipt = OwnerEffect.receipt(keyState.receipt(for: event, told))
             // Until such an outcome is committed, the next owner could send the event after all. An event that is not
             // committed itself may yet be refused, and its retry then gets an outcome of its own.
-            if sending.origin != nil,
-                outcome.deniesArrival || !context.buffer.isCommitted(sending.firstBatch, in: keyState.shard)
+            if event.origin != nil,
+                outcome.deniesArrival || !context.buffer.isCommitted(event.firstBatch, in: keyState.shard)
             {
                 writer.afterWrites(of: keyState, receipt)
             } else {
                 context.outbox.emit(receipt)
             }
         }
-        if let feedback = context.feedback(on: outcome, of: sending, keyState) {
+        if let feedback = context.feedback(on: outcome, of: event, keyState) {
             writer.afterWrites(of: keyState, feedback)
         }
-        if context.settings.traces { context.outbox.emit(.stage(TraceID(sending, of: keyState), .settled(outcome))) }
+        if context.settings.traces { context.outbox.emit(.stage(TraceID(event, of: keyState), .settled(outcome))) }
     }
 
-    package func noteDeferred(_ sending: Sending, _ reason: String, _ keyState: KeyState) {
-        let isKnown = sending.isDeferred
-        sending.noteDeferral(reason)
+    package func noteDeferred(_ event: StoredEvent, _ reason: String, _ keyState: KeyState) {
+        let isKnown = event.isDeferred
+        event.noteDeferral(reason)
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
         guard !isKnown else { return }
         if context.settings.traces {
-            context.outbox.emit(.stage(TraceID(sending, of: keyState), .retried(reason: reason)))
+            context.outbox.emit(.stage(TraceID(event, of: keyState), .retried(reason: reason)))
         }
-        if sending.wantsReceipts { context.outbox.emit(.receipt(keyState.receipt(for: sending, .deferred))) }
+        if event.wantsReceipts { context.outbox.emit(.receipt(keyState.receipt(for: event, .deferred))) }
     }
 
     func watchExpiry(of keyState: KeyState) { expiries.watch(keyState) }

@@ -21,18 +21,18 @@ final class Conflation {
     func makeWay(_ keyState: KeyState, for next: PublishInput) -> KeyTimestamps.Rule {
         guard let old = keyState.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(keyState)
-        let alertStamp = keyState.beside.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
-        if let alert = keyState.beside, next.replacesAlert(alert, now) {
+        let alertStamp = keyState.protected.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
+        if let alert = keyState.protected, next.replacesAlert(alert, now) {
             freed = alertStamp
             if !alert.isReleased { context.outbox.counters.conflated += 1 }
-            settler.dropBeside(keyState)
+            settler.dropProtected(keyState)
         }
         let fate = keyState.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
             let unused: Int64? = alertStamp.flatMap(keyState.inheritTimestamp)
-            settler.dropBeside(keyState)
+            settler.dropProtected(keyState)
             keyState.moveAside(stands: fate == .stands)
-            writer.writeBeside(keyState)
+            writer.writeProtected(keyState)
             return KeyTimestamps.Rule(unused: unused)
         }
         let unused = old.unusedStamp
@@ -50,7 +50,7 @@ final class Conflation {
         // An important record or an alert keeps its place until it has reached its followers.
         if standing.keepsPlace, keyState.isAwaited(standing) { return nil }
         let unused = standing.unusedStamp
-        settler.dropBeside(keyState)
+        settler.dropProtected(keyState)
         return unused
     }
 }

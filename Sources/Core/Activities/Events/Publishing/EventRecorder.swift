@@ -23,20 +23,21 @@ package final class EventRecorder {
 
     private var now: Moment { context.now }
 
-    package func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Sending {
+    package func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
         let isNext = instance != keyState.instance && keyState.newest != nil
         scheduler.holds.endHold(of: keyState)
         settler.settleWhatIsOver(keyState)
-        let (beside, newest) = (keyState.beside.flatMap(ifUrgent), keyState.newest.flatMap(ifUrgent))
+        let (protected, newest) = (keyState.protected.flatMap(ifUrgent), keyState.newest.flatMap(ifUrgent))
         let rule: KeyTimestamps.Rule = context.effective(conflation.makeWay(keyState, for: event))
-        let replacesUrgent = beside != nil && beside !== keyState.beside || newest != nil && newest !== keyState.beside
+        let replacesUrgent =
+            protected != nil && protected !== keyState.protected || newest != nil && newest !== keyState.protected
         let priority = replacesUrgent && !event.waits(now) ? 10 : event.priority
         if isNext { keyState.closeInstance(nextTicket: keys.makeTicket(for: keyState), now: now) }
         let epoch = context.shards[keyState.shard].epoch
-        let sending = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
+        let stored = keyState.accept(event, instance: instance, epoch: epoch, rule: rule, priority: priority, now: now)
         // The key remembers no more events than these, so it cannot follow more either.
         if keyState.unsettled.count > RecentEvents.countMax,
-            let oldest = keyState.unsettled.first(where: { $0 !== keyState.beside && !$0.isPushToStart })
+            let oldest = keyState.unsettled.first(where: { $0 !== keyState.protected && !$0.isPushToStart })
         {
             context.outbox.counters.followingDropped += 1
             settler.conclude(oldest, of: keyState, .unknown)
@@ -44,8 +45,8 @@ package final class EventRecorder {
         keys.writer.touchRecord(keyState)
         monitor.noteUnsent(keyState, since: now.bootMilliseconds)
         scheduler.requestTurn(keyState)
-        return sending
+        return stored
     }
 
-    private func ifUrgent(_ sending: Sending) -> Sending? { sending.passesOnPriority(now: now) ? sending : nil }
+    private func ifUrgent(_ event: StoredEvent) -> StoredEvent? { event.passesOnPriority(now: now) ? event : nil }
 }

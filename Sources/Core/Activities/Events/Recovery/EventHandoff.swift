@@ -30,7 +30,7 @@ package final class EventHandoff {
     // MARK: Putting records back
 
     // What becomes of released records when their shard is handed over. If a record may have left, the next owner drops
-    // its alert, and drops the record beside the newest altogether. So those that have certainly not arrived
+    // its alert, and drops the protected event altogether. So those that have certainly not arrived
     // are put back as if they had never been released.
 
     /// Whether an alert or important event of the shard is on its way, which a hand-over now could cut short.
@@ -50,16 +50,16 @@ package final class EventHandoff {
     package func recallRecords(of shard: UInt16) -> Bool {
         let before = recalledKeys.count
         for keyState in keys.states(in: shard) {
-            guard let sending = keyState.recordToPutBack else { continue }
-            recall(sending, of: keyState, from: keyState.audience(of: sending))
+            guard let event = keyState.recordToPutBack else { continue }
+            recall(event, of: keyState, from: keyState.audience(of: event))
             recalledKeys.append(keyState)
         }
         return recalledKeys.count > before
     }
 
-    private func recall(_ sending: Sending, of keyState: KeyState, from subscribers: [Subscriber]) {
-        guard !sending.isRecalled else { return }
-        sending.markRecalled()
+    private func recall(_ event: StoredEvent, of keyState: KeyState, from subscribers: [Subscriber]) {
+        guard !event.isRecalled else { return }
+        event.markRecalled()
         for recall in subscribers.compactMap(keyState.recall) {
             // When all nodes stop, the shard's last writes may never be committed, so the lanes hear of it now.
             // They hear of it again after those writes, which the record's own offer may be waiting for.
@@ -81,21 +81,21 @@ package final class EventHandoff {
     /// Recalls what a name of a paused shard can put back, and takes its release back once no lane has it any more.
     func putBack(_ keyState: KeyState) {
         guard context.shards[keyState.shard].isPaused else { return }
-        while let sending = keyState.recordToPutBack {
-            recall(sending, of: keyState, from: keyState.audience(of: sending))
-            guard sending.inLanes == 0 else { return }
-            takeBackRelease(of: sending, keyState)
+        while let event = keyState.recordToPutBack {
+            recall(event, of: keyState, from: keyState.audience(of: event))
+            guard event.inLanes == 0 else { return }
+            takeBackRelease(of: event, keyState)
         }
     }
 
-    private func takeBackRelease(of sending: Sending, _ keyState: KeyState) {
-        keyState.takeBackRelease(of: sending, now: now)
+    private func takeBackRelease(of event: StoredEvent, _ keyState: KeyState) {
+        keyState.takeBackRelease(of: event, now: now)
         context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: keyState.intended))
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
-        guard sending === keyState.beside else { return }
+        guard event === keyState.protected else { return }
         // An end waits for nothing that APNs has put off.
-        let isEnded = keyState.isEndedByNewest(sending) && keyState.newest?.isDue(now: now) == true
-        if isEnded { settler.dropBeside(keyState) } else { keys.writer.writeBeside(keyState) }
+        let isEnded = keyState.isEndedByNewest(event) && keyState.newest?.isDue(now: now) == true
+        if isEnded { settler.dropProtected(keyState) } else { keys.writer.writeProtected(keyState) }
     }
 
     // MARK: Passing alerts on
@@ -114,17 +114,17 @@ package final class EventHandoff {
     package func passOnAlerts(of shard: UInt16) -> Bool {
         guard context.shards.owns(shard), context.shards[shard].isPaused else { return false }
         var room = context.settings.passedOnTokensMax
-        var storesBeside = false
+        var storesProtected = false
         for keyState in keys.states(in: shard) {
             for alert in keyState.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
                 // After a load all tokens lack an unsettled record, also those on which it has rung.
                 let unrung = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
                 guard !unrung.isEmpty else { continue }
                 // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
-                if alert === keyState.beside {
+                if alert === keyState.protected {
                     alert.markStored()
-                    storesBeside = true
-                    keys.writer.writeBeside(keyState)
+                    storesProtected = true
+                    keys.writer.writeProtected(keyState)
                     context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
                 }
                 guard unrung.count <= room else { continue }
@@ -134,7 +134,7 @@ package final class EventHandoff {
                 recalledKeys.append(keyState)
             }
         }
-        return storesBeside || room < context.settings.passedOnTokensMax
+        return storesProtected || room < context.settings.passedOnTokensMax
     }
 
     /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
@@ -145,19 +145,19 @@ package final class EventHandoff {
         else { return }
         subscriber.markSent(upTo: last.born)
         keyState.setBehind(subscriber, true)
-        let epoch = alert === keyState.beside ? context.shards[keyState.shard].epoch : 0
-        let row = UnrungRow(alert.record, wasServed: token.wasServed, besideIn: epoch)
+        let epoch = alert === keyState.protected ? context.shards[keyState.shard].epoch : 0
+        let row = UnrungRow(alert.record, wasServed: token.wasServed, protectedIn: epoch)
         context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), row.bytes)
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
     }
 
     /// The tokens whose rows say that a loaded alert has not reached them.
-    func tokensUnrung(by alert: Sending, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Subscriber] {
+    func tokensUnrung(by alert: StoredEvent, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Subscriber] {
         guard !rows.isEmpty, keyState.mayPassOn(alert) else { return [] }
         let epoch = context.shards[keyState.shard].epoch
         return keyState.audience(of: alert).filter { subscriber in
             guard subscriber.isBehind, let row = rows[subscriber.destination] else { return false }
-            return row.isAbout(alert.record) && (alert === keyState.newest || row.holdsForBeside(in: epoch))
+            return row.isAbout(alert.record) && (alert === keyState.newest || row.holdsForProtected(in: epoch))
         }
     }
 
@@ -165,10 +165,10 @@ package final class EventHandoff {
     /// record has such rows.
     func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> Bool {
         guard !rows.isEmpty else { return false }
-        var resumed: Sending?
+        var resumed: StoredEvent?
         for alert in keyState.unfinishedAlerts {
             let unrung = tokensUnrung(by: alert, of: keyState, rows)
-            if alert === keyState.beside { keyState.releaseLoaded(alert, onlyTo: unrung, now: now) }
+            if alert === keyState.protected { keyState.releaseLoaded(alert, onlyTo: unrung, now: now) }
             for subscriber in unrung {
                 context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), [1])
                 tokens.active[subscriber.destination]?.setServed(rows[subscriber.destination]?.wasServed == true)

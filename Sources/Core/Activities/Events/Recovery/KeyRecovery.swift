@@ -45,7 +45,7 @@ package final class KeyRecovery {
         }
         for (shard, rowKey, record) in rows.besides {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
-            keyState.restoreBeside(record)
+            keyState.restoreProtected(record)
         }
     }
 
@@ -58,11 +58,11 @@ package final class KeyRecovery {
         if adoption.isPartial || newest.record.acceptedAtMilliseconds < context.retiresBefore { retire(keyState) }
         if context.mutant == .noReassertion { giveUpLoaded(keyState) }
         if context.mutant != .timesForgotten { keyState.resumeSchedule(now: now) }
-        let older = keyState.loadedAlertBeside
+        let older = keyState.loadedProtectedAlert
         let isPassedOn = older.map { !handoff.tokensUnrung(by: $0, of: keyState, unrung).isEmpty } ?? false
         if older != nil, !isPassedOn { summary.quieted += 1 }
-        if !keyState.needsLoadedBeside, !isPassedOn { clearLoadedBeside(keyState) }
-        if let beside = keyState.beside, beside.record.instance != keyState.instance {
+        if !keyState.needsLoadedProtected, !isPassedOn { clearLoadedProtected(keyState) }
+        if let protected = keyState.protected, protected.record.instance != keyState.instance {
             keyState.resumeInstance(ticket: keys.makeTicket(for: keyState))
         }
         if keyState.resumeEvents(mutant: context.mutant) { keys.writer.touchSettlement(keyState) }
@@ -118,20 +118,20 @@ package final class KeyRecovery {
 
     /// Settles a pending newest event as `unknown` instead of sending it again.
     private func giveUpLoaded(_ keyState: KeyState) {
-        clearLoadedBeside(keyState)
+        clearLoadedProtected(keyState)
         guard let sequence = keyState.newest?.sequence, keyState.recent.isPending(sequence) else { return }
         keyState.correctOutcome(of: sequence, .unknown)
         keys.writer.touchSettlement(keyState)
     }
 
-    private func clearLoadedBeside(_ keyState: KeyState) {
-        if keyState.takeLoadedBeside() != nil { context.buffer.writeKeyRow(keyState, .beside, nil) }
+    private func clearLoadedProtected(_ keyState: KeyState) {
+        if keyState.takeLoadedProtected() != nil { context.buffer.writeKeyRow(keyState, .beside, nil) }
     }
 }
 
 extension RecoverySummary {
     fileprivate mutating func count(_ keyState: KeyState, isSentAgain: Bool, rings: Bool, now: Moment) {
-        if keyState.beside?.stands == false { importants += 1 }
+        if keyState.protected?.stands == false { importants += 1 }
         guard let newest = keyState.newest, newest.isDue(now: now) else { return }
         if isSentAgain { reasserted += 1 }
         guard !newest.isSettled else { return }

@@ -6,7 +6,7 @@ package import Wire
 
 /// Rows that can be applied only after all records are loaded, each with the shard it came from.
 package struct StagedRows: Sendable {
-    var besides: [(shard: UInt16, key: [UInt8], record: Record)] = []
+    var besides: [(shard: UInt16, key: [UInt8], record: EventRecord)] = []
     var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
@@ -24,7 +24,7 @@ package struct StagedRows: Sendable {
         var value: [UInt8] { stored.value ?? [] }
         switch kind {
         case .beside:
-            guard let record = Record.decode(stored)?.record else { return false }
+            guard let record = EventRecord.decode(stored)?.record else { return false }
             besides.append((shard, key, record))
         case .intent:
             guard let born = SmallRows.decodeIntent(value) else { return false }

@@ -51,7 +51,7 @@ package final class SignOutEnds {
     package func begin(for token: TokenEntry) {
         let keyState = token.keyState
         // A scheduled state must not show before its time.
-        let state = [keyState.newest, keyState.beside].compactMap { $0 }.first {
+        let state = [keyState.newest, keyState.protected].compactMap { $0 }.first {
             $0.record.instance == token.instance && $0.isDue(now: now)
         }
         let payload = DismissalPayload(state: state.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)

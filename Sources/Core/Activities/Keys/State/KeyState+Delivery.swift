@@ -8,10 +8,10 @@ package import Primitives
 extension KeyState {
     /// What a subscriber is to be offered at the key's next turn; nil if it has everything, or has to wait for its
     /// lane.
-    func next(for subscriber: Subscriber, now: Moment) -> Sending? {
-        if let beside, isWanted(beside, by: subscriber, now: now) {
-            guard subscriber.hasUnderWay(beside) else { return beside }
-            if holdsBack(beside), subscriber.isHeld(by: beside) { return nil }
+    func next(for subscriber: Subscriber, now: Moment) -> StoredEvent? {
+        if let protected, isWanted(protected, by: subscriber, now: now) {
+            guard subscriber.hasUnderWay(protected) else { return protected }
+            if holdsBack(protected), subscriber.isHeld(by: protected) { return nil }
         }
         guard let newest, isWanted(newest, by: subscriber, now: now), !subscriber.hasUnderWay(newest) else {
             return nil
@@ -21,27 +21,27 @@ extension KeyState {
 
     /// Whether a subscriber is still to get one of the key's two records. A latecomer skips the older one, unless that
     /// is the last state that its instance has.
-    func isWanted(_ sending: Sending, by subscriber: Subscriber, now: Moment) -> Bool {
-        guard sending.isReleased, subscriber.lacks(sending), !sending.isExpired(now: now) else { return false }
-        if sending === newest { return true }
-        return sending === beside && (sending.counts(subscriber) || sending.stands || isApart(sending))
+    func isWanted(_ event: StoredEvent, by subscriber: Subscriber, now: Moment) -> Bool {
+        guard event.isReleased, subscriber.lacks(event), !event.isExpired(now: now) else { return false }
+        if event === newest { return true }
+        return event === protected && (event.counts(subscriber) || event.stands || isApart(event))
     }
 
     /// Whether the older record goes to other tokens than the newest, because it is of an earlier instance.
-    package func isApart(_ older: Sending) -> Bool { !isChannel && older.record.instance != instance }
+    package func isApart(_ older: StoredEvent) -> Bool { !isChannel && older.record.instance != instance }
 
     /// Whether the newest record is the end of the older one's instance. An end waits for nothing.
-    package func isEndedByNewest(_ older: Sending) -> Bool { hasEnded && older.record.instance == instance }
+    package func isEndedByNewest(_ older: StoredEvent) -> Bool { hasEnded && older.record.instance == instance }
 
     /// Whether subscribers get nothing newer until their lanes have delivered the older record. A lane has only one
     /// place to wait in, so the newer record would replace it.
-    func holdsBack(_ older: Sending) -> Bool {
+    func holdsBack(_ older: StoredEvent) -> Bool {
         older.keepsPlace && !isApart(older) && !isEndedByNewest(older)
     }
 
     /// The subscribers that a record is meant for.
-    package func audience(of sending: Sending) -> [Subscriber] {
-        sending.isStart ? [] : subscribers.of(sending.record.instance)
+    package func audience(of event: StoredEvent) -> [Subscriber] {
+        event.isStart ? [] : subscribers.of(event.record.instance)
     }
 
     // MARK: Turns
@@ -61,19 +61,19 @@ extension KeyState {
 
     /// The record that is to be released next; nil if both are released. The newest is not released while every
     /// subscriber is held by the older one, so that it goes on conflating here and costs no budget.
-    package var waiting: Sending? {
-        if let beside, !beside.isReleased { return beside }
+    package var waiting: StoredEvent? {
+        if let protected, !protected.isReleased { return protected }
         guard let newest, !newest.isReleased else { return nil }
         return heldCount > 0 && takerCount(of: newest) == 0 ? nil : newest
     }
 
     /// How many subscribers cannot take the newest record yet.
-    var heldCount: Int { beside.map { holdsBack($0) ? Int($0.heldSubscribers) : 0 } ?? 0 }
+    var heldCount: Int { protected.map { holdsBack($0) ? Int($0.heldSubscribers) : 0 } ?? 0 }
 
     /// How many subscribers could take a record now.
-    private func takerCount(of sending: Sending) -> Int {
-        let count = subscribers.count(of: sending.record.instance)
-        return sending === newest ? max(0, count - heldCount) : count
+    private func takerCount(of event: StoredEvent) -> Int {
+        let count = subscribers.count(of: event.record.instance)
+        return event === newest ? max(0, count - heldCount) : count
     }
 
     private var owedCount: Int { owed.count - dismissedCount }
@@ -82,7 +82,7 @@ extension KeyState {
 
     /// The turn that the key needs; nil if it has nothing to send.
     package func nextTurn(now: Moment) -> Turn? {
-        guard let waiting, owed.isEmpty || waiting === beside || waiting.isDue(now: now) else {
+        guard let waiting, owed.isEmpty || waiting === protected || waiting.isDue(now: now) else {
             return turnForOwed
         }
         let takers = takerCount(of: waiting)
@@ -109,30 +109,30 @@ extension KeyState {
     /// The turn that serves the subscribers in `owed`; nil if there are none.
     var turnForOwed: Turn? {
         guard !owed.isEmpty else { return nil }
-        let isUrgent = [beside, newest].contains { $0.map { $0.isImportant && $0.waitingCount > 0 } ?? false }
+        let isUrgent = [protected, newest].contains { $0.map { $0.isImportant && $0.waitingCount > 0 } ?? false }
         return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: owedCount))
     }
 
     /// Releases a record to its audience, and returns the subscribers that can take it now. The others are held by the
     /// older record, and are owed this one when their lanes have reported.
-    @discardableResult package func release(_ sending: Sending, now: Moment) -> [Subscriber] {
-        var lacking = audience(of: sending)
-        if !lacking.allSatisfy({ $0.lacks(sending) }) { lacking.removeAll { !$0.lacks(sending) } }
+    @discardableResult package func release(_ event: StoredEvent, now: Moment) -> [Subscriber] {
+        var lacking = audience(of: event)
+        if !lacking.allSatisfy({ $0.lacks(event) }) { lacking.removeAll { !$0.lacks(event) } }
         offerCount += 1
-        sending.markReleased(as: offerCount, to: lacking.count)
-        if sending === newest { releasedAtMilliseconds = now.wallMilliseconds }
-        return beside == nil ? lacking : lacking.filter { next(for: $0, now: now) === sending }
+        event.markReleased(as: offerCount, to: lacking.count)
+        if event === newest { releasedAtMilliseconds = now.wallMilliseconds }
+        return protected == nil ? lacking : lacking.filter { next(for: $0, now: now) === event }
     }
 
     /// Removes and returns the subscribers that are owed this record. Those that are owed nothing are dropped too.
-    @discardableResult package func takeOwed(_ sending: Sending?, now: Moment) -> [Subscriber] {
+    @discardableResult package func takeOwed(_ event: StoredEvent?, now: Moment) -> [Subscriber] {
         guard !owed.isEmpty else { return [] }
         dismissedCount = 0
         var taken: [Subscriber] = []
         owed = owed.filter { subscriber in
             let next = next(for: subscriber, now: now)
-            if next != nil, next === sending { taken.append(subscriber) }
-            subscriber.isOwed = next != nil && next !== sending
+            if next != nil, next === event { taken.append(subscriber) }
+            subscriber.isOwed = next != nil && next !== event
             return subscriber.isOwed
         }
         return taken
@@ -142,34 +142,34 @@ extension KeyState {
 
     /// Applies a lane's report. `subscriber` is nil if the destination has left since the offer. Returns the event that
     /// the report is about, unless that is settled and replaced.
-    package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> Sending? {
-        let sending = sending(born: report.offer.event)
+    package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> StoredEvent? {
+        let event = storedEvent(born: report.offer.event)
         let awaiting = subscriber?.awaits(report.offer) == true ? subscriber : nil
         defer { if let subscriber { owe(subscriber, now: now) } }
-        if report.mayHaveArrived { sending?.mayHaveArrived = true }
+        if report.mayHaveArrived { event?.mayHaveArrived = true }
         guard report.isFinal else {
             if report.givesWay { awaiting?.giveWay() }
-            return sending
+            return event
         }
         awaiting?.finishOffer(mayHaveArrived: report.mayHaveArrived || !report.isGivenBack)
-        let counted = report.offer.counts && sending?.isSettled == false ? sending : nil
+        let counted = report.offer.counts && event?.isSettled == false ? event : nil
         if let counted { counted.inLanes -= min(1, counted.inLanes) }
-        if report.outcome == .stale, sending?.sequence == report.sequence { sending?.isTooOld = true }
+        if report.outcome == .stale, event?.sequence == report.sequence { event?.isTooOld = true }
         // A subscriber whose offer was given back still lacks the record, and nothing is counted yet.
-        if report.isGivenBack, let awaiting, let sending, isWanted(sending, by: awaiting, now: now) { return sending }
+        if report.isGivenBack, let awaiting, let event, isWanted(event, by: awaiting, now: now) { return event }
         if let subscriber { subscriber.has = max(subscriber.has, report.offer.event) }
         if report.isGivenBack, subscriber?.hasLeft ?? true {
             counted?.tally.gone += 1
-            return sending
+            return event
         }
         counted?.count(report.isGivenBack && counted?.isExpired(now: now) == true ? .expired : report.outcome)
-        return sending
+        return event
     }
 
     /// One of the two records, or a replaced event that is not settled.
-    package func sending(born: UInt64) -> Sending? {
+    package func storedEvent(born: UInt64) -> StoredEvent? {
         if newest?.born == born { return newest }
-        return beside?.born == born ? beside : unsettled.first { $0.born == born }
+        return protected?.born == born ? protected : unsettled.first { $0.born == born }
     }
 }
 

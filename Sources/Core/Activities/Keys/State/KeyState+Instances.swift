@@ -88,7 +88,7 @@ extension KeyState {
     /// before while its end is still kept.
     package func takesTokens(of asked: UInt32) -> Bool {
         guard let newest = newest?.record.instance else { return true }
-        if let beside, beside.isEnd, beside.record.instance == asked { return true }
+        if let protected, protected.isEnd, protected.record.instance == asked { return true }
         return asked == newest || hasEnded && asked > newest && asked - 1 == newest
     }
 

@@ -5,31 +5,31 @@ import Wire
 /// What has become of a key's events, and since when its devices have lacked the newest state.
 extension KeyState {
     /// Whether an event can be settled. If all its subscribers have left, a token that came later may yet take it.
-    package func maySettle(_ sending: Sending) -> Bool {
-        guard sending.isAnswered else { return false }
-        guard sending.areAllGone, sending === newest || sending === beside
+    package func maySettle(_ event: StoredEvent) -> Bool {
+        guard event.isAnswered else { return false }
+        guard event.areAllGone, event === newest || event === protected
         else { return true }
-        return !subscribers.hasTokensBehind(sending.record.instance)
+        return !subscribers.hasTokensBehind(event.record.instance)
     }
 
     /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
     /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
     /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
-    package func allowingForLostAnswers(_ outcome: EventOutcome, of sending: Sending) -> EventOutcome {
-        let mayHaveArrived = sending.mayHaveArrived || sending.mayHaveLeftUnnoted
+    package func allowingForLostAnswers(_ outcome: EventOutcome, of event: StoredEvent) -> EventOutcome {
+        let mayHaveArrived = event.mayHaveArrived || event.mayHaveLeftUnnoted
         // An outcome does not wait for the answers of tokens that came late.
-        if outcome == .expired || outcome == .superseded, mayHaveArrived || sending.wentToOthers { return .unknown }
+        if outcome == .expired || outcome == .superseded, mayHaveArrived || event.wentToOthers { return .unknown }
         guard mayHaveArrived, outcome.isFailure else { return outcome }
-        return isChannel || sending.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
+        return isChannel || event.tally.failed > 0 || outcome.blamesSettings ? outcome : .unknown
     }
 
     /// Records an event's final outcome.
-    package func settle(_ sending: Sending, _ outcome: EventOutcome) {
-        sending.isSettled = true
-        sending.isSettledExpired = outcome == .expired
-        if !sending.isReleased { sending.markReleased(as: 0, to: 0) }
-        recent.settle(sending.sequence, outcome)
-        unsettled.remove(sending)
+    package func settle(_ event: StoredEvent, _ outcome: EventOutcome) {
+        event.isSettled = true
+        event.isSettledExpired = outcome == .expired
+        if !event.isReleased { event.markReleased(as: 0, to: 0) }
+        recent.settle(event.sequence, outcome)
+        unsettled.remove(event)
     }
 
     /// Changes the remembered outcome of a version. Returns false if it is no longer remembered.
@@ -37,26 +37,26 @@ extension KeyState {
         recent.settle(sequence, outcome)
     }
 
-    package func receipt(for sending: Sending, _ outcome: EventOutcome) -> Receipt {
+    package func receipt(for event: StoredEvent, _ outcome: EventOutcome) -> Receipt {
         Receipt(
-            producer: sending.record.producer, origin: sending.origin,
-            key: sending.record.instance == 1 ? key : key.with(instance: sending.record.instance),
-            eventID: sending.record.eventID, outcome: outcome, tally: sending.tally,
-            mayHaveArrived: sending.mayHaveArrivedAnywhere, firstBatch: sending.firstBatch, isDemoted: sending.isDemoted
+            producer: event.record.producer, origin: event.origin,
+            key: event.record.instance == 1 ? key : key.with(instance: event.record.instance),
+            eventID: event.record.eventID, outcome: outcome, tally: event.tally,
+            mayHaveArrived: event.mayHaveArrivedAnywhere, firstBatch: event.firstBatch, isDemoted: event.isDemoted
         )
     }
 
     /// The answer to `status`; nil if the event is not among the recent ones.
     package func status(of eventID: [UInt8], instance: UInt32?) -> StatusAnswer? {
         guard let known = recent.find(id: eventID, instance: instance) else { return nil }
-        let sending = (unsettled + [newest, beside].compactMap(\.self)).first { $0.sequence == known.sequence }
+        let event = (unsettled + [newest, protected].compactMap(\.self)).first { $0.sequence == known.sequence }
         // The counts of an event that reached its channel only after it had failed are those of the failure.
-        let isRepaired = known.outcome == .apnsAccepted && sending?.tally.accepted == 0
-        let isDeferred = sending?.isDeferred == true && known.outcome == .accepted
+        let isRepaired = known.outcome == .apnsAccepted && event?.tally.accepted == 0
+        let isDeferred = event?.isDeferred == true && known.outcome == .accepted
         return StatusAnswer(
             eventID: eventID, key: key.with(instance: known.instance), sequence: known.sequence,
-            outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : sending?.tally) ?? Tally(),
-            isDemoted: sending?.isDemoted ?? false)
+            outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : event?.tally) ?? Tally(),
+            isDemoted: event?.isDemoted ?? false)
     }
 
     /// How many subscribers have no outcome for the last released event; all tokens if no event is on its way.
@@ -75,7 +75,7 @@ extension KeyState {
     package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
     /// The recalled record that a lane has given back, and that is yet to be offered again.
-    package var owedBeforeHandOver: Sending? {
+    package var owedBeforeHandOver: StoredEvent? {
         owed.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
     }
 
@@ -110,11 +110,11 @@ extension KeyState {
     }
 
     /// Clears the unsent mark if the event that was just settled ends the devices' wait.
-    package func clearUnsent(after sending: Sending, _ outcome: EventOutcome) -> UnsentChange {
+    package func clearUnsent(after event: StoredEvent, _ outcome: EventOutcome) -> UnsentChange {
         // APNs does not know the channel, so the devices lack the state until there is a channel again.
-        if isChannel, sending.tally.gone > 0, sending.tally.accepted == 0 { return .unchanged }
+        if isChannel, event.tally.gone > 0, event.tally.accepted == 0 { return .unchanged }
         // A superseded event delivered nothing either, but nobody waits for a start that the app has forestalled.
-        guard outcome != .superseded || sending.foundRunning, let since = unsentSinceMilliseconds, let newest
+        guard outcome != .superseded || event.foundRunning, let since = unsentSinceMilliseconds, let newest
         else { return .unchanged }
         // An event whose answer was lost may not have arrived. The outcome of the pending newest event decides.
         if outcome == .unknown, !newest.isSettled { return .unchanged }

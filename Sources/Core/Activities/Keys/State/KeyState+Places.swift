@@ -10,41 +10,41 @@ extension KeyState {
 
     /// Whether a record waits for its release, for the outcome of its offers, or, as an end, for tokens that have no
     /// other state to show.
-    package func isAwaited(_ sending: Sending) -> Bool {
-        !sending.isReleased || !sending.isSettled && sending.tally.outstanding > 0
-            || sending.isEnd && subscribers.hasTokensBehind(sending.record.instance)
+    package func isAwaited(_ event: StoredEvent) -> Bool {
+        !event.isReleased || !event.isSettled && event.tally.outstanding > 0
+            || event.isEnd && subscribers.hasTokensBehind(event.record.instance)
     }
 
     /// The record that is the current state while the newest one waits for its `not_before_ms`.
-    package var standing: Sending? { beside?.stands == true ? beside : nil }
+    package var standing: StoredEvent? { protected?.stands == true ? protected : nil }
 
     /// Ends the standing state, and returns its record.
-    package func endStanding() -> Sending? {
-        defer { beside?.stands = false }
+    package func endStanding() -> StoredEvent? {
+        defer { protected?.stands = false }
         return standing
     }
 
     /// The record that devices are to show now.
-    package var current: Sending? { standing ?? newest }
+    package var current: StoredEvent? { standing ?? newest }
 
     /// Whether the place is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
-        guard let beside, beside.isEnd else { return false }
-        return beside.isUnsent || beside.inLanes > 0 || isOwedToLateTokens(beside, now: now)
-            || now.isWithin(Self.lateTokensMilliseconds, ofStored: beside.record.acceptedAtMilliseconds)
+        guard let protected, protected.isEnd else { return false }
+        return protected.isUnsent || protected.inLanes > 0 || isOwedToLateTokens(protected, now: now)
+            || now.isWithin(Self.lateTokensMilliseconds, ofStored: protected.record.acceptedAtMilliseconds)
     }
 
     /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
     /// their lanes have it, so that one token cannot hold up every further instance.
-    private func isOwedToLateTokens(_ end: Sending, now: Moment) -> Bool {
+    private func isOwedToLateTokens(_ end: StoredEvent, now: Moment) -> Bool {
         guard subscribers.hasTokensBehind(end.record.instance) else { return false }
         return end.heldSubscribers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
     }
 
     /// Whether the record in the place has yet to be handed to a lane for some subscriber.
     private func holdsUnsent(now: Moment) -> Bool {
-        guard let beside, !beside.isExpired(now: now) else { return false }
-        return beside.isUnsent
+        guard let protected, !protected.isExpired(now: now) else { return false }
+        return protected.isUnsent
     }
 
     /// What becomes of the newest record when another event arrives.
@@ -65,8 +65,8 @@ extension KeyState {
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update
         guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
-        if old.yieldsPlace, !stands, next.replacesAlert(old, now) || beside?.isImportant == true { return .replaced }
-        if let beside, !beside.yieldsPlace {
+        if old.yieldsPlace, !stands, next.replacesAlert(old, now) || protected?.isImportant == true { return .replaced }
+        if let protected, !protected.yieldsPlace {
             let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
         }
@@ -79,13 +79,13 @@ extension KeyState {
         old.stands = stands
         // One that lanes have already is of no use after a restart, unless it is the last state of its instance.
         old.isStored = !old.isReleased || stands || old.isEnd
-        beside = old
+        protected = old
     }
 
     /// Empties the place. Subscribers that its record held may get the newest now.
-    package func clearBeside(now: Moment) {
-        let held = heldCount > 0 ? beside : nil
-        beside = nil
+    package func clearProtected(now: Moment) {
+        let held = heldCount > 0 ? protected : nil
+        protected = nil
         guard let held else { return }
         for subscriber in audience(of: held) { owe(subscriber, now: now) }
     }
@@ -93,12 +93,12 @@ extension KeyState {
     /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
     /// place is taken. Nil if there is no such reason.
     package func lackOfPlace(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
-        guard let beside, !beside.yieldsPlace, let newest else { return nil }
+        guard let protected, !protected.yieldsPlace, let newest else { return nil }
         if beginsInstance {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
-        if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !beside.stands,
-            holdsEnd(now: now) || isAwaited(beside) && !beside.isExpired(now: now)
+        if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !protected.stands,
+            holdsEnd(now: now) || isAwaited(protected) && !protected.isExpired(now: now)
         {
             return "an event cannot be scheduled while two earlier ones are waiting to be sent"
         }
@@ -111,7 +111,7 @@ extension PublishInput {
     var keepsAlert: Bool { event == .update && layout.hasAlert && !important && !conflates }
 
     /// Whether its alert takes the place of an older one. Lanes still send what they have of that.
-    package func replacesAlert(_ older: Sending, _ now: Moment) -> Bool {
+    package func replacesAlert(_ older: StoredEvent, _ now: Moment) -> Bool {
         keepsAlert && !waits(now) && older.yieldsPlace
     }
 

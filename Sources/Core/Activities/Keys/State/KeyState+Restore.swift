@@ -7,21 +7,21 @@ package import Wire
 /// What a key's rows say after a restart or take-over. An unsettled record simply waits for its release again.
 extension KeyState {
     /// Loads the newest record, which was decoded from `row`.
-    package func restore(_ record: Record, recent: RecentEvents, from row: RowContent) {
+    package func restore(_ record: EventRecord, recent: RecentEvents, from row: RowContent) {
         restore(record, recent: recent)
         stem.share(row)
     }
 
     /// Loads the newest record from an export.
-    package func restore(imported record: Record, recent: RecentEvents) {
+    package func restore(imported record: EventRecord, recent: RecentEvents) {
         restore(record, recent: recent)
         lastSequence = recent.items.reduce(lastSequence) { max($0, $1.sequence) }
     }
 
     package func restore(intent born: UInt64) { intended = born }
 
-    private func restore(_ record: Record, recent: RecentEvents) {
-        newest = Sending(loaded: record, ticket: tickets.current)
+    private func restore(_ record: EventRecord, recent: RecentEvents) {
+        newest = StoredEvent(loaded: record, ticket: tickets.current)
         self.recent = recent
         instance = record.instance
         lastSequence = record.version.sequence
@@ -29,13 +29,13 @@ extension KeyState {
         lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
     }
 
-    /// Loads the record beside the newest. Later versions and stamps will exceed its own.
-    package func restoreBeside(_ record: Record) {
+    /// Loads the protected event. Later versions and stamps will exceed its own.
+    package func restoreProtected(_ record: EventRecord) {
         guard newest != nil else { return }
         lastSequence = max(lastSequence, record.version.sequence)
         timestamps.resume(after: record.stampSeconds)
-        beside = Sending(loaded: record, ticket: tickets.current)
-        beside?.isStored = true
+        protected = StoredEvent(loaded: record, ticket: tickets.current)
+        protected?.isStored = true
     }
 
     /// Loads an outcome. It may be all that is left of the highest version, that of an end beside the newest record;
@@ -46,14 +46,15 @@ extension KeyState {
     }
 
     /// Loads a start that has a row of its own.
-    package func restore(start: Sending, outcome: EventOutcome, mayHaveArrived: Bool) {
+    package func restore(start: StoredEvent, outcome: EventOutcome, mayHaveArrived: Bool) {
         (start.isSettled, start.mayHaveArrived) = (outcome.isFinal, mayHaveArrived)
         if !outcome.isFinal, recent.isPending(start.sequence) { unsettled.append(start) }
         lastSequence = max(lastSequence, start.sequence)
     }
 
     /// Loads a start from an export. Returns whether it is among the recent events, whose rows have then changed.
-    package func restore(importedStart start: Sending, outcome: EventOutcome, replacing known: Sending?) -> Bool {
+    package func restore(importedStart start: StoredEvent, outcome: EventOutcome, replacing known: StoredEvent?) -> Bool
+    {
         start.isSettled = outcome.isFinal
         if newest === known { newest = start }
         if !outcome.isFinal { start.dueAtMilliseconds = start.record.notBeforeMilliseconds ?? .min }
@@ -68,7 +69,7 @@ extension KeyState {
             recent.isPending(newest.sequence), !hasIntent(for: newest)
         else { return }
         newest.dueAtMilliseconds = due
-        if let beside { beside.stands = beside.record.event == .update }
+        if let protected { protected.stands = protected.record.event == .update }
     }
 
     /// Gives the newest instance a ticket of its own, because the other loaded record is of an earlier one.
@@ -83,46 +84,50 @@ extension KeyState {
     }
 
     /// Removes the older of the loaded records, before any subscriber waits for it.
-    package func takeLoadedBeside() -> Sending? { beside.take() }
+    package func takeLoadedProtected() -> StoredEvent? { protected.take() }
 
-    /// Whether the loaded record beside the newest is still of use. An older state must not follow a newer one, and
+    /// Whether the loaded protected event is still of use. An older state must not follow a newer one, and
     /// is useless without its alert, so it is kept only if neither record can have been sent. An end is of use without
     /// its alert: on a channel it goes again unless a newer record may have left, and tokens of its own always get it.
-    package var needsLoadedBeside: Bool {
-        guard let beside, let newest else { return false }
-        if beside.stands { return true }
-        let isOpen = !isLoadedSettled(beside)
-        if beside.isEnd, isApart(beside) { return isOpen || subscribers.hasTokensBehind(beside.record.instance) }
-        return isOpen && beside.sequence < newest.sequence
-            && (beside.isEnd ? intended <= beside.born : !hasIntent(for: beside))
+    package var needsLoadedProtected: Bool {
+        guard let protected, let newest else { return false }
+        if protected.stands { return true }
+        let isOpen = !isLoadedSettled(protected)
+        if protected.isEnd, isApart(protected) {
+            return isOpen || subscribers.hasTokensBehind(protected.record.instance)
+        }
+        return isOpen && protected.sequence < newest.sequence
+            && (protected.isEnd ? intended <= protected.born : !hasIntent(for: protected))
     }
 
-    /// The loaded record beside the newest, if its alert may have begun to leave and it has no outcome.
-    package var loadedAlertBeside: Sending? {
-        guard let beside, beside.record.layout.hasAlert, !beside.isStart, hasIntent(for: beside) else { return nil }
-        return isLoadedSettled(beside) ? nil : beside
+    /// The loaded protected event, if its alert may have begun to leave and it has no outcome.
+    package var loadedProtectedAlert: StoredEvent? {
+        guard let protected, protected.record.layout.hasAlert, !protected.isStart, hasIntent(for: protected) else {
+            return nil
+        }
+        return isLoadedSettled(protected) ? nil : protected
     }
 
     /// Settling deletes the row beside the newest, so there a record that is no longer among the recent events counts
     /// as unsettled, unless it stands.
-    private func isLoadedSettled(_ sending: Sending) -> Bool {
-        recent.outcome(ofSequence: sending.sequence)?.isFinal ?? (sending === newest || sending.stands)
+    private func isLoadedSettled(_ event: StoredEvent) -> Bool {
+        recent.outcome(ofSequence: event.sequence)?.isFinal ?? (event === newest || event.stands)
     }
 
     /// Takes up the loaded records that have no outcome. Other events without one become `unknown`, since they may
     /// have been sent. Returns whether there were any of those.
     package func resumeEvents(mutant: Mutant? = nil) -> Bool {
-        for case let sending? in [beside, newest] where !sending.isPushToStart {
-            if isLoadedSettled(sending) {
-                (sending.isSettled, sending.release) = (true, 0)
-                sending.isSettledExpired = recent.outcome(ofSequence: sending.sequence) == .expired
+        for case let event? in [protected, newest] where !event.isPushToStart {
+            if isLoadedSettled(event) {
+                (event.isSettled, event.release) = (true, 0)
+                event.isSettledExpired = recent.outcome(ofSequence: event.sequence) == .expired
             } else {
                 // An intent that was not taken back says that a former owner may have sent the record.
-                sending.mayHaveArrived = hasIntent(for: sending)
-                let isStillToCome = sending.dueAtMilliseconds > .min
-                sending.mayHaveLeftUnnoted =
-                    sending === newest && !sending.needsIntent && !isStillToCome && mutant != .formerSendsDenied
-                unsettled.append(sending)
+                event.mayHaveArrived = hasIntent(for: event)
+                let isStillToCome = event.dueAtMilliseconds > .min
+                event.mayHaveLeftUnnoted =
+                    event === newest && !event.needsIntent && !isStillToCome && mutant != .formerSendsDenied
+                unsettled.append(event)
             }
         }
         let lost = recent.entries.filter { entry in
@@ -140,7 +145,7 @@ extension KeyState {
             catchUp(subscriber, hasSettled: !sendsAgain && !subscriber.isBehind)
             owe(subscriber, now: now)
             guard subscriber.isBehind else { continue }
-            if [beside, newest].contains(where: { $0.map(subscriber.follows) ?? false }) {
+            if [protected, newest].contains(where: { $0.map(subscriber.follows) ?? false }) {
                 behind += 1
             } else {
                 subscribers.setBehind(subscriber, false)

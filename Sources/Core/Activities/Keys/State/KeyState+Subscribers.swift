@@ -7,10 +7,10 @@ extension KeyState {
     /// Marks the events that may have rung as sent to a subscriber, and with `hasSettled` the released ones as
     /// answered.
     package func catchUp(_ subscriber: Subscriber, hasSettled: Bool) {
-        for case let sending? in [beside, newest] where subscriber.follows(sending) {
-            if sending.isReleased || hasIntent(for: sending) { subscriber.sent = sending.born }
-            guard sending.isReleased else { return }
-            if hasSettled { subscriber.has = sending.born }
+        for case let event? in [protected, newest] where subscriber.follows(event) {
+            if event.isReleased || hasIntent(for: event) { subscriber.sent = event.born }
+            guard event.isReleased else { return }
+            if hasSettled { subscriber.has = event.born }
         }
     }
 
@@ -23,8 +23,8 @@ extension KeyState {
 
     /// Takes a subscriber out of use. Events that it was still waiting for count it as gone.
     func dismiss(_ subscriber: Subscriber, now: Moment) {
-        for case let sending? in [beside, newest] where sending.waitingCount > 0 && sending.counts(subscriber) {
-            if isWanted(sending, by: subscriber, now: now), !subscriber.hasUnderWay(sending) { sending.tally.gone += 1 }
+        for case let event? in [protected, newest] where event.waitingCount > 0 && event.counts(subscriber) {
+            if isWanted(event, by: subscriber, now: now), !subscriber.hasUnderWay(event) { event.tally.gone += 1 }
         }
         subscriber.finishOffer(mayHaveArrived: true)
         subscriber.has = .max
@@ -51,7 +51,7 @@ extension KeyState {
 
     /// The finished instance whose tokens the caller must remove to make room for those of `next`, if any.
     package func evictInstance(for next: UInt32) -> UInt32? {
-        subscribers.evictInstance(for: next, newest: instance, ending: beside?.record.instance)
+        subscribers.evictInstance(for: next, newest: instance, ending: protected?.record.instance)
     }
 
     /// Parts a key that this node no longer serves from its subscribers. Returns its tokens by instance.

@@ -7,34 +7,34 @@ extension KeyState {
     /// Makes the event the newest record.
     package func accept(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, rule: KeyTimestamps.Rule, priority: UInt8, now: Moment
-    ) -> Sending {
+    ) -> StoredEvent {
         let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
-        let sending = makeEvent(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let stored = makeEvent(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance
-        newest = sending
-        unsettled.append(sending)
+        newest = stored
+        unsettled.append(stored)
         let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
-        recent.append(id: event.eventID, content: content, sequence: sending.sequence, instance: instance)
+        recent.append(id: event.eventID, content: content, sequence: stored.sequence, instance: instance)
         if wasOwed { takeOwed(nil, now: now) }
-        return sending
+        return stored
     }
 
     /// Gives a version to a start that only adds devices to the running instance. It does not become the newest record.
-    package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> Sending {
+    package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> StoredEvent {
         makeEvent(event, instance: instance, epoch: epoch, stamp: timestamps.last, priority: event.priority, now: now)
     }
 
     /// Gives an event the key's next version.
     private func makeEvent(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment
-    ) -> Sending {
+    ) -> StoredEvent {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
         let version = Version(epoch: epoch, sequence: nextSequence())
-        var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
+        var flags: EventRecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
         if event.wantsFallback { flags.insert(.fallback) }
-        let fields = RecordFields(
+        let fields = EventRecordFields(
             version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
             important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
@@ -42,18 +42,18 @@ extension KeyState {
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
             payload: event.payload, lifecycle: event.storedLifecycle)
-        return Sending(Record(fields), of: event, ticket: tickets.current, now: now)
+        return StoredEvent(EventRecord(fields), of: event, ticket: tickets.current, now: now)
     }
 
     /// Gives a record a fresh stamp, which makes it a new version of the same event (rule S2).
-    package func restamp(_ sending: Sending, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
+    package func restamp(_ event: StoredEvent, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
         let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
         let version = Version(epoch: epoch, sequence: nextSequence())
-        recent.renumber(sending.sequence, to: version.sequence)
-        var fields = sending.record.fields
+        recent.renumber(event.sequence, to: version.sequence)
+        var fields = event.record.fields
         (fields.version, fields.stampSeconds) = (version, stamp)
-        sending.record.fields = fields
-        sending.isTooOld = false
+        event.record.fields = fields
+        event.isTooOld = false
     }
 
     package func nextSequence() -> UInt64 {
@@ -65,7 +65,7 @@ extension KeyState {
     /// ahead of the clock. Returns the timestamp that this frees.
     package func inheritTimestamp(ofAlert displaced: Int64) -> Int64? {
         guard let newest, let unused = newest.unusedStamp else { return nil }
-        if beside?.isTooOld == true { newest.isTooOld = true }
+        if protected?.isTooOld == true { newest.isTooOld = true }
         newest.record.fields.stampSeconds = displaced
         return unused
     }
@@ -73,16 +73,16 @@ extension KeyState {
     /// The timestamp of an end for a token that has left. It gets no later push, so this uses no timestamp up.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
-    private var startRule: KeyTimestamps.Rule { .start(lowestUnsent: beside?.unusedStamp ?? newest?.unusedStamp) }
+    private var startRule: KeyTimestamps.Rule { .start(lowestUnsent: protected?.unusedStamp ?? newest?.unusedStamp) }
 
     /// The timestamp of a start that leaves now. `noteStart` issues it, and must follow before the key changes.
     package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
 
     /// A start leaves with the state of the event `carried`. Events that must still show after it will get a higher
     /// timestamp, and so will `omitted`, whose state did not fit into the start.
-    package func noteStart(carrying carried: UInt64, omitting omitted: Sending?, now: Moment) {
+    package func noteStart(carrying carried: UInt64, omitting omitted: StoredEvent?, now: Moment) {
         let stamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
-        for case let event? in [beside, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+        for case let event? in [protected, newest] where event.record.stampSeconds <= stamp && !event.isStart {
             if event.born > carried || !event.isReleased || event === omitted { event.isTooOld = true }
         }
     }
@@ -91,11 +91,11 @@ extension KeyState {
     package func resumeStarts(sentUpTo milliseconds: Int64) {
         let stamp: Int64 = milliseconds / 1000 - 1
         timestamps.resume(after: stamp)
-        for case let event? in [beside, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+        for case let event? in [protected, newest] where event.record.stampSeconds <= stamp && !event.isStart {
             if recent.isPending(event.sequence) { event.isTooOld = true }
         }
     }
 
     /// Whether the intent to send the record was written, so that its alert may have rung.
-    package func hasIntent(for sending: Sending) -> Bool { intended >= sending.born }
+    package func hasIntent(for event: StoredEvent) -> Bool { intended >= event.born }
 }

@@ -28,10 +28,10 @@ package final class KeyState {
     private var rare: Rare?
 
     /// The most recent event; nil while only tokens are registered.
-    package internal(set) var newest: Sending?
+    package internal(set) var newest: StoredEvent?
     /// The one older record that is kept: the oldest important one that subscribers still wait for, the end of the
     /// previous instance, or the state that stands until the newest one is due.
-    package internal(set) var beside: Sending?
+    package internal(set) var protected: StoredEvent?
     /// The events without an outcome, oldest first. Replaced ones stay until their lanes have reported.
     package internal(set) var unsettled = UnsettledEvents()
     package internal(set) var recent = RecentEvents()
@@ -107,7 +107,7 @@ package final class KeyState {
     }
 
     /// Makes the row of a record that is not the newest.
-    package func moveIntoBesideRow(_ event: Sending) -> RowContent {
+    package func moveIntoProtectedRow(_ event: StoredEvent) -> RowContent {
         var none: RecentEvents = RecentEvents()
         return event.record.moveIntoRow(.beside, key: stem.bytes, recent: &none)
     }
@@ -137,7 +137,7 @@ package final class KeyState {
     /// Drops the key's records. Its tokens stay until their rows are deleted, which may take many turns.
     package func vacate() {
         isUsed = false
-        (newest, beside, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
+        (newest, protected, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may hold a vacated key for hours, and it must not hold its last payload.
         stem.unshare()
         recent = RecentEvents()

@@ -97,7 +97,7 @@ package final class KeyStore {
     }
 
     /// The newest record of a key.
-    package func newestRecord(of key: Key) -> Record? { states[key]?.newest?.record }
+    package func newestRecord(of key: Key) -> EventRecord? { states[key]?.newest?.record }
 
     package func states(in shard: UInt16) -> [KeyState] { byShard[Int(shard)].keyStates }
 

@@ -29,21 +29,21 @@ package final class KeyWriter {
         records.append(keyState)
     }
 
-    /// Writes the record beside the newest, if it is of use after a restart. Its offers wait for this batch anyway,
+    /// Writes the protected event, if it is of use after a restart. Its offers wait for this batch anyway,
     /// which holds the newest record's row.
-    package func writeBeside(_ keyState: KeyState) {
-        guard let beside = keyState.beside else { return }
-        beside.batch = context.buffer.batchNumber
-        guard beside.isStored else { return }
-        context.buffer.write(keyState.shard, keyState.moveIntoBesideRow(beside))
+    package func writeProtected(_ keyState: KeyState) {
+        guard let protected = keyState.protected else { return }
+        protected.batch = context.buffer.batchNumber
+        guard protected.isStored else { return }
+        context.buffer.write(keyState.shard, keyState.moveIntoProtectedRow(protected))
         // Without an intent a restart would take it for unsent, and might send it after the newest.
-        if beside.isReleased, !keyState.hasIntent(for: beside) { writeIntent(for: beside, of: keyState) }
+        if protected.isReleased, !keyState.hasIntent(for: protected) { writeIntent(for: protected, of: keyState) }
     }
 
     /// Records that the event may have left.
-    package func writeIntent(for sending: Sending, of keyState: KeyState) {
-        keyState.intended = sending.born
-        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: sending.born))
+    package func writeIntent(for event: StoredEvent, of keyState: KeyState) {
+        keyState.intended = event.born
+        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: event.born))
     }
 
     /// The outcomes of a key are to be written with the next batch, or after `settlementMilliseconds` at the latest.

@@ -2,19 +2,19 @@ import ActivityTypes
 package import Delivery
 
 /// One destination of a name, and how far it has come: a channel or an update token.
-/// Events are named by `Sending.born`, which grows within a name.
+/// Events are named by `StoredEvent.born`, which grows within a name.
 ///
 /// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
 package class Subscriber {
     /// The latest offer that the subscriber's lane has not finished. Subscribers that have come equally far share it.
     package final class Flight {
-        let sending: Sending
+        let storedEvent: StoredEvent
         let number: UInt64
         /// What `sent` returns to if the offer certainly did not arrive.
         let sentBefore: UInt64
 
-        init(sending: Sending, number: UInt64, sentBefore: UInt64) {
-            (self.sending, self.number, self.sentBefore) = (sending, number, sentBefore)
+        init(storedEvent: StoredEvent, number: UInt64, sentBefore: UInt64) {
+            (self.storedEvent, self.number, self.sentBefore) = (storedEvent, number, sentBefore)
         }
     }
 
@@ -35,7 +35,7 @@ package class Subscriber {
     var position: Int32 = 0
     /// The instance whose records it gets; nil for the channel of a channel's name, which gets those of every instance.
     package let instance: UInt32?
-    /// Whether `flight` counts in `Sending.heldSubscribers`.
+    /// Whether `flight` counts in `StoredEvent.heldSubscribers`.
     private var holds = false
     /// Whether it is in `KeyState.owed`.
     var isOwed = false
@@ -53,12 +53,12 @@ package class Subscriber {
     var hasLeft: Bool { has == .max }
 
     /// Whether the record is meant for this subscriber at all.
-    package func follows(_ sending: Sending) -> Bool {
-        !sending.isStart && (instance == nil || instance == sending.record.instance)
+    package func follows(_ event: StoredEvent) -> Bool {
+        !event.isStart && (instance == nil || instance == event.record.instance)
     }
 
     /// Whether it has not had the record, and would not go back to an older state by getting it.
-    package func lacks(_ sending: Sending) -> Bool { has < sending.born && sent <= sending.born && follows(sending) }
+    package func lacks(_ event: StoredEvent) -> Bool { has < event.born && sent <= event.born && follows(event) }
 
     package func skip(upTo event: UInt64) { has = event }
 
@@ -72,37 +72,37 @@ package class Subscriber {
     // MARK: Offers
 
     /// The record of the latest offer, while its lane has that.
-    package var underWay: Sending? { flight?.sending }
+    package var underWay: StoredEvent? { flight?.storedEvent }
 
-    package func hasUnderWay(_ sending: Sending) -> Bool { flight?.sending === sending }
+    package func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
 
     /// Whether a newer offer would replace this record in the subscriber's lane.
-    func isHeld(by sending: Sending) -> Bool { hasUnderWay(sending) && holds }
+    func isHeld(by event: StoredEvent) -> Bool { hasUnderWay(event) && holds }
 
     /// Whether no earlier offer can have delivered this record or a newer one.
-    package func isNew(to sending: Sending) -> Bool {
-        guard let flight, flight.sending === sending else { return sent < sending.born }
-        return flight.sentBefore < sending.born
+    package func isNew(to event: StoredEvent) -> Bool {
+        guard let flight, flight.storedEvent === event else { return sent < event.born }
+        return flight.sentBefore < event.born
     }
 
     /// Whether a report is about the latest offer.
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
     /// `shared` is the flight of the previous subscriber of the same offer.
-    package func noteOffer(of sending: Sending, number: UInt64, sharing shared: inout Flight?) {
+    package func noteOffer(of event: StoredEvent, number: UInt64, sharing shared: inout Flight?) {
         giveWay()
-        if shared?.sentBefore != sent { shared = Flight(sending: sending, number: number, sentBefore: sent) }
+        if shared?.sentBefore != sent { shared = Flight(storedEvent: event, number: number, sentBefore: sent) }
         flight = shared
         holds = true
-        sending.heldSubscribers += 1
-        sent = sending.born
+        event.heldSubscribers += 1
+        sent = event.born
     }
 
     /// Lets newer records be offered although the lane still has this one.
     package func giveWay() {
         guard holds else { return }
         holds = false
-        flight?.sending.heldSubscribers -= 1
+        flight?.storedEvent.heldSubscribers -= 1
     }
 
     /// The lane is done with the latest offer.

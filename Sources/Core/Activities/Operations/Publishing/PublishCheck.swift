@@ -43,8 +43,9 @@ final class PublishCheck {
 
     /// Why an event is refused, or which instance takes it.
     func check(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<UInt32, Fault> {
-        guard (1...RecordFields.nameBytesMax).contains(event.eventID.count),
-            event.producer.count <= RecordFields.nameBytesMax, event.payload.count <= RecordFields.payloadBytesMax
+        guard (1...EventRecordFields.nameBytesMax).contains(event.eventID.count),
+            event.producer.count <= EventRecordFields.nameBytesMax,
+            event.payload.count <= EventRecordFields.payloadBytesMax
         else { return .failure(Fault(.badField, "event ID, producer or payload is too long")) }
         guard !context.buffer.storeIsFailing else { return .failure(Fault(.notStored, "disk writes are failing")) }
         let shard = keyState.map { $0.shard } ?? context.shards.shard(of: key)

@@ -128,29 +128,29 @@ package final class Publisher {
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let addsAudience = event.audience != nil && keyState.newest != nil && instance == keyState.instance
         let (epoch, copies) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].copies)
-        let sending =
+        let stored =
             addsAudience
             ? keyState.acceptAddedStart(event, epoch: epoch, now: now)
             : replaceState(with: event, keyState, instance: instance)
-        sending.noteAccepted(inBatch: context.buffer.batchNumber)
+        stored.noteAccepted(inBatch: context.buffer.batchNumber)
         context.outbox.counters.accepted += 1
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
-        if sending.isPushToStart { cards.add(sending, event, to: keyState) }
-        if sending.isEnd { cards.noteEnd(of: keyState) }
+        if stored.isPushToStart { cards.add(stored, event, to: keyState) }
+        if stored.isEnd { cards.noteEnd(of: keyState) }
         if let lifecycle = event.storedLifecycle { scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds) }
         var answer = Acknowledgement(
-            eventID: event.eventID, version: sending.record.version, instance: instance, copies: copies,
+            eventID: event.eventID, version: stored.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)
         if context.settings.traces {
-            let id = TraceID(sending, of: keyState)
+            let id = TraceID(stored, of: keyState)
             answer.keyHash = id.key
-            context.outbox.emit(.stage(id, .accepted(sending.record, ticket: keyState.tickets.first)))
+            context.outbox.emit(.stage(id, .accepted(stored.record, ticket: keyState.tickets.first)))
         }
         return answer
     }
 
     /// Clears away what is left of an earlier instance, and makes the event the newest record.
-    private func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Sending {
+    private func replaceState(with event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
         let isNext: Bool = instance != keyState.instance && keyState.newest != nil
         if isNext { retention.forgetOldQuarantined(keyState) }
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }

@@ -105,9 +105,9 @@ package final class Retention {
     /// Forgets a key, and gives its open events their receipts. `unoffered` is the outcome of those that went to
     /// nobody. `answer` is sent once all its rows are deleted.
     package func forget(_ keyState: KeyState, unoffered: EventOutcome, answer: (origin: UInt64, reply: Reply)? = nil) {
-        let receipts = cards.unsettledEvents(of: keyState).filter(\.wantsReceipts).map { sending in
-            let outcome = sending.isUnoffered ? unoffered : sending.tally.accepted > 0 ? .apnsAccepted : .unknown
-            return keyState.receipt(for: sending, keyState.allowingForLostAnswers(outcome, of: sending))
+        let receipts = cards.unsettledEvents(of: keyState).filter(\.wantsReceipts).map { event in
+            let outcome = event.isUnoffered ? unoffered : event.tally.accepted > 0 ? .apnsAccepted : .unknown
+            return keyState.receipt(for: event, keyState.allowingForLostAnswers(outcome, of: event))
         }
         let feedback: [OwnerEffect] = cards.unsettledEvents(of: keyState).filter(\.isUnoffered).compactMap {
             context.feedback(on: keyState.allowingForLostAnswers(unoffered, of: $0), of: $0, keyState)

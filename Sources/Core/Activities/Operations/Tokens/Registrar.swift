@@ -235,7 +235,7 @@ package final class Registrar {
         let changesHost: Bool =
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(keyState)
-        let last = known.instance == keyState.instance ? keyState.newest : keyState.beside
+        let last = known.instance == keyState.instance ? keyState.newest : keyState.protected
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.

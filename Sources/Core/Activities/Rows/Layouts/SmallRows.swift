@@ -28,7 +28,7 @@ package enum SmallRows {
 
     /// The final outcomes among the recent events, by sequence. Those that the row of `record` has are left out, unless
     /// they are all that is stored of a higher sequence than the record's.
-    package static func encodeSettlement(_ recent: RecentEvents, beyond record: Record? = nil) -> [UInt8] {
+    package static func encodeSettlement(_ recent: RecentEvents, beyond record: EventRecord? = nil) -> [UInt8] {
         let items = recent.outcomes(
             missingFrom: record?.recent ?? RecentEvents(), orAbove: record?.version.sequence ?? 0)
         return Coder.encode { coder in

@@ -5,7 +5,7 @@ extension StoredKind {
     /// The highest version of this kind's layout. The codecs of higher layers take theirs from here.
     package var newestLayout: UInt8 {
         switch self {
-        case .record, .beside: RecordFields.lifecycleLayoutVersion
+        case .record, .beside: EventRecordFields.lifecycleLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
         case .behind: UnrungRow.layoutVersion

@@ -3,7 +3,7 @@ import Wire
 
 /// An event as an export has it.
 extension TransferRecord.Event {
-    package init(_ record: Record, _ outcome: EventOutcome) {
+    package init(_ record: EventRecord, _ outcome: EventOutcome) {
         self.init()
         (id, instance, version) = (record.eventID, record.instance, record.version.sequence)
         (timestamp, revision, acceptedAt) = (record.stampSeconds, record.revision, record.acceptedAtMilliseconds)

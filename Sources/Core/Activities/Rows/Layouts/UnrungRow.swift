@@ -17,19 +17,19 @@ package struct UnrungRow: Hashable, Sendable {
     /// The epoch of the writer if the alert is beside the newest record, and otherwise 0.
     private var epoch: UInt64 = 0
 
-    package init(_ record: Record, wasServed: Bool, besideIn epoch: UInt64 = 0) {
+    package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
         self.epoch = epoch
         (born, acceptedAtMilliseconds) = (record.born, record.acceptedAtMilliseconds)
         self.wasServed = wasServed
     }
 
-    package func isAbout(_ record: Record) -> Bool {
+    package func isAbout(_ record: EventRecord) -> Bool {
         born == record.born && acceptedAtMilliseconds == record.acceptedAtMilliseconds
     }
 
     /// Whether the token has certainly been sent no newer state either. Only the very next owner can know that: one in
     /// between may have sent the newest record and crashed before it had changed any row.
-    package func holdsForBeside(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
+    package func holdsForProtected(in present: UInt64) -> Bool { epoch > 0 && present <= epoch &+ 1 }
 
     package var bytes: [UInt8] {
         var copy = self

@@ -85,7 +85,7 @@ package final class UnreadRows {
 
     /// When a stored record counts as unsent; nil if it has an outcome or that time has passed.
     private static func timeUnsent(_ row: RowContent, _ settlement: [UInt8]?, now: Moment) -> Range<Int64>? {
-        guard let (record, stored) = Record.decode(row) else { return nil }
+        guard let (record, stored) = EventRecord.decode(row) else { return nil }
         var recent = stored
         for (sequence, outcome) in settlement.flatMap(SmallRows.decodeSettlement) ?? [] {
             recent.settle(sequence, outcome)

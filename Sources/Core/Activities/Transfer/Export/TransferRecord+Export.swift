@@ -47,14 +47,14 @@ extension TransferRecord {
 
     init?(stateOf keyState: KeyState) {
         guard let newest = keyState.newest else { return nil }
-        func event(_ sending: Sending) -> Event {
-            let outcome: EventOutcome? = keyState.recent.outcome(ofSequence: sending.sequence)
-            var event = Event(sending.record, outcome ?? (sending.isSettled ? .unknown : .accepted))
-            event.mayBeSent = !sending.isSettled && (keyState.hasIntent(for: sending) || sending.tally.offered > 0)
+        func event(_ stored: StoredEvent) -> Event {
+            let outcome: EventOutcome? = keyState.recent.outcome(ofSequence: stored.sequence)
+            var event = Event(stored.record, outcome ?? (stored.isSettled ? .unknown : .accepted))
+            event.mayBeSent = !stored.isSettled && (keyState.hasIntent(for: stored) || stored.tally.offered > 0)
             return event
         }
         var record = State()
-        (record.key, record.newest, record.previous) = (keyState.key, event(newest), keyState.beside.map(event))
+        (record.key, record.newest, record.previous) = (keyState.key, event(newest), keyState.protected.map(event))
         record.recent = zip(keyState.recent.items, keyState.recent.entries).map { item, entry in
             var recent = RecentEvent()
             (recent.idHash, recent.payloadHash) = (item.mark, item.content)

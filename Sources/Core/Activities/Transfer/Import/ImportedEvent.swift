@@ -5,7 +5,7 @@ import Wire
 
 /// An event of an export, checked and in the form in which an owner stores it.
 struct ImportedEvent {
-    var fields: RecordFields
+    var fields: EventRecordFields
     private(set) var outcome: EventOutcome
     let mayBeSent: Bool
 
@@ -20,10 +20,10 @@ struct ImportedEvent {
         guard let kind = report.event, let layout = report.uncheckedLayout,
             payload.count - Int(layout.stampLength) <= RequestKind.broadcast.payloadBytesMax
         else { throw Fault(.badField, "`payload` is not a Live Activity payload; see `carillon lint`", at: "payload") }
-        var flags: RecordFields.Flags = event.keepsAlert ? .keepsAlert : []
+        var flags: EventRecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
         if event.fallback, kind != .start { flags.insert(.fallback) }
-        fields = RecordFields(
+        fields = EventRecordFields(
             version: Version(epoch: epoch, sequence: event.version), born: event.version, instance: event.instance,
             stampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
             priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,

@@ -80,14 +80,14 @@ struct RecordImporter {
         guard !options.isDryRun else { return true }
         let keyState: KeyState = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
         retention.forgetStarts(keyState, before: state.newest.instance)
-        keyState.restore(imported: Record(newest.fields), recent: recent)
+        keyState.restore(imported: EventRecord(newest.fields), recent: recent)
         cards.noteCreator(keyState, state.newest.producer)
         events.writer.touchRecord(keyState)
         if imported.count > 1 {
-            keyState.restoreBeside(Record(imported[0].fields))
-            events.writer.writeBeside(keyState)
+            keyState.restoreProtected(EventRecord(imported[0].fields))
+            events.writer.writeProtected(keyState)
         }
-        if let sent = imported.last(where: \.mayBeSent).flatMap({ keyState.sending(born: $0.fields.born) }) {
+        if let sent = imported.last(where: \.mayBeSent).flatMap({ keyState.storedEvent(born: $0.fields.born) }) {
             events.writer.writeIntent(for: sent, of: keyState)
         }
         // The key is now treated as after a restart.

@@ -269,7 +269,7 @@ package final class KeyInspector {
 
     package func key(ofTicket ticket: UInt64) -> Key? { events.keys.key(ofTicket: ticket) }
 
-    package func newestRecord(of key: Key) -> Record? { events.keys.newestRecord(of: key) }
+    package func newestRecord(of key: Key) -> EventRecord? { events.keys.newestRecord(of: key) }
 
     package func deviceToken(of name: DeviceName, _ kind: Destination.Kind, attributesType: [UInt8]) -> Destination? {
         registry.deviceToken(of: name, kind, attributesType: attributesType)

@@ -32,7 +32,7 @@ package struct KeyView: Sendable {
     /// The summary that listings show.
     package var row: KeyRow
     /// The key's newest record.
-    package var record: Record?
+    package var record: EventRecord?
     /// The ticket that identifies the key to the lanes.
     package var ticket: UInt64
     /// The newest events, oldest first, with hashes of their IDs.

@@ -6,7 +6,7 @@ package import Primitives
 /// One event on its way to a name's subscribers: its record, and what has become of it so far.
 ///
 /// Every name keeps one, so the fields are ordered to leave little padding (`InstanceSizeTests`).
-package final class Sending {
+package final class StoredEvent {
     /// Fields that only starts, scheduled and troubled events use, allocated on demand.
     private final class Rare {
         var startsMax: Int?
@@ -20,7 +20,7 @@ package final class Sending {
         var isSettledExpired = false
     }
 
-    package internal(set) var record: Record
+    package internal(set) var record: EventRecord
     /// How many offers that count for the receipt are in lanes.
     package internal(set) var inLanes: UInt32 = 0
     /// Identifies the record's instance to the lanes.
@@ -60,7 +60,7 @@ package final class Sending {
     var heldSubscribers: UInt32 = 0
 
     /// An event that a producer has just published.
-    init(_ record: consuming Record, of event: PublishInput, ticket: UInt64, now: Moment) {
+    init(_ record: consuming EventRecord, of event: PublishInput, ticket: UInt64, now: Moment) {
         self.record = record
         self.ticket = ticket
         mayHaveLeft = false
@@ -73,7 +73,7 @@ package final class Sending {
     }
 
     /// A record that was loaded from a row. A former owner may have sent it.
-    package init(loaded record: Record, ticket: UInt64) {
+    package init(loaded record: EventRecord, ticket: UInt64) {
         self.record = record
         self.ticket = ticket
         mayHaveLeft = true

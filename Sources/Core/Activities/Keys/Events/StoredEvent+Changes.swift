@@ -1,7 +1,7 @@
 package import ActivityTypes
 
 /// The changes that other modules make to an event.
-extension Sending {
+extension StoredEvent {
     package func noteAccepted(inBatch number: UInt64) { firstBatch = number }
 
     package func requireFreshTimestamp() { isTooOld = true }
@@ -54,7 +54,7 @@ extension Sending {
     package func markStored() { isStored = true }
 }
 
-extension RecordFields.Flags {
+extension EventRecordFields.Flags {
     /// The priority was lowered from 10 to 5.
     fileprivate static let demoted: Self = Self(rawValue: 128)
 }

@@ -2,10 +2,10 @@ import Delivery
 package import LiveActivity
 package import Wire
 
-/// The fields of a `Record` one by one, and their stored form. `Record` says what each means.
+/// The fields of an `EventRecord` one by one, and their stored form. `EventRecord` says what each means.
 ///
 /// Byte 0 is the layout's version; a reader refuses versions it does not know. All integers are big-endian.
-package struct RecordFields: Hashable {
+package struct EventRecordFields: Hashable {
     /// Version of the layout.
     static let layoutVersion: UInt8 = 5
     /// The same with the audience of a start at the end.

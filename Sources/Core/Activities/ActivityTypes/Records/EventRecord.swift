@@ -16,10 +16,10 @@ package enum InstanceState: UInt8, Sendable, CaseIterable {
 
 /// The most recent message of a name: what is stored, copied and brought to the devices.
 ///
-/// A record keeps only its stored form (`RecordFields`) and reads its fields from that. Once it is written, those bytes
-/// are its row in the shard's table, and so lie in memory once. Times are clamped when read, because producers
+/// A record keeps only its stored form (`EventRecordFields`) and reads its fields from that. Once it is written, those
+/// bytes are its row in the shard's table, and so lie in memory once. Times are clamped when read, because producers
 /// may send any number, and disks and replicas hold what they sent.
-package struct Record: Hashable, Sendable {
+package struct EventRecord: Hashable, Sendable {
     /// The stored form begins at `start`, behind the row's key, and is known to be well-formed.
     private var bytes: [UInt8]
     private var start: UInt16
@@ -39,7 +39,7 @@ package struct Record: Hashable, Sendable {
     package var event: EventKind { EventKind(rawValue: bytes[place(.event)]) ?? .update }
     /// Keeps a waiting place of its own until sent or expired.
     package var important: Bool { bytes[place(.important)] == 1 }
-    package var flags: RecordFields.Flags { RecordFields.Flags(rawValue: bytes[place(.flags)]) }
+    package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[place(.flags)]) }
     /// `apns-priority`: 5 or 10.
     package var priority: UInt8 { bytes[place(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
@@ -64,7 +64,7 @@ package struct Record: Hashable, Sendable {
     package var hasAudience: Bool { tailCount > 0 && !counted(at: tailPlace.lowerBound).isEmpty }
     /// Nil if no lifecycle setting applied when the event was accepted.
     package var lifecycle: StoredLifecycle? {
-        guard bytes[Int(start)] == RecordFields.lifecycleLayoutVersion else { return nil }
+        guard bytes[Int(start)] == EventRecordFields.lifecycleLayoutVersion else { return nil }
         var lifecycle = StoredLifecycle()
         _ = Coder.decode(part: bytes[counted(at: tailPlace.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
         return lifecycle
@@ -83,16 +83,16 @@ package struct Record: Hashable, Sendable {
     package var state: InstanceState { event == .end ? .ended : .live }
 
     /// Copies of all fields. Setting them encodes the record again.
-    package var fields: RecordFields {
+    package var fields: EventRecordFields {
         get {
-            RecordFields(
+            EventRecordFields(
                 version: version, born: born, instance: instance, stampSeconds: stampSeconds, event: event,
                 important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,
                 audience: audience, layout: layout, payload: Array(payload), lifecycle: lifecycle)
         }
-        set { self = Record(newValue) }
+        set { self = EventRecord(newValue) }
     }
 
     /// Records compare by their fields, whatever row they lie in.
@@ -102,13 +102,13 @@ package struct Record: Hashable, Sendable {
 
     // MARK: Where the fields lie
 
-    private func place(_ offset: RecordFields.Offset) -> Int { Int(start) + offset.rawValue }
+    private func place(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
     private var notBeforePlace: Int { end(ofOptional: place(.revision)) }
     private var expiryPlace: Int { end(ofOptional: notBeforePlace) }
     private var acceptedPlace: Int { end(ofOptional: expiryPlace) }
     private var eventIDPlace: Range<Int> { counted(at: acceptedPlace + 8) }
     private var producerPlace: Range<Int> { counted(at: eventIDPlace.upperBound) }
-    private var payloadPlace: Range<Int> { counted(at: producerPlace.upperBound + RecordFields.layoutBytes) }
+    private var payloadPlace: Range<Int> { counted(at: producerPlace.upperBound + EventRecordFields.layoutBytes) }
     private var tailPlace: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
 
     private func optional(at place: Int) -> Int64? { bytes[place] == 0 ? nil : number(at: place + 1) as Int64 }
@@ -121,8 +121,8 @@ package struct Record: Hashable, Sendable {
 }
 
 /// How a record comes from its fields or its row, and goes into a row.
-extension Record {
-    package init(_ fields: consuming RecordFields) {
+extension EventRecord {
+    package init(_ fields: consuming EventRecordFields) {
         var recent = 0..<0
         // A guess that is too small only costs a second pass.
         let bytes = Coder.encode(capacity: fields.payload.count + 256) { recent = fields.code(&$0) }
@@ -130,11 +130,11 @@ extension Record {
     }
 
     /// Reads a row without copying it. Any bytes give a record or nil.
-    package static func decode(_ row: RowContent) -> (record: Record, recent: RecentEvents)? {
-        var (fields, place) = (RecordFields(), 0..<0)
+    package static func decode(_ row: RowContent) -> (record: EventRecord, recent: RecentEvents)? {
+        var (fields, place) = (EventRecordFields(), 0..<0)
         guard Coder.decode(part: row.bytes[row.keyCount...], { place = fields.code(&$0) }) else { return nil }
         let tailCount = UInt16(row.bytes.count - row.keyCount - place.upperBound)
-        let record = Record(bytes: row.bytes, start: UInt16(row.keyCount), tailCount: tailCount)
+        let record = EventRecord(bytes: row.bytes, start: UInt16(row.keyCount), tailCount: tailCount)
         return (record, record.recent)
     }
 

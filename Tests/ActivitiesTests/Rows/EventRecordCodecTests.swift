@@ -9,15 +9,15 @@ import Wire
 @testable import Rows
 
 /// The stored form of records: what is written comes back, whatever else is read gives nil.
-@Suite struct RecordCodecTests {
-    static func record(_ dice: inout Dice) -> Record { Record(fields(&dice)) }
+@Suite struct EventRecordCodecTests {
+    static func record(_ dice: inout Dice) -> EventRecord { EventRecord(fields(&dice)) }
 
-    static func fields(_ dice: inout Dice) -> RecordFields {
+    static func fields(_ dice: inout Dice) -> EventRecordFields {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let payload = (0..<Int(dice.below(200))).map { _ in UInt8(truncatingIfNeeded: dice.next()) }
         let cut = UInt16(dice.below(Int64(payload.count) + 1))
         let born = dice.next() >> 2
-        return RecordFields(
+        return EventRecordFields(
             version: Version(epoch: dice.next(), sequence: born + UInt64(dice.below(9))), born: born,
             instance: UInt32(dice.between(1, 9)), stampSeconds: dice.between(0, 1 << 32),
             event: EventKind.allCases[Int(dice.below(3))], important: dice.chance(percent: 50),
@@ -48,8 +48,8 @@ import Wire
         for _ in 0..<300 {
             let fields = Self.fields(&dice)
             let recent = Self.recent(&dice)
-            let back = Record.decode(value: Record(fields).value(recent: recent))
-            #expect(back?.record.fields == fields && Record(fields).fields == fields)
+            let back = EventRecord.decode(value: EventRecord(fields).value(recent: recent))
+            #expect(back?.record.fields == fields && EventRecord(fields).fields == fields)
             #expect(back?.recent == recent)
         }
     }
@@ -66,8 +66,8 @@ import Wire
                 }
                 if row.count < 2 { break }
             }
-            guard let (record, recent) = Record.decode(value: row) else { continue }
-            #expect(Record(record.fields) == record)
+            guard let (record, recent) = EventRecord.decode(value: row) else { continue }
+            #expect(EventRecord(record.fields) == record)
             #expect(Int(record.layout.stampOffset) + Int(record.layout.stampLength) <= record.payload.count)
             #expect(recent.count <= RecentEvents.countMax && recent.entries.count == recent.count)
         }
@@ -76,14 +76,14 @@ import Wire
     @Test func everyPrefixOfARowIsRefused() {
         var dice = Dice(seed: 3)
         let row = Self.record(&dice).value(recent: Self.recent(&dice))
-        for count in 0..<row.count { #expect(Record.decode(value: Array(row[..<count])) == nil) }
+        for count in 0..<row.count { #expect(EventRecord.decode(value: Array(row[..<count])) == nil) }
     }
 
     @Test func rowsOfANewerVersionAreRefused() {
         var dice = Dice(seed: 4)
         var row = Self.record(&dice).value(recent: RecentEvents())
-        row[0] = RecordFields.lifecycleLayoutVersion + 1
-        #expect(Record.decode(value: row) == nil)
+        row[0] = EventRecordFields.lifecycleLayoutVersion + 1
+        #expect(EventRecord.decode(value: row) == nil)
     }
 
     @Test func smallRowsComeBackAndDamagedOnesDoNotTrap() {

@@ -1,0 +1,39 @@
+import ActivityTypes
+import Delivery
+package import LiveActivity
+import Wire
+
+extension PushItem {
+    /// The push for an event. APNs may store it for `storedSeconds` unless the event has an expiry.
+    package init(
+        _ event: StoredEvent, of keyState: KeyState, payload: [UInt8], layout: PayloadLayout, stamp: Int64,
+        storedSeconds: Int64
+    ) {
+        self.init(
+            ticket: event.ticket, sequence: event.sequence, stampSeconds: stamp,
+            event: event.record.event, important: event.keepsPlace, quiet: false,
+            priority: event.record.priority,
+            expirationSeconds: Self.expiration(of: event, keyState, stamp, storedSeconds),
+            expiresAtMilliseconds: event.record.expiresAtMilliseconds, payload: payload, layout: layout)
+    }
+
+    /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md
+    /// 3.2).
+    private static func expiration(of event: StoredEvent, _ keyState: KeyState, _ stamp: Int64, _ storedSeconds: Int64)
+        -> Int64
+    {
+        if keyState.account.scope == .channelUnstored || event.record.flags.contains(.unstored) { return 0 }
+        guard let expiry = event.record.expiresAtMilliseconds else { return stamp + storedSeconds }
+        return min(max(1, (expiry + 999) / 1000), stamp + Self.storedSecondsMax)
+    }
+
+    /// APNs stores nothing for longer than 30 days (Docs/APNs.md 5.5). Capping the expiry there avoids sending a
+    /// far-future date that APNs may not understand.
+    private static let storedSecondsMax: Int64 = 30 * 24 * 3600
+}
+
+extension TraceID {
+    package init(_ event: StoredEvent, of keyState: KeyState) {
+        self.init(event: event.record.eventMark, key: Self.hash(keyState.stem.bytes))
+    }
+}
