@@ -56,7 +56,7 @@ import Testing
         let test = try TestSimulator()
         let channel = try test.createChannel()
         try test.control.addDevices(2, app: TestSimulator.bundle, .channel(channel), schema: "Match")
-        let condition = Condition(.channel(channel), .stampAtLeast(5), activitiesMin: 2)
+        let condition = Condition(.channel(channel), .timestampAtLeast(5), activitiesMin: 2)
         #expect(code { try test.control.wait(condition, timeoutMilliseconds: 10) } == .simulatorWait)
         // One client waits while the message that it waits for comes in.
         let path = test.control.path
@@ -74,13 +74,13 @@ import Testing
             body: TestSimulator.body(6, ball: 1))
         thread.join()
         #expect(throws: Never.self) { try outcome.withLock { $0 }?.get() }
-        try test.control.wait(Condition(.channel(channel), .newestStamp), timeoutMilliseconds: 0)
+        try test.control.wait(Condition(.channel(channel), .newestTimestamp), timeoutMilliseconds: 0)
         try test.control.wait(
             Condition(.channel(channel), .field(name: "ball", value: .integer(1))), timeoutMilliseconds: 0)
         #expect(
             code { try test.control.wait(Condition(.everything, .ended), timeoutMilliseconds: 0) } == .simulatorWait)
         #expect(
-            code { try test.control.wait(Condition(.everything, .rings(1)), timeoutMilliseconds: 0) }
+            code { try test.control.wait(Condition(.everything, .alerts(1)), timeoutMilliseconds: 0) }
                 == .simulatorWait)
     }
 
@@ -161,8 +161,8 @@ import Testing
         let channel = try test.control.createChannel(app: TestSimulator.bundle, policy: .mostRecent)
         let fields = TestSimulator.broadcastFields(channel, try test.authorization())
         let client = try test.connect()
-        let push = { (stamp: Int64) in
-            try client.submit("POST", TestSimulator.broadcastPath, fields, body: TestSimulator.body(stamp, ball: 1))
+        let push = { (timestamp: Int64) in
+            try client.submit("POST", TestSimulator.broadcastPath, fields, body: TestSimulator.body(timestamp, ball: 1))
         }
         _ = try client.send("POST", TestSimulator.broadcastPath, fields, body: TestSimulator.body(1, ball: 1))
         try client.wait("streams") { client.http.peerMaxConcurrentStreams > 1 }

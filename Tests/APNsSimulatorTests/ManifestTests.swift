@@ -98,7 +98,7 @@ import Testing
             #expect(try JSONValue(parsing: body.span)["reason"]?.string == reason)
         }
         let activity = scene.world.device(scene.device)?.activities.first
-        let isShown = activity.flatMap { scene.world.report(ofActivity: $0)?.stampSeconds } != nil
+        let isShown = activity.flatMap { scene.world.report(ofActivity: $0)?.timestampSeconds } != nil
         if entry.device.hasPrefix("applied") {
             #expect(isShown)
         } else if ["dropped", "never sent", "ignored", "nothing", "activity fails"].contains(

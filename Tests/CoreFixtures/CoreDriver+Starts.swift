@@ -21,7 +21,7 @@ extension CoreDriver {
         key: Key = activity()
     ) -> PublishInput {
         var input = event(
-            id, key, .start, rings: true, instance: instance,
+            id, key, .start, alerts: true, instance: instance,
             audience: StartAudience(
                 user: user, device: Array(device.utf8), attributesType: type, followsChannel: channel,
                 fallback: fallback))

@@ -122,7 +122,7 @@ package struct CoreDriver {
     // MARK: Shorthands
 
     package static let layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone)
-    package static let ringing = PayloadLayout(
+    package static let alerting = PayloadLayout(
         stampOffset: 0, stampLength: 0, stampInsertion: .alone, alertOffset: 1, alertLength: 1)
 
     package static func channel(_ name: String = "match") -> Key { Key(app: "shop", kind: .channel, name: name)! }
@@ -132,7 +132,7 @@ package struct CoreDriver {
     }
 
     package static func event(
-        _ id: String, _ key: Key = activity(), _ event: EventKind = .update, rings: Bool = false,
+        _ id: String, _ key: Key = activity(), _ event: EventKind = .update, alerts: Bool = false,
         important: Bool = false, instance: UInt32? = nil, revision: Int64? = nil, notBefore: Int64? = nil,
         expiresAt: Int64? = nil, audience: StartAudience? = nil
     ) -> PublishInput {
@@ -140,7 +140,7 @@ package struct CoreDriver {
             origin: 0, producer: Array("p1".utf8), app: 0, key: key, instance: instance, eventID: Array(id.utf8),
             event: event, important: important, revision: revision, notBeforeMilliseconds: notBefore,
             expiresAtMilliseconds: expiresAt, audience: audience, payload: Array("{\(id)}".utf8),
-            layout: rings ? ringing : layout)
+            layout: alerts ? alerting : layout)
     }
 
     package static func event(

@@ -88,9 +88,9 @@ final class TestSimulator {
         ]
     }
 
-    static func body(_ stamp: Int64, ball: Int, event: String = "update") -> String {
+    static func body(_ timestamp: Int64, ball: Int, event: String = "update") -> String {
         """
-        {"aps":{"timestamp":\(stamp),"event":"\(event)","content-state":{"ball":\(ball)}}}
+        {"aps":{"timestamp":\(timestamp),"event":"\(event)","content-state":{"ball":\(ball)}}}
         """
     }
 }

@@ -43,12 +43,12 @@ import Testing
         environment: APNsEnvironment = .production
     ) throws -> String {
         let item = PushItem(
-            ticket: 1, sequence: 1, stampSeconds: 1_790_000_000, event: event, important: false, quiet: false,
+            ticket: 1, sequence: 1, timestampSeconds: 1_790_000_000, event: event, important: false, quiet: false,
             priority: priority, expirationSeconds: expirationSeconds, expiresAtMilliseconds: nil,
             payload: Array(payload.utf8),
             layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers))
         var body: [UInt8] = []
-        #expect(item.layout.render(item.payload.span, stampSeconds: item.stampSeconds, quiet: false, into: &body))
+        #expect(item.layout.render(item.payload.span, stampSeconds: item.timestampSeconds, quiet: false, into: &body))
         var requests = SendRequests(app: app(environment), token: token)
         return wire(requests.request(item, to: destination, identifier: halves, body: body))
     }
@@ -64,7 +64,7 @@ import Testing
     @Test func eachStartHasItsOwnCollapseID() {
         var requests = SendRequests(app: app(.production), token: token)
         var item = PushItem(
-            ticket: 1, sequence: 1, stampSeconds: 1, event: .start, important: true, quiet: false, priority: 10,
+            ticket: 1, sequence: 1, timestampSeconds: 1, event: .start, important: true, quiet: false, priority: 10,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
         let device = Destination(kind: .startToken, app: 0, address: [0x61, 0x62])

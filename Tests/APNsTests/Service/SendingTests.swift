@@ -38,7 +38,7 @@ import Testing
         for request in requests {
             #expect(
                 request.bodyText
-                    == #"{"aps":{"timestamp":\#(item.stampSeconds),"event":"update","content-state":{"n":1}}}"#)
+                    == #"{"aps":{"timestamp":\#(item.timestampSeconds),"event":"update","content-state":{"n":1}}}"#)
         }
         expectSoon("the figures are published") { bench.service.statistics().apps[0].accepted == 2 }
         let app = bench.service.statistics().apps[0]

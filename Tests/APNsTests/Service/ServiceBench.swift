@@ -68,7 +68,7 @@ struct ServiceBench {
 
     func item(ticket: UInt64, _ sequence: UInt64 = 1, important: Bool = false) -> PushItem {
         PushItem(
-            ticket: ticket, sequence: sequence, stampSeconds: Clock.wallMilliseconds() / 1000, event: .update,
+            ticket: ticket, sequence: sequence, timestampSeconds: Clock.wallMilliseconds() / 1000, event: .update,
             important: important, quiet: false, priority: 10, expirationSeconds: 0, expiresAtMilliseconds: nil,
             payload: Array(#"{"aps":{"event":"update","content-state":{"n":\#(sequence)}}}"#.utf8),
             layout: PayloadLayout(stampOffset: 8, stampLength: 0, stampInsertion: .beforeMembers))

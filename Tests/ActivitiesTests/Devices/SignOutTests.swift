@@ -15,7 +15,7 @@ import Wire
     private let key: Key = CoreDriver.activity()
     private var registry: OwnerDriver = OwnerDriver()
     private var node: OwnerDriver = OwnerDriver()
-    private var lastStamp: Int64 = 0
+    private var lastTimestamp: Int64 = 0
 
     private var storedTokens: Int { node.rows(of: node.shard(key)).count { $0.kind == StoredKind.token.rawValue } }
 
@@ -48,7 +48,7 @@ import Wire
         event.payload = Array(#"{"aps":{"event":"update","alert":"Goal","content-state":{"n":\#(score)}}}"#.utf8)
         let out = node.publish(event) + node.commitAll() + node.wait(milliseconds: 2_000) + node.commitAll()
         for offer in out.offers {
-            lastStamp = offer.item.stampSeconds
+            lastTimestamp = offer.item.timestampSeconds
             node.report(offer, .accepted)
         }
         node.commitAll()
@@ -67,7 +67,7 @@ import Wire
         let end = out.offers[0]
         let date = node.now.wallMilliseconds / 1_000 - 3_600
         let expected = #"{"aps":{"event":"end","dismissal-date":\#(date),"content-state":{"n":1}}}"#
-        #expect(end.item.payload == Array(expected.utf8) && end.item.stampSeconds > lastStamp)
+        #expect(end.item.payload == Array(expected.utf8) && end.item.timestampSeconds > lastTimestamp)
         node.report(end, .accepted)
         #expect(publish(3) == ["/phone", "u1/pad", "u2/phone"])
         #expect(storedTokens == 3)
@@ -103,7 +103,7 @@ import Wire
         let first = node.wait(milliseconds: 1_000)
         node.report(try #require(first.offers.first), .stale)
         let again = node.wait(milliseconds: 11_000)
-        #expect(again.offers.map(\.item.stampSeconds) == [node.now.wallMilliseconds / 1_000])
+        #expect(again.offers.map(\.item.timestampSeconds) == [node.now.wallMilliseconds / 1_000])
     }
 
     @Test mutating func aSignOutRecallsAStartAndExpires() {

@@ -26,7 +26,7 @@ import Wire
     /// The first letter gives the kind: alert, quiet-priority alert, opted-out alert, important, priority 10, update.
     private func event(_ id: String) -> PublishInput {
         let kind = id.first!
-        let plain = CoreDriver.event(id, rings: "aqo".contains(kind))
+        let plain = CoreDriver.event(id, alerts: "aqo".contains(kind))
         return PublishInput(
             origin: 0, producer: plain.producer, app: 0, key: plain.key, eventID: plain.eventID, event: .update,
             important: kind == "i", priority: kind == "p" ? 10 : kind == "q" ? 5 : nil, payload: plain.payload,
@@ -68,22 +68,22 @@ import Wire
     @Test(arguments: ["a", "au", "auu", "aau", "auiu", "ai", "auauuuuiuu"])
     func fastAlertsKeepTimestampsNearTheClock(pattern: String) {
         var driver = busy()
-        var stamps: [Int64] = []
+        var timestamps: [Int64] = []
         for step in 0..<300 {
             let published = driver.publishDurably(event("\(Array(pattern)[step % pattern.count])\(step)"))
             for (item, to) in (published + driver.wait(milliseconds: 100)).offers {
-                #expect(item.stampSeconds <= driver.now.wallSeconds + 2)
-                stamps.append(item.stampSeconds)
+                #expect(item.timestampSeconds <= driver.now.wallSeconds + 2)
+                timestamps.append(item.timestampSeconds)
                 driver.report(item, to[0], .accepted)
             }
         }
-        #expect(stamps.count >= 28 && stamps == Set(stamps).sorted())
+        #expect(timestamps.count >= 28 && timestamps == Set(timestamps).sorted())
     }
 
     @Test func aTokenThatRegistersAgainGetsOnlyTheEndAgain() {
         var driver = busy()
         #expect(driver.deliver(driver.register("t1"), seconds: 2).isEmpty)
-        let end = driver.publishDurably(CoreDriver.event("end", CoreDriver.activity(), .end, rings: true))
+        let end = driver.publishDurably(CoreDriver.event("end", CoreDriver.activity(), .end, alerts: true))
         #expect(driver.deliver(end, seconds: 60).map(\.quiet) == [false])
         let again = driver.deliver(driver.register("t1"), seconds: 3)
         #expect(again.map(\.event) == [.end] && again.map(\.quiet) == [true])

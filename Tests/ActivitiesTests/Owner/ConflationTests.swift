@@ -48,7 +48,7 @@ import Wire
         let out = driver.publishDurably(CoreDriver.event("ball"))
         #expect(out.outcomes == ["goal2 superseded"])
         let sent = driver.deliver(seconds: 3)
-        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].stampSeconds < sent[1].stampSeconds)
+        #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].timestampSeconds < sent[1].timestampSeconds)
     }
 
     @Test func expiredImportantGivesItsPlaceUp() {
@@ -127,7 +127,7 @@ import Wire
         let next = driver.wait(milliseconds: 3_000).offers
         #expect((end + next).map(\.item.eventName) == ["e", "n"])
         #expect(end[0].item.ticket < next[0].item.ticket)
-        #expect(end[0].item.stampSeconds < next[0].item.stampSeconds)
+        #expect(end[0].item.timestampSeconds < next[0].item.timestampSeconds)
         #expect(driver.report(next[0].item, next[0].destinations[0], .accepted).outcomes == ["n apns_accepted"])
     }
 

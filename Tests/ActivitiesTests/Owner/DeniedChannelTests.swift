@@ -30,7 +30,7 @@ import Wire
     private func owner(answered outcome: LaneReport.Outcome) -> OwnerDriver {
         var driver = owner(entry())
         driver.adopt([driver.shard(key)])
-        driver.publish(CoreDriver.event("goal", key, rings: true))
+        driver.publish(CoreDriver.event("goal", key, alerts: true))
         driver.report(driver.commitAll().offers[0], outcome)
         driver.wait(milliseconds: 2_000)
         driver.commitAll()
@@ -41,13 +41,13 @@ import Wire
         driver.commitAll() + driver.wait(milliseconds: 2_000) + driver.commitAll()
     }
 
-    @Test func aRefusedAlertDoesNotRingAtTheNextOwner() {
+    @Test func aRefusedAlertDoesNotSoundAtTheNextOwner() {
         var next = owner(entry(), after: owner(answered: gone))
         next.adopt([next.shard(key)], epoch: 2)
         #expect((next.send(entry(revision: 1)) + run(&next)).offers.map(\.item.quiet) == [true])
     }
 
-    @Test func anAlertThatIsOnItsWayAgainDoesNotRingOnceMore() {
+    @Test func anAlertThatIsOnItsWayAgainDoesNotSoundOnceMore() {
         var driver = owner(answered: gone)
         #expect((driver.send(entry(revision: 1)) + run(&driver)).offers.map(\.item.quiet) == [false])
         #expect((driver.send(entry(revision: 2)) + run(&driver)).offers.map(\.item.quiet) == [true])
@@ -56,7 +56,7 @@ import Wire
     @Test func aRefusalByOneOfTwoChannelsIsMadeUp() {
         var driver = owner(entry(also: ["B"]))
         driver.adopt([driver.shard(key)])
-        driver.publish(CoreDriver.event("goal", key, rings: true))
+        driver.publish(CoreDriver.event("goal", key, alerts: true))
         let (item, places) = driver.commitAll().offers[0]
         driver.report((item, [places[0]]), .accepted)
         driver.report((item, [places[1]]), gone)

@@ -21,7 +21,7 @@ import Wire
         let offers = driver.wait(milliseconds: 1_000).offers
         #expect(offers.map(\.item.eventName) == ["never"])
         let month: Int64 = 30 * 24 * 3600
-        #expect(offers.map(\.item.expirationSeconds) == [offers[0].item.stampSeconds + month])
+        #expect(offers.map(\.item.expirationSeconds) == [offers[0].item.timestampSeconds + month])
         driver.restart()
         #expect((driver.effects.offers + driver.commit().offers).map(\.item.eventName) == ["never"])
     }
@@ -45,7 +45,7 @@ import Wire
         driver.registerStart("phone", "s1")
         driver.publishDurably(CoreDriver.start("s", key: CoreDriver.activity("other")))
         driver.publishDurably(CoreDriver.event("a"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true, important: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true))
         driver.publishDurably(CoreDriver.event("b"))
         for (row, value) in driver.disk {
             driver.disk[row] = poisoned(StoredKind(rawValue: row.kind), value, time)
@@ -65,7 +65,7 @@ import Wire
         case .record, .beside:
             guard let stored = EventRecord.decode(value: value) else { return [] }
             var record = stored.record.fields
-            record.stampSeconds = time
+            record.timestampSeconds = time
             record.notBeforeMilliseconds = time
             record.expiresAtMilliseconds = time
             record.acceptedAtMilliseconds = time

@@ -123,7 +123,7 @@ import Wire
         #expect(again.replies == [.unregistered(wasKnown: false, instance: 0, tokens: 0)])
     }
 
-    /// The phone still shows the key's former life, and drops what has no later stamp.
+    /// The phone still shows the key's former life, and drops what has no later timestamp.
     @Test func timestampsGoOnWhenAKeyIsUsedAgainWithinASecond() throws {
         var driver = CoreDriver()
         driver.register("t1")
@@ -133,6 +133,6 @@ import Wire
         driver.register("t1")
         let second = driver.publishDurably(CoreDriver.event("b")).offers
         let (earlier, later) = (try #require(first.first), try #require(second.first))
-        #expect(later.item.stampSeconds > earlier.item.stampSeconds)
+        #expect(later.item.timestampSeconds > earlier.item.timestampSeconds)
     }
 }

@@ -54,7 +54,7 @@ import Wire
         #expect(ends(offers(&driver, out)) == [[CoreDriver.token("late")]])
     }
 
-    @Test func theOutcomeOfAnEndWithAFreshStampIsNotTakenForThatOfALaterEvent() {
+    @Test func theOutcomeOfAnEndWithAFreshTimestampIsNotTakenForThatOfALaterEvent() {
         var driver = followed()
         driver.restart(afterMilliseconds: 30_000)
         #expect(driver.deliver(driver.effects + driver.commit(), seconds: 3).contains { $0.event == .end })
@@ -92,7 +92,7 @@ import Wire
         let second = offers(&driver, again)
         #expect(ends(second) == [[CoreDriver.token("late")]])
         let item = second.first { $0.item.event == .end }!.item
-        #expect(outcome == .overloaded || item.stampSeconds > first.item.stampSeconds)
+        #expect(outcome == .overloaded || item.timestampSeconds > first.item.timestampSeconds)
     }
 
     @Test func tokenWhoseEndIsGoneIsNoLongerStoredAsBehind() {

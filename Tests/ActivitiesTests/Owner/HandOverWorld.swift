@@ -25,8 +25,8 @@ struct HandOverWorld {
 
     private struct Phone {
         var shows = 0
-        var stamp = Int64.min
-        var rung: Set<Int> = []
+        var timestamp = Int64.min
+        var alerted: Set<Int> = []
     }
 
     private struct Flight {
@@ -102,11 +102,11 @@ struct HandOverWorld {
         guard keyState?.hasEnded != true else { return }
         published += 1
         let kind: EventKind = mayEnd && dice.chance(percent: 15) ? .end : .update
-        let (rings, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
-        note("publish \(published), \(kind), alert \(rings), important \(important)")
+        let (alerts, important) = (dice.chance(percent: 65), dice.chance(percent: 45))
+        note("publish \(published), \(kind), alert \(alerts), important \(important)")
         let before = records.filter { !$0.isSettled }
         let sequence = keyState?.lastSequence
-        let effects = driver.publish(CoreDriver.event("\(published)", key, kind, rings: rings, important: important))
+        let effects = driver.publish(CoreDriver.event("\(published)", key, kind, alerts: alerts, important: important))
         guard keyState?.lastSequence != sequence else {
             note("refused")
             published -= 1
@@ -174,7 +174,7 @@ struct HandOverWorld {
 
     private mutating func adopt(skipsEpoch: Bool, isReassertion: Bool) {
         epoch += skipsEpoch ? 2 : 1
-        // After the long gap the stamps are stale.
+        // After the long gap the timestamps are stale.
         driver.now = driver.now.advanced(byMilliseconds: dice.chance(percent: 10) ? 12_000 : dice.between(10, 500))
         (driver.core, driver.uncommitted) = (OwnerDriver().core, [])
         var settings = LaneSettings()
@@ -295,26 +295,28 @@ struct HandOverWorld {
 
     private mutating func arrive(_ flight: Flight) {
         let (item, token, number) = (flight.item, flight.destination, Int(flight.item.eventName)!)
-        let rings = item.layout.hasAlert && !item.quiet
-        note("\(number) of epoch \(flight.epoch) arrives at \(token.label), stamp \(item.stampSeconds), rings \(rings)")
+        let alerts = item.layout.hasAlert && !item.quiet
+        note(
+            "\(number) of epoch \(flight.epoch) arrives at \(token.label), stamp \(item.timestampSeconds),"
+                + " rings \(alerts)")
         var phone = phones[token] ?? Phone()
-        if rings {
-            if !phone.rung.insert(number).inserted { problems.append("\(number) rings twice on \(token.label)") }
+        if alerts {
+            if !phone.alerted.insert(number).inserted { problems.append("\(number) rings twice on \(token.label)") }
             let wasOwed = owed[number]?.remove(token) != nil
             if let passed = passedOn[number], passed.epoch < flight.epoch {
                 if passed.isProtected { figures.protected += 1 } else { figures.newest += 1 }
                 if wasOwed { figures.owed += 1 }
             }
         }
-        // Nobody can stop the request of a former owner, so the phone must be able to discard it by its stamp.
-        let isDiscarded = flight.epoch < epoch && item.stampSeconds < phone.stamp
+        // Nobody can stop the request of a former owner, so the phone must be able to discard it by its timestamp.
+        let isDiscarded = flight.epoch < epoch && item.timestampSeconds < phone.timestamp
         if number < phone.shows, !isDiscarded {
             problems.append("\(number) arrives after \(phone.shows) at \(token.label)")
         }
-        if number > phone.shows, item.stampSeconds <= phone.stamp {
+        if number > phone.shows, item.timestampSeconds <= phone.timestamp {
             problems.append("\(number) has no newer stamp at \(token.label)")
         }
-        (phone.shows, phone.stamp) = (max(phone.shows, number), max(phone.stamp, item.stampSeconds))
+        (phone.shows, phone.timestamp) = (max(phone.shows, number), max(phone.timestamp, item.timestampSeconds))
         phones[token] = phone
     }
 

@@ -14,7 +14,7 @@ import Testing
         return Array(1...(environment("CARILLON_SEEDS") ?? usualSeeds))
     }
 
-    @Test func alertsRingOnceAndStatesKeepTheirOrder() {
+    @Test func alertsSoundOnceAndStatesKeepTheirOrder() {
         let seeds = Self.seeds
         var total = HandOverWorld.Figures()
         for seed in seeds {

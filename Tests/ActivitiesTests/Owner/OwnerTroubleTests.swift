@@ -60,10 +60,10 @@ import Wire
         driver.publishDurably(CoreDriver.event("e"))
         driver.now.wallMilliseconds -= 86_400_000
         driver.restart()
-        let before = driver.core.status.stampsAhead(now: driver.now)?.keyCount
+        let before = driver.core.status.timestampsAhead(now: driver.now)?.keyCount
         driver.send(.forget(origin: 9, key: CoreDriver.activity()))
         driver.commit()
-        let after = driver.core.status.stampsAhead(now: driver.now)?.keyCount
+        let after = driver.core.status.timestampsAhead(now: driver.now)?.keyCount
         #expect(before == 1 && after == nil)
     }
 }

@@ -26,7 +26,7 @@ import Testing
         settings.passedOnTokensMax = tokensMax
         var driver = CoreDriver(settings: settings)
         for token in ["rung", "lost", "flying", "early", "late"] { driver.register(token) }
-        let goal = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first).item
+        let goal = try #require(driver.publishDurably(CoreDriver.event("goal", alerts: true)).offers.first).item
         driver.report(goal, CoreDriver.token("rung"), .accepted)
         driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         driver.report(goal, CoreDriver.token("early"), .overloaded)
@@ -37,39 +37,39 @@ import Testing
         return driver
     }
 
-    private func ringing(_ effects: [OwnerEffect]) -> [String] {
+    private func alerting(_ effects: [OwnerEffect]) -> [String] {
         let destinations = effects.offers.filter { !$0.item.quiet && !$0.item.isRecall }.flatMap(\.destinations)
         return destinations.map { String(decoding: $0.address, as: UTF8.self) }.sorted()
     }
 
-    private func ringingAtNextOwner(_ driver: inout CoreDriver) -> [String] {
+    private func alertingAtNextOwner(_ driver: inout CoreDriver) -> [String] {
         driver.restart()
-        #expect(ringing(driver.effects).isEmpty, "nothing rings before the rows are replaced")
-        return ringing(driver.commit() + driver.wait(milliseconds: 2_000))
+        #expect(alerting(driver.effects).isEmpty, "nothing rings before the rows are replaced")
+        return alerting(driver.commit() + driver.wait(milliseconds: 2_000))
     }
 
-    @Test func onlyTheNextOwnerRingsAndOnlyWhereTheAlertHasNotArrived() throws {
+    @Test func onlyTheNextOwnerAlertsAndOnlyWhereTheAlertHasNotArrived() throws {
         var driver = try handOver()
-        #expect(ringingAtNextOwner(&driver) == ["early", "late"] && driver.summary.quieted == 0)
-        #expect(ringingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
+        #expect(alertingAtNextOwner(&driver) == ["early", "late"] && driver.summary.quieted == 0)
+        #expect(alertingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
     }
 
     @Test func aCrashBeforeTheRowsAreReplacedLosesNothing() throws {
         var driver = try handOver()
         driver.restart()
-        #expect(ringingAtNextOwner(&driver) == ["early", "late"])
+        #expect(alertingAtNextOwner(&driver) == ["early", "late"])
     }
 
     @Test func theAnswerToAnOlderEventLeavesTheRow() throws {
         var driver = CoreDriver()
         driver.register("phone")
         let older = try #require(driver.publishDurably(CoreDriver.event("older")).offers.first).item
-        let published = driver.publishDurably(CoreDriver.event("goal", rings: true))
+        let published = driver.publishDurably(CoreDriver.event("goal", alerts: true))
         let goal = try #require((published + driver.wait(milliseconds: 2_000)).offers.first).item
         #expect(passOn(&driver))
         driver.report(goal, CoreDriver.token("phone"), .superseded)
         driver.report(older, CoreDriver.token("phone"), .accepted)
-        #expect(ringingAtNextOwner(&driver) == ["phone"])
+        #expect(alertingAtNextOwner(&driver) == ["phone"])
     }
 
     @Test func aSecondHandOverPassesOnWhatIsLeft() throws {
@@ -82,19 +82,19 @@ import Testing
         #expect(Set(recalled) == [CoreDriver.token("early"), CoreDriver.token("late")])
         driver.report(goal, CoreDriver.token("early"), .accepted)
         driver.report(goal, CoreDriver.token("late"), .superseded)
-        #expect(ringingAtNextOwner(&driver) == ["late"])
+        #expect(alertingAtNextOwner(&driver) == ["late"])
     }
 
     /// An important alert has reached two tokens, and the next update one of them, when the shard is handed over.
-    private func handOffProtected(clockRings: Bool = false, tokensMax: Int = 8) throws -> CoreDriver {
+    private func handOffProtected(clockAlerts: Bool = false, tokensMax: Int = 8) throws -> CoreDriver {
         var settings = OwnerSettings(apps: ["shop"])
         settings.passedOnTokensMax = tokensMax
         var driver = CoreDriver(settings: settings)
         for token in ["ahead", "rung", "slow"] { driver.register(token) }
-        let event = CoreDriver.event("goal", rings: true, important: true)
+        let event = CoreDriver.event("goal", alerts: true, important: true)
         let goal = try #require(driver.publishDurably(event).offers.first).item
         driver.report(goal, CoreDriver.token("ahead"), .accepted)
-        let published = driver.publishDurably(CoreDriver.event("clock", rings: clockRings))
+        let published = driver.publishDurably(CoreDriver.event("clock", alerts: clockAlerts))
         let clock = try #require((published + driver.wait(milliseconds: 2_000)).offers.first).item
         driver.report(clock, CoreDriver.token("ahead"), .accepted)
         #expect(passOn(&driver))
@@ -104,41 +104,41 @@ import Testing
     }
 
     @Test(arguments: [false, true], [Int64(500), 20_000])
-    func aProtectedAlertGoesOnlyWhereNeitherEventHasArrived(clockRings: Bool, pause: Int64) throws {
-        var driver = try handOffProtected(clockRings: clockRings)
+    func aProtectedAlertGoesOnlyWhereNeitherEventHasArrived(clockAlerts: Bool, pause: Int64) throws {
+        var driver = try handOffProtected(clockAlerts: clockAlerts)
         driver.restart(afterMilliseconds: pause)
         #expect(driver.effects.offers.isEmpty && driver.summary.quieted == 0)
         let first = driver.commit() + driver.wait(milliseconds: 2_000)
         let goals = first.offers.filter { $0.item.eventName == "goal" }
         #expect(goals.flatMap(\.destinations) == [CoreDriver.token("slow")])
-        #expect(ringing(first).filter { $0 != "rung" } == ["slow"])
-        #expect(!clockRings || ringing(first).contains("rung"))
+        #expect(alerting(first).filter { $0 != "rung" } == ["slow"])
+        #expect(!clockAlerts || alerting(first).contains("rung"))
         let goal = try #require(goals.first).item
         let answered = driver.report(goal, CoreDriver.token("slow"), .accepted)
         let clock = try #require((answered + driver.wait(milliseconds: 2_000)).offers.first)
         #expect(clock.item.eventName == "clock" && clock.destinations == [CoreDriver.token("slow")])
-        #expect(clock.item.stampSeconds > goal.stampSeconds && !clock.item.quiet)
+        #expect(clock.item.timestampSeconds > goal.timestampSeconds && !clock.item.quiet)
     }
 
     @Test func aProtectedAlertIsCountedIfItIsBeyondTheBoundOrItsRowsAreUsedUp() throws {
         var beyond = try handOffProtected(tokensMax: 1)
-        #expect(ringingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
+        #expect(alertingAtNextOwner(&beyond).allSatisfy { $0 != "ahead" } && beyond.summary.quieted == 1)
         #expect(beyond.core.events.keys.states[CoreDriver.activity()]?.protected == nil)
         var twice = try handOffProtected()
-        #expect(ringingAtNextOwner(&twice).contains("slow"))
-        _ = ringingAtNextOwner(&twice)
+        #expect(alertingAtNextOwner(&twice).contains("slow"))
+        _ = alertingAtNextOwner(&twice)
         #expect(twice.core.events.keys.states[CoreDriver.activity()]?.protected == nil && twice.summary.quieted == 1)
     }
 
     @Test func aRowAboutTheProtectedEventHoldsOnlyForTheVeryNextOwner() throws {
         let rows = try handOffProtected().disk.filter { $0.key.kind == StoredKind.behind.rawValue }
-        let row = try #require(rows.values.compactMap(UnrungRow.init(bytes:)).first)
+        let row = try #require(rows.values.compactMap(UnalertedRow.init(bytes:)).first)
         #expect(row.holdsForProtected(in: 2) && !row.holdsForProtected(in: 3))
     }
 
     @Test func anAlertBeyondTheBoundIsCutShort() throws {
         var driver = try handOver(tokensMax: 3)
-        #expect(ringingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
+        #expect(alertingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
     }
 
     @Test func aRowThatWasLeftOverSaysNothingOfALaterAlert() throws {
@@ -146,9 +146,9 @@ import Testing
         let rows = driver.disk.filter { $0.key.kind == StoredKind.behind.rawValue }
         #expect(rows.count == 2 && rows.values.allSatisfy { TokenDoubt(bytes: $0) == nil })
         driver.restart()
-        let first = driver.publishDurably(CoreDriver.event("second", rings: true))
-        #expect(ringing(first + driver.wait(milliseconds: 2_000)).contains("rung"))
+        let first = driver.publishDurably(CoreDriver.event("second", alerts: true))
+        #expect(alerting(first + driver.wait(milliseconds: 2_000)).contains("rung"))
         driver.disk.merge(rows) { $1 }
-        #expect(ringingAtNextOwner(&driver).isEmpty)
+        #expect(alertingAtNextOwner(&driver).isEmpty)
     }
 }

@@ -34,7 +34,7 @@ import Wire
         var driver = driver(perHour: 2)
         driver.register("b", CoreDriver.activity("other"))
         let events: [PublishInput] = [
-            CoreDriver.event("1"), CoreDriver.event("2"), CoreDriver.event("3"), CoreDriver.event("4", rings: true),
+            CoreDriver.event("1"), CoreDriver.event("2"), CoreDriver.event("3"), CoreDriver.event("4", alerts: true),
             CoreDriver.event("5", important: true), CoreDriver.event("6", CoreDriver.activity("other")),
             CoreDriver.event("7"), CoreDriver.event("8", .end),
         ]

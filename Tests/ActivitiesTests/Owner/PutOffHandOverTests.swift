@@ -9,9 +9,9 @@ import Testing
     private let phone = CoreDriver.token("phone")
     private let putOff = LaneReport.Outcome.deferred(reason: "503")
 
-    private func offerGoal(_ driver: inout CoreDriver, rings: Bool = true) throws -> PushItem {
+    private func offerGoal(_ driver: inout CoreDriver, alerts: Bool = true) throws -> PushItem {
         driver.register("phone")
-        let goal = CoreDriver.event("goal", rings: rings, important: true)
+        let goal = CoreDriver.event("goal", alerts: alerts, important: true)
         return try #require(driver.publishDurably(goal).offers.first).item
     }
 
@@ -34,9 +34,9 @@ import Testing
     }
 
     @Test(arguments: 0...3, [true, false])
-    func aPutOffEventIsSentWholeByTheNextOwner(updateComesAt step: Int, rings: Bool) throws {
+    func aPutOffEventIsSentWholeByTheNextOwner(updateComesAt step: Int, alerts: Bool) throws {
         var driver = CoreDriver()
-        let goal = try offerGoal(&driver, rings: rings)
+        let goal = try offerGoal(&driver, alerts: alerts)
         driver.report(goal, phone, putOff)
         if step == 1 { driver.publishDurably(CoreDriver.event("u")) }
         #expect(pause(&driver))
@@ -63,7 +63,7 @@ import Testing
         let update = try #require(driver.publishDurably(CoreDriver.event("u")).offers.first).item
         driver.report(update, phone, putOff)
         driver.wait(milliseconds: 2_000)
-        let goal = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first).item
+        let goal = try #require(driver.publishDurably(CoreDriver.event("goal", alerts: true)).offers.first).item
         #expect(pause(&driver))
         for item in comesBackFirst ? [goal, update] : [update, goal] { driver.report(item, phone, .superseded) }
         #expect(sentByNextOwner(&driver) == ["goal"])

@@ -33,18 +33,18 @@ import Wire
         return (out.offers, offer.item, driver)
     }
 
-    @Test func freshOneKeepsItsStampAndIsQuiet() {
-        let (offers, first, driver) = moved(CoreDriver.event("goal", key, rings: true), after: 5_000)
+    @Test func freshOneKeepsItsTimestampAndIsQuiet() {
+        let (offers, first, driver) = moved(CoreDriver.event("goal", key, alerts: true), after: 5_000)
         #expect(offers.map(\.item.eventName) == ["goal"])
         #expect(offers[0].item.quiet && !first.quiet)
-        #expect(offers[0].item.stampSeconds == first.stampSeconds)
+        #expect(offers[0].item.timestampSeconds == first.timestampSeconds)
         #expect(driver.summary.reasserted == 1 && driver.summary.unsettled == 0)
     }
 
-    @Test func olderOneGetsAFreshStampOnCopiesFirst() {
-        var (offers, first, driver) = moved(CoreDriver.event("goal", key, rings: true), after: 30_000)
+    @Test func olderOneGetsAFreshTimestampOnReplicasFirst() {
+        var (offers, first, driver) = moved(CoreDriver.event("goal", key, alerts: true), after: 30_000)
         #expect(offers.map(\.item.quiet) == [true])
-        #expect(offers[0].item.stampSeconds == driver.now.wallMilliseconds / 1000 - 2)
+        #expect(offers[0].item.timestampSeconds == driver.now.wallMilliseconds / 1000 - 2)
         #expect(offers[0].item.sequence > first.sequence)
         // The event stays settled for its producer.
         driver.report(offers[0], .accepted)
@@ -52,8 +52,8 @@ import Wire
         #expect(driver.publish(CoreDriver.event("goal", key)).acknowledgements.map(\.outcome) == [.apnsAccepted])
     }
 
-    /// A settled end goes to all again; before its lane comes to it, the next instance begins and the stamp is too old.
-    /// A token that registered late has nothing else to show.
+    /// A settled end goes to all again; before its lane comes to it, the next instance begins and the timestamp is too
+    /// old. A token that registered late has nothing else to show.
     @Test func anEndThatItsLaneFoundTooOldGoesAgainBesideTheNextInstance() {
         var driver = OwnerDriver(settings: OwnerSettings(apps: ["shop"]))
         driver.adopt([driver.shard(key)])
@@ -77,7 +77,7 @@ import Wire
         let again = (driver.commitAll() + driver.wait(milliseconds: 2_000) + driver.commitAll()).offers
             .filter { $0.item.event == .end }
         #expect(Set(again.flatMap(\.destinations)) == [CoreDriver.token("t1"), CoreDriver.token("late")])
-        #expect(again.allSatisfy { $0.item.stampSeconds > ends[0].item.stampSeconds })
+        #expect(again.allSatisfy { $0.item.timestampSeconds > ends[0].item.timestampSeconds })
     }
 
     /// Devices may show what was lost: nothing that is left goes out, not even to a token that registers or from a
@@ -191,7 +191,7 @@ import Wire
         driver.adopt([driver.shard(key)])
         driver.register("t1", key)
         driver.commitAll()
-        driver.publish(CoreDriver.event("goal", key, rings: true))
+        driver.publish(CoreDriver.event("goal", key, alerts: true))
         driver.commitAll()
         driver.relinquish([driver.shard(key)])
         let out = driver.adopt([driver.shard(key)], epoch: 2, isReassertion: true) + driver.commitAll()
@@ -233,7 +233,7 @@ import Wire
         driver.now = driver.now.advanced(byMilliseconds: 15_000)
         let again = driver.report(offer, .stale) + driver.commitAll() + driver.wait(milliseconds: 1_000)
         #expect(again.offered == ["a"])
-        #expect(again.offers[0].item.stampSeconds > offer.item.stampSeconds && again.offers[0].item.quiet)
+        #expect(again.offers[0].item.timestampSeconds > offer.item.timestampSeconds && again.offers[0].item.quiet)
     }
 
     /// APNs did not know the channel for a moment, and a look at it tells late that it is there.
@@ -247,7 +247,7 @@ import Wire
         var driver = OwnerDriver()
         driver.makeChannel(channel)
         driver.adopt([driver.shard(channel)])
-        driver.publish(CoreDriver.event("goal", channel, rings: true))
+        driver.publish(CoreDriver.event("goal", channel, alerts: true))
         driver.report(driver.commitAll().offers[0], outcome)
         driver.commitAll()
         driver.now = driver.now.advanced(byMilliseconds: 15_000)
@@ -261,10 +261,10 @@ import Wire
     // MARK: Known faults
 
     @Test func faultsCanBeSwitchedOn() {
-        let goal = CoreDriver.event("goal", key, rings: true)
+        let goal = CoreDriver.event("goal", key, alerts: true)
         #expect(moved(goal, after: 5_000, mutant: .noReassertion).offers.isEmpty)
         #expect(moved(goal, after: 5_000, mutant: .reassertionRings).offers.map(\.item.quiet) == [false])
         let (offers, first, _) = moved(goal, after: 30_000, mutant: .staleStampSent)
-        #expect(offers.map(\.item.stampSeconds) == [first.stampSeconds])
+        #expect(offers.map(\.item.timestampSeconds) == [first.timestampSeconds])
     }
 }

@@ -19,18 +19,18 @@ import Wire
 
     @Test func alertLeavesOnlyWithItsIntentDurable() {
         var driver = following()
-        let out = driver.publish(CoreDriver.event("goal", rings: true))
+        let out = driver.publish(CoreDriver.event("goal", alerts: true))
         #expect(out.offers.isEmpty)
         #expect(driver.uncommitted.flatMap(\.writes).contains { $0.kind == StoredKind.intent.rawValue })
         let offers = driver.commit().offers
         #expect(offers.map(\.item.quiet) == [false])
     }
 
-    @Test func alertWithoutIntentMayRingAfterARestart() {
+    @Test func alertWithoutIntentMaySoundAfterARestart() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("first"))
         // Stored, but its key is not due: no intent.
-        driver.publishDurably(CoreDriver.event("goal", rings: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true))
         driver.restart()
         let offers = driver.commit().offers + driver.wait(milliseconds: 1_000).offers
         #expect(offers.map(\.item.eventName) == ["goal"])
@@ -41,7 +41,7 @@ import Wire
     @Test(arguments: [500, 20_000] as [Int64])
     func alertWithIntentAndWithoutOutcomeIsSentAgainQuietly(pause: Int64) {
         var driver = following()
-        driver.publishDurably(CoreDriver.event("goal", rings: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true))
         driver.restart(afterMilliseconds: pause)
         #expect(driver.summary.quieted == 1)
         let offers = driver.effects.offers + driver.commit().offers
@@ -54,7 +54,7 @@ import Wire
 
     @Test func alertThatAFormerOwnerMayHaveSentIsNotCalledUnsent() {
         var driver = following()
-        driver.publishDurably(CoreDriver.event("goal", rings: true, expiresAt: driver.now.wallMilliseconds + 5_000))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, expiresAt: driver.now.wallMilliseconds + 5_000))
         driver.restart(afterMilliseconds: 20_000)
         let out = driver.effects + driver.commit() + driver.wait(milliseconds: 1_000)
         #expect(out.outcomes == ["goal unknown"])
@@ -62,15 +62,15 @@ import Wire
 
     @Test func freshVersionOfAnAlertThatMayHaveArrivedIsQuiet() {
         var driver = following()
-        let (item, destinations) = driver.publishDurably(CoreDriver.event("goal", rings: true)).offers[0]
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("goal", alerts: true)).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 12_000)
         let again = driver.report(item, destinations[0], .stale, mayHaveArrived: true).offers
         #expect(again.map(\.item.quiet) == [true])
     }
 
-    @Test func freshVersionOfAnAlertThatNeverLeftRings() {
+    @Test func freshVersionOfAnAlertThatNeverLeftSounds() {
         var driver = following()
-        let (item, destinations) = driver.publishDurably(CoreDriver.event("goal", rings: true)).offers[0]
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("goal", alerts: true)).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 12_000)
         let again = driver.report(item, destinations[0], .stale).offers
         #expect(again.map(\.item.quiet) == [false])
@@ -86,11 +86,11 @@ import Wire
         driver.restart(afterMilliseconds: 60_000)
         #expect(driver.summary.unsettled == 1)
         driver.wait(milliseconds: 2_000)
-        #expect(driver.uncommitted.isEmpty && driver.core.counters.restamped == 0)
-        // A token that registers later still gets a fresh stamp.
+        #expect(driver.uncommitted.isEmpty && driver.core.counters.timestampRenewed == 0)
+        // A token that registers later still gets a fresh timestamp.
         let offers = driver.register("t1").offers + driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["goal"])
-        #expect(offers.allSatisfy { $0.item.stampSeconds >= driver.now.wallMilliseconds / 1000 - 2 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds >= driver.now.wallMilliseconds / 1000 - 2 })
     }
 
     @Test func manyRecordsAreReleasedOverSeveralTurns() {
@@ -133,19 +133,19 @@ import Wire
     @Test func importantBesideANewerOneSurvivesWhenNeitherHasLeft() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("first"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true, important: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true))
         driver.publishDurably(CoreDriver.event("ball"))
         driver.restart(afterMilliseconds: 30_000)
         #expect(driver.summary.importants == 1)
         let sent = driver.deliver(driver.effects + driver.commit(), seconds: 3)
         #expect(sent.map(\.eventName) == ["goal", "ball"] && sent.map(\.quiet) == [false, false])
-        #expect(sent[0].stampSeconds < sent[1].stampSeconds)
+        #expect(sent[0].timestampSeconds < sent[1].timestampSeconds)
     }
 
     @Test func importantThatMayHaveLeftDoesNotFollowANewerState() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("first"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true, important: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true))
         driver.publishDurably(CoreDriver.event("ball"))
         driver.wait(milliseconds: 1_000)  // the goal is released
         driver.restart(afterMilliseconds: 30_000)
@@ -212,7 +212,7 @@ import Wire
     @Test func recordWhoseIntentIsSlowIsNotPassedByTheNext() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("first"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true, important: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true))
         driver.publishDurably(CoreDriver.event("e", .end))
         // The goal is released, its intent is under way for more than a second.
         driver.now = driver.now.advanced(byMilliseconds: 1_000)

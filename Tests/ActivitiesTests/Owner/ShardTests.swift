@@ -111,7 +111,7 @@ import Wire
         #expect(acks.map(\.copies) == [2, 1])
     }
 
-    @Test func freshStampsHaveTheEpoch() {
+    @Test func freshTimestampsHaveTheEpoch() {
         var driver = owner()
         driver.publish(CoreDriver.event("a", one))
         driver.commitAll()
@@ -349,6 +349,6 @@ import Wire
         #expect(driver.report(out.offers[0], .deferred(reason: "Shutdown")).stages == [.retried(reason: "Shutdown")])
         _ = driver.publish(CoreDriver.event("b", one)) + driver.commitAll()
         let stages = driver.wait(milliseconds: 120_000).stages
-        #expect(stages.contains(.admittedAfter(.key)) && stages.contains(.restamped))
+        #expect(stages.contains(.admittedAfter(.key)) && stages.contains(.timestampRenewed))
     }
 }

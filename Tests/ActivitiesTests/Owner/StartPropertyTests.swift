@@ -54,7 +54,7 @@ import Wire
     private func start(_ step: Int) -> PublishInput {
         var input = CoreDriver.start("s\(step)")
         input.payload = Array("{s\(step)}".utf8)
-        input.layout = CoreDriver.ringing
+        input.layout = CoreDriver.alerting
         return input
     }
 

@@ -70,7 +70,7 @@ import Wire
         #expect(driver.starts() == ["phone pending"])
         let state = driver.register("t1", device: "phone").offers
         #expect(state.map(\.item.eventName) == ["20"] && state.map(\.destinations) == [[CoreDriver.token("t1")]])
-        #expect(state[0].item.stampSeconds > offers[0].item.stampSeconds)
+        #expect(state[0].item.timestampSeconds > offers[0].item.timestampSeconds)
         #expect(driver.starts() == ["phone joined"])
     }
 
@@ -100,7 +100,7 @@ import Wire
         let offers = driver.register("t1", device: "phone").offers + driver.wait(milliseconds: 2_000).offers
         let state = offers.filter { !$0.item.isRecall }
         #expect(state.map(\.item.eventName) == ["1"])
-        #expect((state.first?.item.stampSeconds ?? 0) > (again.first?.item.stampSeconds ?? 0))
+        #expect((state.first?.item.timestampSeconds ?? 0) > (again.first?.item.timestampSeconds ?? 0))
     }
 
     @Test func lostAnswerIsFinalAndStillWaitsForTheToken() {

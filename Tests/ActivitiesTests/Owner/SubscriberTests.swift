@@ -20,7 +20,7 @@ import Transfer
     private func afterGoal() -> (driver: CoreDriver, goal: PushItem) {
         var driver = CoreDriver()
         for token in ["slow", "fast"] { driver.register(token) }
-        let goal = driver.publishDurably(CoreDriver.event("goal", rings: true, important: true)).offers[0].item
+        let goal = driver.publishDurably(CoreDriver.event("goal", alerts: true, important: true)).offers[0].item
         driver.report(goal, fast, .accepted)
         driver.publishDurably(CoreDriver.event("ball"))
         return (driver, goal)
@@ -34,7 +34,7 @@ import Transfer
         #expect(offers.allSatisfy { $0.item.isBulk == (count > 100) })
     }
 
-    @Test func aLargeAudienceGetsAFreshStampAndThoseWhoWereLeftOutComeFirst() throws {
+    @Test func aLargeAudienceGetsAFreshTimestampAndThoseWhoWereLeftOutComeFirst() throws {
         var driver = CoreDriver()
         for number in 0...100 { driver.register("t\(number)") }
         let first = try #require(driver.publishDurably(CoreDriver.event("one")).offers.first)
@@ -46,7 +46,7 @@ import Transfer
         driver.wait(milliseconds: 8_000)
         driver.core.maySend = true
         let offers = (driver.endTurn() + driver.commit()).offers
-        #expect(offers.allSatisfy { $0.item.stampSeconds == driver.now.wallMilliseconds / 1000 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds == driver.now.wallMilliseconds / 1000 })
         let order = offers.flatMap(\.destinations)
         #expect(order.count == 102 && order.prefix(2).contains(first.destinations[100]))
     }
@@ -67,7 +67,7 @@ import Transfer
         driver.report(goal, slow, .stale)
         let offers = driver.wait(milliseconds: 1_000).offers
         #expect(offers.map(\.item.eventName) == ["goal", "ball"] && offers.map(\.destinations) == [[slow], [fast]])
-        #expect(!offers[0].item.quiet && offers[0].item.stampSeconds < offers[1].item.stampSeconds)
+        #expect(!offers[0].item.quiet && offers[0].item.timestampSeconds < offers[1].item.timestampSeconds)
     }
 
     @Test func anImportantEventThatGivesWayHoldsNothingBack() {
@@ -109,7 +109,7 @@ import Transfer
 
     @Test func aSecondImportantEventIsKeptWhileTheFirstIsWithAPNs() {
         var (driver, goal) = afterGoal()
-        driver.publishDurably(CoreDriver.event("goal2", rings: true, important: true))
+        driver.publishDurably(CoreDriver.event("goal2", alerts: true, important: true))
         driver.report(driver.wait(milliseconds: 1_000).offers[0].item, fast, .accepted)
         driver.publishDurably(CoreDriver.event("ball2"))
         let offers = driver.wait(milliseconds: 1_000).offers

@@ -16,8 +16,8 @@ struct SubscriberWorld {
     /// What one destination has been sent.
     private struct Phone {
         var shows = 0
-        var stamp = Int64.min
-        var rung: Set<Int> = []
+        var timestamp = Int64.min
+        var alerted: Set<Int> = []
         var seen: Set<Int> = []
     }
 
@@ -68,7 +68,7 @@ struct SubscriberWorld {
         let notBefore = dice.chance(percent: 8) ? wall + dice.between(500, 15_000) : nil
         let expires = dice.chance(percent: 10) ? (notBefore ?? wall) + dice.between(500, 15_000) : nil
         let event = CoreDriver.event(
-            "\(last + 1)", key, rings: dice.chance(percent: 50), important: dice.chance(percent: 30),
+            "\(last + 1)", key, alerts: dice.chance(percent: 50), important: dice.chance(percent: 30),
             notBefore: notBefore, expiresAt: expires)
         let out = driver.publishDurably(event)
         if !out.acknowledgements.isEmpty {
@@ -152,11 +152,13 @@ struct SubscriberWorld {
         let number = Int(item.eventName)!
         var phone = phones[destination] ?? Phone()
         if number < phone.shows { problems.append("\(number) arrives after \(phone.shows)") }
-        if number > phone.shows, item.stampSeconds <= phone.stamp { problems.append("\(number) has no newer stamp") }
-        if item.layout.hasAlert, !item.quiet, !phone.rung.insert(number).inserted {
+        if number > phone.shows, item.timestampSeconds <= phone.timestamp {
+            problems.append("\(number) has no newer stamp")
+        }
+        if item.layout.hasAlert, !item.quiet, !phone.alerted.insert(number).inserted {
             problems.append("\(number) rings twice")
         }
-        (phone.shows, phone.stamp) = (number, item.stampSeconds)
+        (phone.shows, phone.timestamp) = (number, item.timestampSeconds)
         phone.seen.insert(number)
         phones[destination] = phone
     }

@@ -50,7 +50,7 @@ import Wire
     private func showing() -> CoreDriver {
         var driver = CoreDriver()
         driver.register("t1")
-        let (item, destinations) = driver.publishDurably(CoreDriver.event("a", rings: true)).offers[0]
+        let (item, destinations) = driver.publishDurably(CoreDriver.event("a", alerts: true)).offers[0]
         driver.report(item, destinations[0], .accepted)
         driver.wait(milliseconds: 2_000)
         return driver
@@ -58,7 +58,7 @@ import Wire
 
     private func timed(_ id: String, _ driver: CoreDriver, _ kind: EventKind = .update) -> PublishInput {
         CoreDriver.event(
-            id, CoreDriver.activity(), kind, rings: true, notBefore: driver.now.wallMilliseconds + Self.hour)
+            id, CoreDriver.activity(), kind, alerts: true, notBefore: driver.now.wallMilliseconds + Self.hour)
     }
 
     @Test(arguments: [EventKind.update, .end]) func aTakeOverSendsNothingBeforeItsTime(kind: EventKind) {
@@ -83,7 +83,7 @@ import Wire
     @Test func aStateThatWaitsForItsTurnLeavesBeforeOneThatWaitsForItsTime() {
         var driver = showing()
         driver.publishDurably(CoreDriver.event("b"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true))
         driver.publishDurably(timed("later", driver))
         let now = driver.wait(milliseconds: 1_000).offers
         #expect(now.map(\.item.eventName) == ["goal"] && now.map(\.item.quiet) == [false])
@@ -94,7 +94,7 @@ import Wire
         driver.report(again[0].item, again[0].destinations[0], .accepted)
         let due = driver.wait(milliseconds: Self.hour).offers
         #expect(due.map(\.item.eventName) == ["later"])
-        #expect(due[0].item.stampSeconds > again[0].item.stampSeconds)
+        #expect(due[0].item.timestampSeconds > again[0].item.timestampSeconds)
     }
 
     /// The end of the instance before goes first, and there is one place.
@@ -130,7 +130,7 @@ import Wire
         #expect((driver.effects.offers + driver.commit().offers).map(\.item.eventName) == ["c"])
     }
 
-    @Test func stampsDoNotRunAheadWhileNothingLeaves() {
+    @Test func timestampsDoNotRunAheadWhileNothingLeaves() {
         var driver = showing()
         for number in 0..<50 {
             driver.publishDurably(CoreDriver.event("now \(number)"))
@@ -139,7 +139,7 @@ import Wire
         driver.publishDurably(CoreDriver.event("last"))
         let offers = driver.wait(milliseconds: 2_000).offers
         #expect(offers.map(\.item.eventName) == ["last"])
-        #expect(offers.allSatisfy { $0.item.stampSeconds <= driver.now.wallMilliseconds / 1000 + 1 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds <= driver.now.wallMilliseconds / 1000 + 1 })
     }
 
     @Test func theNextInstanceBringsAnEndForward() {

@@ -13,20 +13,20 @@ import Wire
     @Test func newTokenGetsTheStateAtOnceAndQuietly() {
         var driver = CoreDriver()
         driver.register("t1")
-        driver.publishDurably(CoreDriver.event("goal", rings: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true))
         driver.wait(milliseconds: 2_000)
         let offers = driver.register("t2").offers
         #expect(offers.map(\.destinations) == [[CoreDriver.token("t2")]])
         #expect(offers.map(\.item.quiet) == [true])
     }
 
-    @Test func stateForANewTokenHasAFreshStamp() {
+    @Test func stateForANewTokenHasAFreshTimestamp() {
         var driver = CoreDriver()
         driver.register("t1")
         let first = driver.publishDurably(CoreDriver.event("a")).offers[0].item
         driver.wait(milliseconds: 60_000)
         let item = driver.register("t2").offers[0].item
-        #expect(item.stampSeconds == first.stampSeconds + 60)
+        #expect(item.timestampSeconds == first.timestampSeconds + 60)
         #expect(item.sequence > first.sequence)
     }
 
@@ -65,7 +65,7 @@ import Wire
         var driver = CoreDriver()
         driver.register("t1")
         driver.publishDurably(CoreDriver.event("a"))
-        driver.publishDurably(CoreDriver.event("goal", rings: true))
+        driver.publishDurably(CoreDriver.event("goal", alerts: true))
         #expect(driver.register("t2").offers.isEmpty)
         let offers = driver.wait(milliseconds: 1_000).offers
         #expect(offers.allSatisfy { !$0.item.quiet })
@@ -217,7 +217,7 @@ import Wire
     @Test func whatALaneStillHasIsRecalledFromATokenThatLeaves() throws {
         var driver = CoreDriver()
         driver.register("t")
-        let offer = try #require(driver.publishDurably(CoreDriver.event("goal", rings: true)).offers.first)
+        let offer = try #require(driver.publishDurably(CoreDriver.event("goal", alerts: true)).offers.first)
         driver.report(offer.item, CoreDriver.token("t"), .deferred(reason: "503"))
         driver.unregister("t")
         let recall = try #require(driver.effects.offers.first)

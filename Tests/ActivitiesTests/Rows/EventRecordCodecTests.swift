@@ -19,7 +19,7 @@ import Wire
         let born = dice.next() >> 2
         return EventRecordFields(
             version: Version(epoch: dice.next(), sequence: born + UInt64(dice.below(9))), born: born,
-            instance: UInt32(dice.between(1, 9)), stampSeconds: dice.between(0, 1 << 32),
+            instance: UInt32(dice.between(1, 9)), timestampSeconds: dice.between(0, 1 << 32),
             event: EventKind.allCases[Int(dice.below(3))], important: dice.chance(percent: 50),
             priority: 10, revision: dice.chance(percent: 50) ? dice.below(99) : nil,
             notBeforeMilliseconds: dice.chance(percent: 50) ? dice.below(99) : nil,

@@ -60,7 +60,8 @@ import Wire
         stadium.run()
         let broadcasts = stadium.arrived.filter { $0.destination.kind == .channel }
         #expect(broadcasts.map(\.item.quiet) == [false, true])
-        #expect(try #require(broadcasts.first).item.stampSeconds > #require(stadium.starts.first).item.stampSeconds)
+        #expect(
+            try #require(broadcasts.first).item.timestampSeconds > #require(stadium.starts.first).item.timestampSeconds)
     }
 
     @Test(arguments: ["lost response", "slow broadcast", "crash"])

@@ -29,7 +29,7 @@ import Wire
     /// An event that APNs refuses because it does not know the channel; what comes of it.
     private func refused(_ driver: inout NodeDriver, _ event: String) -> [NodeEffect] {
         let (item, destinations) = driver.publishDurably(CoreDriver.event(event, key)).offers[0]
-        #expect(item.expirationSeconds == item.stampSeconds + driver.settings.storedSeconds)
+        #expect(item.expirationSeconds == item.timestampSeconds + driver.settings.storedSeconds)
         return driver.report(
             item, destinations[0], .gone(status: 400, reason: "ChannelNotRegistered", sinceMilliseconds: nil))
     }

@@ -20,7 +20,7 @@ import Wire
             let input = RegisterInput(origin: 1, key: key, destination: CoreDriver.token("\(number)"))
             net.give("n1", .request(.register(input)))
         }
-        net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: true))))
+        net.give("n1", .request(.publish(CoreDriver.event("goal", key, alerts: true))))
         try #require(net.until(5_000) { !$0.offers.isEmpty })
         net.advance(200)
         net.kill("n1")

@@ -11,13 +11,13 @@ import Wire
     private let phone = CoreDriver.token("phone")
 
     /// Publishes an event that stays in its lane.
-    private func sendGoal(rings: Bool = true) throws -> (net: NodeNet, key: Key, goal: PushItem) {
+    private func sendGoal(alerts: Bool = true) throws -> (net: NodeNet, key: Key, goal: PushItem) {
         var net = NodeNet(["n1", "n2", "n3"], keysInTransitMax: 1, placedOnly: Set(0..<256).union([Shard.registry]))
         try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
         let key = try #require(net.key(ownedBy: "n1"))
         net.answersOffers = false
         net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: phone))))
-        net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: rings))))
+        net.give("n1", .request(.publish(CoreDriver.event("goal", key, alerts: alerts))))
         try #require(net.until(1_000) { !$0.offers.isEmpty })
         return (net, key, net.offers[0])
     }
@@ -36,12 +36,12 @@ import Wire
     }
 
     @Test(arguments: [(true, 10_500), (false, 2_000)])
-    func anAnswerThatNeverComesDelaysTheDrainOnlySoLong(rings: Bool, milliseconds: Int64) throws {
-        var (net, key, _) = try sendGoal(rings: rings)
+    func anAnswerThatNeverComesDelaysTheDrainOnlySoLong(alerts: Bool, milliseconds: Int64) throws {
+        var (net, key, _) = try sendGoal(alerts: alerts)
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(milliseconds) { $0.drained.contains("n1") })
         #expect(![nil, "n1"].contains(net.owner(of: key)))
-        #expect(alertsCutShort(net) == (rings ? 1 : 0))
+        #expect(alertsCutShort(net) == (alerts ? 1 : 0))
     }
 
     @Test func shardsThatHaveLingeredAllLeaveBeforeTheDrainIsGivenUp() throws {
@@ -53,14 +53,14 @@ import Wire
         for key in keys {
             let token = CoreDriver.token(key.name)
             net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: token))))
-            net.give("n1", .request(.publish(CoreDriver.event("goal", key, rings: true))))
+            net.give("n1", .request(.publish(CoreDriver.event("goal", key, alerts: true))))
         }
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(16_000) { $0.drained.contains("n1") })
         #expect(keys.allSatisfy { ![nil, "n1"].contains(net.owner(of: $0)) })
     }
 
-    @Test func anAlertThatIsStillInItsLaneAtTheDeadlineRingsOnceAtTheNextOwner() throws {
+    @Test func anAlertThatIsStillInItsLaneAtTheDeadlineSoundsOnceAtTheNextOwner() throws {
         var (net, key, goal) = try sendGoal()
         net.give("n1", .drain(isFinal: false))
         try #require(net.until(10_000) { $0.offers.last?.isRecall == true })
@@ -77,7 +77,7 @@ import Wire
         #expect(net.offers.allSatisfy { $0.quiet })
     }
 
-    @Test func aPutOffAlertWhoseNextRequestIsOutRingsAtTheNextOwner() throws {
+    @Test func aPutOffAlertWhoseNextRequestIsOutSoundsAtTheNextOwner() throws {
         var (net, _, goal) = try sendGoal()
         net.give("n1", .report([LaneReport(goal, to: phone, .deferred(reason: "429"))]))
         net.give("n1", .drain(isFinal: false))

@@ -110,7 +110,7 @@ enum StoredRows {
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
         let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
         let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
-        let unrung = UnrungRow(EventRecord.decode(alert)!.record, wasServed: true, protectedIn: 3)
+        let unalerted = UnalertedRow(EventRecord.decode(alert)!.record, wasServed: true, protectedIn: 3)
         var traits = DeviceTraits()
         (traits.osVersion, traits.language) = ([49], [100])
         let profile = DeviceProfile(traits: traits, topics: [[1], [2, 3]], updatedAtMilliseconds: 4)
@@ -140,7 +140,7 @@ enum StoredRows {
             ),
             (
                 "unrung", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [100]), app: "cricket"),
-                unrung.bytes
+                unalerted.bytes
             ),
             ("device-profile", .deviceProfile, profile.key, profile.value),
             ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
@@ -200,7 +200,8 @@ enum StoredRows {
     private static func record(_ event: EventKind) -> [UInt8] {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let fields = EventRecordFields(
-            version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, stampSeconds: 1_800_000_000, event: event,
+            version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, timestampSeconds: 1_800_000_000,
+            event: event,
             important: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
             expiresAtMilliseconds: 8, acceptedAtMilliseconds: 9, eventID: [2, 3], producer: [4],
             audience: event == .start ? audience.packed : [],

@@ -1,6 +1,6 @@
 import LiveActivity
 
-/// Payloads are judged with and without the app's types; what is good gets its stamp.
+/// Payloads are judged with and without the app's types; what is good gets its timestamp.
 extension Decoder {
     private static let now: Int64 = 1_800_000_000_000
 
@@ -37,8 +37,8 @@ extension Decoder {
             guard isDone, JSONScanner.validate(output.span) == nil else { return "no JSON with its stamp" }
             let size = layout.renderedBytes(payloadBytes: bytes.count, stampSeconds: now / 1000, quiet: quiet)
             guard size == output.count else { return "another size than announced" }
-            let stamp = (try? JSONValue(parsing: output.span))?["aps"]?["timestamp"]?.integer
-            guard stamp == now / 1000 else { return "the stamp is not where phones read it" }
+            let timestamp = (try? JSONValue(parsing: output.span))?["aps"]?["timestamp"]?.integer
+            guard timestamp == now / 1000 else { return "the stamp is not where phones read it" }
         }
         return nil
     }

@@ -27,7 +27,7 @@ import Testing
         #expect(sentTickets(&bench) == [2, 1, 2, 1, 2, 1, 1, 1])
     }
 
-    @Test func anAudienceThatComesBackWithAFreshStampPassesNoSmallUpdate() {
+    @Test func anAudienceThatComesBackWithAFreshTimestampPassesNoSmallUpdate() {
         var bench = LaneBench()
         offerBulk(&bench)
         bench.wait(11_000)

@@ -25,7 +25,7 @@ struct LaneWorld {
         var end: UInt64?
         var open: [UInt64: PushItem] = [:]
         var lastOutcome: [UInt64: LaneReport.Outcome] = [:]
-        var mayHaveRung: Set<UInt64> = []
+        var mayHaveAlerted: Set<UInt64> = []
         var retry: UInt64?
     }
 
@@ -125,7 +125,7 @@ struct LaneWorld {
     }
 
     private mutating func noteArrival(_ flight: Flight) {
-        if !flight.item.quiet { lanes[flight.version.destination]!.mayHaveRung.insert(flight.version.sequence) }
+        if !flight.item.quiet { lanes[flight.version.destination]!.mayHaveAlerted.insert(flight.version.sequence) }
     }
 
     mutating func passTime(_ milliseconds: Int64) {
@@ -154,7 +154,7 @@ struct LaneWorld {
         if item.sequence < lane.lastSent { fail("\(item.sequence) after \(lane.lastSent)") }
         if item.sequence == lane.lastSent, lane.retry != item.sequence { fail("\(item.sequence) sent again unasked") }
         if item.event != .end, let end = lane.end, lane.open[end] != nil { fail("\(item.sequence) after end \(end)") }
-        if !item.quiet, lane.mayHaveRung.contains(item.sequence) { fail("\(item.sequence) rings twice") }
+        if !item.quiet, lane.mayHaveAlerted.contains(item.sequence) { fail("\(item.sequence) rings twice") }
         if item.isExpired(now) { fail("expired \(item.sequence) sent") }
         if item.isStale(now, 10_000) { fail("stale \(item.sequence) sent") }
         if lane.open[item.sequence] == nil { fail("\(item.sequence) sent after its final report") }
@@ -172,18 +172,18 @@ struct LaneWorld {
         let lane = lanes[report.destination]!
         if report.outcome == .superseded { checkSuperseded(item, lane) }
         if report.outcome == .expired, !item.isExpired(now) { fail("\(item.sequence) expired too early") }
-        if lane.mayHaveRung.contains(item.sequence), !report.mayHaveArrived, report.outcome == .stale {
+        if lane.mayHaveAlerted.contains(item.sequence), !report.mayHaveArrived, report.outcome == .stale {
             fail("\(item.sequence) may have rung and nobody says so")
         }
-        restamp(item, report)
+        renewTimestamp(item, report)
     }
 
     private mutating func checkSuperseded(_ item: PushItem, _ lane: Lane) {
         if item.sequence == lane.lastOffered { fail("the newest \(item.sequence) superseded") }
     }
 
-    /// What the core does with a stale record: a new version with a fresh stamp, quiet if it may have rung.
-    private mutating func restamp(_ item: PushItem, _ report: LaneReport) {
+    /// What the core does with a stale record: a new version with a fresh timestamp, quiet if it may have rung.
+    private mutating func renewTimestamp(_ item: PushItem, _ report: LaneReport) {
         guard report.outcome == .stale else { return }
         let ended = lanes[report.destination]!.end
         guard ended == nil || item.event == .end else { return }

@@ -130,7 +130,7 @@ struct LaneBench {
         #expect(try !givesWay(.end) { $0.fail($1, .unknown) })
     }
 
-    @Test func unprocessedMayStillRingAndALostAnswerMayNot() throws {
+    @Test func unprocessedMayStillAlertAndALostResponseMayNot() throws {
         var bench = LaneBench()
         bench.offer(item(1, important: true))
         let first = try bench.sent()
@@ -165,7 +165,7 @@ struct LaneBench {
     @Test func theNewestGoesOnHoweverManyAnswersAreLost() throws {
         for event in [EventKind.update, .end] {
             var settings = LaneSettings()
-            settings.stampAgeMaxMilliseconds = .max / 2
+            settings.timestampAgeMaxMilliseconds = .max / 2
             var bench = LaneBench(settings)
             bench.offer(item(1, event))
             var pauses: [Int64] = []
@@ -446,13 +446,13 @@ struct LaneBench {
         #expect(bench.send()?.item.sequence == 2)
     }
 
-    @Test func extremeStampsDoNotTrap() {
-        for stamp in [Int64.min, -1, 0, .max] {
+    @Test func extremeTimestampsDoNotTrap() {
+        for timestamp in [Int64.min, -1, 0, .max] {
             var bench = LaneBench()
             var odd = item(1)
-            odd.stampSeconds = stamp
+            odd.timestampSeconds = timestamp
             bench.offer(odd)
-            #expect((bench.send() == nil) == (stamp <= 0))
+            #expect((bench.send() == nil) == (timestamp <= 0))
         }
     }
 }

@@ -11,7 +11,8 @@ import Testing
 
     private func item(_ ticket: UInt64) -> PushItem {
         PushItem(
-            ticket: ticket, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            ticket: ticket, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false,
+            priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
     }

@@ -7,7 +7,7 @@ import Testing
     private let stuck = Outlet(app: 0, broadcast: true, trust: .stuck)
     private var patient: LaneSettings {
         var settings = LaneSettings()
-        settings.stampAgeMaxMilliseconds = 1_000_000
+        settings.timestampAgeMaxMilliseconds = 1_000_000
         settings.replaysMax = 100
         return settings
     }

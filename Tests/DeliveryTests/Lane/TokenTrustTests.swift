@@ -46,7 +46,7 @@ import Testing
         bench.wait(60_000)
         #expect(bench.table.count == 0)
         var next = update(2, by: 1)
-        next.stampSeconds += 60
+        next.timestampSeconds += 60
         bench.offer(next, to: token())
         #expect(bench.send(proven) != nil)
     }
@@ -64,7 +64,7 @@ import Testing
         try refuse(&bench, bench.sent(doubtful).id)
         bench.wait(TokenTrust.doubtMilliseconds)
         var late = update(1, by: 1)
-        late.stampSeconds += TokenTrust.doubtMilliseconds / 1000
+        late.timestampSeconds += TokenTrust.doubtMilliseconds / 1000
         bench.offer(late, to: token(2_000))
         #expect(bench.send(new) != nil, "that is not held against him for ever")
     }

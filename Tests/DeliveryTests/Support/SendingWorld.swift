@@ -115,11 +115,11 @@ struct SendingWorld {
         while case let effects = sender.takeEffects(), !effects.isEmpty {
             for effect in effects { obey(effect) }
         }
-        for report in sender.takeReports() { restamp(report) }
+        for report in sender.takeReports() { renewTimestamp(report) }
     }
 
-    /// The core gives what has grown old a fresh stamp.
-    private mutating func restamp(_ report: LaneReport) {
+    /// The core gives what has grown old a fresh timestamp.
+    private mutating func renewTimestamp(_ report: LaneReport) {
         guard report.outcome == .stale, report.sequence == offered[report.destination] else { return }
         offered[report.destination, default: 0] += 1
         sender.lanes.offer(item(report.sequence + 1, ticket: report.ticket, at: now), to: report.destination, now: now)

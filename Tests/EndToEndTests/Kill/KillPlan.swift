@@ -2,8 +2,8 @@ import Testing
 
 /// What a run of the kill test is made of.
 struct KillPlan: Sendable, CustomTestStringConvertible {
-    /// `strict` or `equal`: what devices do with a stamp that equals the one they show.
-    let stampReading: String
+    /// `strict` or `equal`: what devices do with a timestamp that equals the one they show.
+    let timestampReading: String
     /// How often the node is killed under load; three more follow at the close.
     let kills: Int
     var channels = 150
@@ -18,7 +18,7 @@ struct KillPlan: Sendable, CustomTestStringConvertible {
     var endedOneIn = 4
 
     var keys: Int { channels + activities }
-    var testDescription: String { "\(stampReading) reading, \(kills) kills" }
+    var testDescription: String { "\(timestampReading) reading, \(kills) kills" }
 
     /// Name of a key; the first ones are channels.
     func name(_ key: Int) -> String { key < channels ? "match/c\(key)" : "match/a\(key - channels)" }

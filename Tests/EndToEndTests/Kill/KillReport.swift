@@ -14,7 +14,7 @@ struct KillReport {
         let median = firsts.isEmpty ? 0 : firsts[firsts.count / 2]
         let moments = KillMoment.allCases.map { "\($0) \(kills[$0, default: 0])" }.joined(separator: ", ")
         let rows: [(String, String)] = [
-            ("seed", "\(seed)"), ("stamp reading", plan.stampReading),
+            ("seed", "\(seed)"), ("stamp reading", plan.timestampReading),
             ("kills", "\(kills.values.reduce(0, +)): \(moments)"),
             ("events handed over", "\(ledger.submitted) in \(Int(seconds)) s, held back \(heldBack)"),
             ("acks", "\(ledger.acks), of them repeated \(ledger.repeated)"),

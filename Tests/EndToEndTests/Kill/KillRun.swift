@@ -35,7 +35,7 @@ final class KillRun {
         self.seed = seed
         random = SplitMix64(seed: seed)
         trial = try Trial([
-            "CARILLON_SIMULATOR_STAMP_READING": plan.stampReading, "CARILLON_SIMULATOR_ANSWER_DELAY_MS": "50",
+            "CARILLON_SIMULATOR_STAMP_READING": plan.timestampReading, "CARILLON_SIMULATOR_ANSWER_DELAY_MS": "50",
             "CARILLON_BUDGET_CHANNEL_STORED_PER_SECOND": "10", "CARILLON_BUDGET_CHANNEL_STORED_BURST": "100",
             "CARILLON_LIMITS_CREDIT": "4000",
         ])

@@ -14,7 +14,7 @@ extension EndToEnd {
             try trial.control.device(ofToken: token)["activities"]?[0]?["state"]?["counter"]?.integer
         }
 
-        @Test(.timeLimit(.minutes(1))) func aTokenGetsTheCurrentStateAtOnceAndDoesNotRing() async throws {
+        @Test(.timeLimit(.minutes(1))) func aTokenGetsTheCurrentStateAtOnceAndDoesNotAlert() async throws {
             let trial = try Trial()
             defer { trial.end() }
             let client = try trial.client()

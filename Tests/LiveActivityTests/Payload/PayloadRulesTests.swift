@@ -138,8 +138,8 @@ import Testing
         #expect(report.findings.map(\.code) == [.bodyCompressed])
     }
 
-    @Test func reckonsTheSizeWithTheStampIn() {
-        // 4096 bytes with the stamp that the producer left out: 23 bytes of `"timestamp":1790000000,`.
+    @Test func reckonsTheSizeWithTheTimestampIn() {
+        // 4096 bytes with the timestamp that the producer left out: 23 bytes of `"timestamp":1790000000,`.
         let frame = #"{"aps":{"event":"update","content-state":{"x":""}}}"#.utf8.count
         func payload(_ bytes: Int) -> String {
             let filler = String(repeating: "a", count: bytes - frame)

@@ -11,27 +11,27 @@ import Testing
         return try #require(report.layout, "\(report.findings)")
     }
 
-    private func render(_ payload: String, quiet: Bool = false, stamp: Int64 = now) throws -> String {
+    private func render(_ payload: String, quiet: Bool = false, timestamp: Int64 = now) throws -> String {
         var output: [UInt8] = []
         let done = try layout(payload).render(
-            Array(payload.utf8).span, stampSeconds: stamp, quiet: quiet, into: &output)
+            Array(payload.utf8).span, stampSeconds: timestamp, quiet: quiet, into: &output)
         #expect(done)
         #expect(
-            try layout(payload).renderedBytes(payloadBytes: payload.utf8.count, stampSeconds: stamp, quiet: quiet)
+            try layout(payload).renderedBytes(payloadBytes: payload.utf8.count, stampSeconds: timestamp, quiet: quiet)
                 == output.count)
         return String(decoding: output, as: UTF8.self)
     }
 
-    @Test func replacesTheProducersStamp() throws {
+    @Test func replacesTheProducersTimestamp() throws {
         #expect(
             try render(#"{"aps":{"timestamp":1,"event":"end"},"x":1.50}"#)
                 == #"{"aps":{"timestamp":1790000000,"event":"end"},"x":1.50}"#)
         #expect(
-            try render(#"{"aps" : { "event":"end" , "\u0074imestamp" : 1.5e3 } }"#, stamp: 0)
+            try render(#"{"aps" : { "event":"end" , "\u0074imestamp" : 1.5e3 } }"#, timestamp: 0)
                 == #"{"aps" : { "event":"end" , "\u0074imestamp" : 0 } }"#)
     }
 
-    @Test func insertsAStamp() throws {
+    @Test func insertsATimestamp() throws {
         #expect(try render(#"{"aps":{"event":"end"}}"#) == #"{"aps":{"timestamp":1790000000,"event":"end"}}"#)
         #expect(
             try render(#"{"a":{"timestamp":5},"aps":{ "event":"end"}}"#)
@@ -49,7 +49,7 @@ import Testing
         (#"{"aps":{"timestamp":1,"event":"end"}}"#, #"{"aps":{"timestamp":7,"event":"end"}}"#),
     ])
     func quietLeavesOutTheAlertWithOneComma(payload: String, expected: String) throws {
-        #expect(try render(payload, quiet: true, stamp: 7) == expected)
+        #expect(try render(payload, quiet: true, timestamp: 7) == expected)
         let fault = JSONScanner.validate(Array(expected.utf8).span)
         #expect(fault == nil)
     }
@@ -89,26 +89,26 @@ import Testing
     }
 
     /// Payloads with members in random order, spelling and spacing.
-    private func randomPayload(_ random: inout SplitMix64) -> (text: String, hasStamp: Bool, hasAlert: Bool) {
-        let hasStamp = random.below(2) == 0
+    private func randomPayload(_ random: inout SplitMix64) -> (text: String, hasTimestamp: Bool, hasAlert: Bool) {
+        let hasTimestamp = random.below(2) == 0
         let hasAlert = random.below(2) == 0
         var members = [
             #""event":"update""#, #""content-state":{"b":1e2,"a":75.50,"\u00e9":"\/ ⚽️\ud83c\uddfb\ud83c\uddf3"}"#,
         ]
-        if hasStamp { members.append("\"timestamp\":\(Self.blank(&random))\(random.below(99_999))") }
+        if hasTimestamp { members.append("\"timestamp\":\(Self.blank(&random))\(random.below(99_999))") }
         if hasAlert { members.append(#""alert":{"title":"}{,","body":{"loc-key":"k","loc-args":["a","b"]}}"#) }
         if random.below(2) == 0 { members.append(#""relevance-score":1.0E+2"#) }
         let aps = "\"aps\":" + Self.joined(members, &random)
-        return (Self.joined([aps, #""timestamp2":[1]"#, #""own":{"timestamp":9}"#], &random), hasStamp, hasAlert)
+        return (Self.joined([aps, #""timestamp2":[1]"#, #""own":{"timestamp":9}"#], &random), hasTimestamp, hasAlert)
     }
 
     @Test func everyOtherByteSurvives() throws {
         var random = SplitMix64(seed: 3)
         for _ in 0..<1_000 {
-            let (payload, hasStamp, hasAlert) = randomPayload(&random)
+            let (payload, hasTimestamp, hasAlert) = randomPayload(&random)
             let layout = try layout(payload)
             #expect(layout.hasAlert == hasAlert)
-            let loud = try render(payload, stamp: 1_234_567_890)
+            let loud = try render(payload, timestamp: 1_234_567_890)
             let again = PayloadInspector(requireTimestamp: true).inspect(
                 Array(loud.utf8).span, as: .device, nowMilliseconds: Self.now * 1000)
             #expect(again.producerTimestampSeconds == 1_234_567_890)
@@ -120,8 +120,8 @@ import Testing
             let original = Array(payload.utf8)[start..<start + Int(layout.stampLength)]
             bytes.replaceSubrange(start..<start + spliced, with: original)
             #expect(bytes == Array(payload.utf8))
-            #expect(hasStamp == (layout.stampInsertion == .replace))
-            let quiet = try render(payload, quiet: true, stamp: 1_234_567_890)
+            #expect(hasTimestamp == (layout.stampInsertion == .replace))
+            let quiet = try render(payload, quiet: true, timestamp: 1_234_567_890)
             let hushed = PayloadInspector(requireTimestamp: true).inspect(
                 Array(quiet.utf8).span, as: .device, nowMilliseconds: Self.now * 1000)
             #expect(hushed.isAcceptable && hushed.layout?.hasAlert == false)

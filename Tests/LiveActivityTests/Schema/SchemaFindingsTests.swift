@@ -93,7 +93,7 @@ import Testing
         #expect(report.findings.count == PayloadInspector.findingsMax)
     }
 
-    @Test func aStampMustBeAboveTheLast() throws {
+    @Test func aTimestampMustBeAboveTheLast() throws {
         for (last, rules) in [(99, []), (100, ["timestamp-not-newer"]), (101, ["timestamp-not-newer"])]
             as [(Int64, [String])]
         {

@@ -108,7 +108,7 @@ import Wire
         (.memoryShort, "n1", facts { $0.memory = MemoryLoad(used: 8 << 30, failoverReserve: 0, limit: 10 << 30) }),
         (.phonesRefused, "n1", facts { $0.phoneRefusal = ("`limits.http_connections` was reached", 500) }),
         (.clockUnlikeAPNs, "n1", facts { $0.clockSkewSeconds = -90 }),
-        (.stampsAhead, "n1", facts { $0.stampsAhead = (2, "match/7", 86_400) }),
+        (.stampsAhead, "n1", facts { $0.timestampsAhead = (2, "match/7", 86_400) }),
         (.memoryFlooded, "n1", facts { $0.floods = (3, ["other", "scores"]) }),
         (.dataGivenUp, "n1", facts { $0.givenUp = "has put aside an older data directory" }),
         (.restoredStart, "n1", facts { $0.isRestored = true }),

@@ -63,7 +63,7 @@ import Wire
             apns: try APNsService(settings: APNsSettings(settings)), reports: Mailbox(capacity: 1),
             tasks: TaskThread(name: "tasks"), wakeup: Wakeup(), settings: settings)
         let item = PushItem(
-            ticket: 7, sequence: 1, stampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
+            ticket: 7, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
         dispatcher.add(item, Array("ABCDE".utf8).map { Destination(kind: .channel, app: 0, address: [$0]) })

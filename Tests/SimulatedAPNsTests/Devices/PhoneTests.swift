@@ -8,7 +8,7 @@ import Testing
     private struct Phone {
         var world: TestWorld
         var startToken: String
-        private var stamp: Int64 = 0
+        private var timestamp: Int64 = 0
 
         init(_ change: (inout PhoneRules) -> Void = { _ in }) throws {
             var rules = Rules(tokenUpdateMilliseconds: 0)
@@ -53,17 +53,17 @@ import Testing
         mutating func send(
             _ event: String = "update", _ extra: String = "", priority: String = "10", by: [(String, String)]? = nil
         ) {
-            stamp += 1
+            timestamp += 1
             let broadcast = card()?.channelID.map { TestWorld.broadcastFields($0) }
             var fields = by ?? broadcast ?? TestWorld.deviceFields(card()?.token ?? "")
             fields[4] = ("apns-priority", priority)
-            let body = TestWorld.body(stamp, ball: 0, event: event, state: "{\"ball\":\(stamp)}" + extra)
+            let body = TestWorld.body(timestamp, ball: 0, event: event, state: "{\"ball\":\(timestamp)}" + extra)
             let status = world.send(fields, body: body)?.status
             #expect(status == 200)
         }
     }
 
-    private func date(_ name: String, _ offset: Int64) -> String { ",\"\(name)-date\":\(TestWorld.stamp(offset))" }
+    private func date(_ name: String, _ offset: Int64) -> String { ",\"\(name)-date\":\(TestWorld.timestamp(offset))" }
     private func input(_ channel: String) -> String { ",\"input-push-channel\":\"\(channel)\"" }
 
     @Test(arguments: [1, 3_600]) func aCardEndsAfterEightHoursAndLeavesAfterTwelve(scale: Int) throws {
@@ -200,12 +200,12 @@ import Testing
         var phone = try Phone()
         let quiet = #"{"title":"","body":""}"#
         phone.start(alert: quiet)
-        #expect(phone.card()?.rings == 0)
+        #expect(phone.card()?.alerts == 0)
         phone.start(alert: #"{"title":"","body":"","sound":"default"}"#)
         phone.start(#","sound":"default""#, alert: quiet)
         phone.world.apns.rules.phones.quietStartsAlert = true
         phone.start(alert: quiet)
-        #expect(phone.counters.rings == 3)
+        #expect(phone.counters.alerts == 3)
     }
 
     @Test func freshlyStartedCardsAreCurrent() throws {

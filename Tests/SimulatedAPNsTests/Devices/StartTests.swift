@@ -8,7 +8,7 @@ import Testing
     ) -> String {
         let alertMember = alert.map { ",\"alert\":\($0)" } ?? ""
         return """
-            {"aps":{"timestamp":\(TestWorld.stamp(1)),"event":"start","content-state":{"ball":0},\
+            {"aps":{"timestamp":\(TestWorld.timestamp(1)),"event":"start","content-state":{"ball":0},\
             "attributes-type":"Match","attributes":\(attributes)\(alertMember)\(change)}}
             """
     }
@@ -28,7 +28,7 @@ import Testing
         let issued = world.apns.tokensIssuedByStarts
         #expect(issued.count == 1)
         #expect(world.apns.device(device)?.activities.count == 1)
-        #expect(world.apns.counters.rings == 1)
+        #expect(world.apns.counters.alerts == 1)
         #expect(world.push(issued[0], TestWorld.body(2, ball: 1)) == 200)
         #expect(world.apns.activity(ofToken: issued[0]).flatMap(world.shown) == 2)
     }

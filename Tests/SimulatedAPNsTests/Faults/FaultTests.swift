@@ -32,8 +32,8 @@ import Testing
         let world = try match(nil)
         #expect(final(world).isMet)
         #expect(world.apns.counters.wentBack == 0)
-        #expect(world.apns.counters.rangTwice == 0)
-        #expect(world.apns.counters.rings == 100)
+        #expect(world.apns.counters.alertedTwice == 0)
+        #expect(world.apns.counters.alerts == 100)
     }
 
     @Test func reorderedDeliveriesDoNoHarm() throws {
@@ -53,7 +53,7 @@ import Testing
         let world = try match(.dropLast)
         #expect(!final(world).isMet)
         #expect(world.apns.counters.wentBack == 0)
-        #expect(world.apns.state(of: Condition(.everything, .newestStamp)).fulfilled == 0)
+        #expect(world.apns.state(of: Condition(.everything, .newestTimestamp)).fulfilled == 0)
     }
 
     /// A new owner sends the newest message again.
@@ -67,9 +67,9 @@ import Testing
         #expect(try match(.reorder).apns.counters.wentBack > 0)
     }
 
-    @Test func doubleRingsAreVisible() throws {
+    @Test func doubleAlertsAreVisible() throws {
         let world = try match(.doubleRing)
-        #expect(world.apns.counters.rangTwice == 100)
+        #expect(world.apns.counters.alertedTwice == 100)
         #expect(final(world).isMet)
     }
 

@@ -18,12 +18,12 @@ import Testing
         let first = try #require(report.channels.first)
         #expect(first.id == channel)
         #expect(first.accepted == 1)
-        #expect(first.newestStampSeconds == TestWorld.stamp(1))
+        #expect(first.newestTimestampSeconds == TestWorld.timestamp(1))
         #expect(first.isStoring)
         #expect(first.shown.online == 1)
         #expect(first.shown.offline == 1)
         #expect(first.shown.currentOnline == 1)
-        #expect(first.shown.groups.map(\.stampSeconds) == [TestWorld.stamp(1), nil])
+        #expect(first.shown.groups.map(\.timestampSeconds) == [TestWorld.timestamp(1), nil])
         #expect(String(decoding: first.shown.newestState, as: UTF8.self) == "{\"ball\":1}")
         let tokens = try #require(report.tokensByApp.first)
         #expect(tokens.activityTokens == 1)
@@ -44,8 +44,8 @@ import Testing
         try _ = world.follower(of: channel, online: false)
         world.broadcast(channel, TestWorld.body(5, ball: 5, alert: "W"))
         let demands: [(Condition.Demand, Bool)] = [
-            (.stampAtLeast(TestWorld.stamp(5)), true), (.stampAtLeast(TestWorld.stamp(6)), false),
-            (.newestStamp, true), (.rings(1), true), (.rings(2), false), (.ended, false),
+            (.timestampAtLeast(TestWorld.timestamp(5)), true), (.timestampAtLeast(TestWorld.timestamp(6)), false),
+            (.newestTimestamp, true), (.alerts(1), true), (.alerts(2), false), (.ended, false),
             (.field(name: "ball", value: .integer(5)), true), (.field(name: "ball", value: .integer(6)), false),
         ]
         for (demand, isMet) in demands {
@@ -59,7 +59,7 @@ import Testing
         let holder = try world.holder()
         for ball in 1...40 { world.push(holder.token, TestWorld.body(Int64(ball), ball: ball)) }
         let history = try #require(world.apns.report(ofActivity: holder.activity)?.history)
-        #expect(history.map { $0.stampSeconds - TestWorld.stamp(0) } == (25...40).map { Int64($0) })
+        #expect(history.map { $0.timestampSeconds - TestWorld.timestamp(0) } == (25...40).map { Int64($0) })
     }
 
     @Test func countersStartAnew() throws {
@@ -68,9 +68,9 @@ import Testing
         world.push(holder.token, TestWorld.body(1, ball: 1, alert: "W"))
         world.apns.resetCounters()
         #expect(world.apns.counters == Counters())
-        #expect(world.apns.report(ofActivity: holder.activity)?.rings == 0)
+        #expect(world.apns.report(ofActivity: holder.activity)?.alerts == 0)
         // It still knows what rang.
         world.push(holder.token, TestWorld.body(2, ball: 1, alert: "W"))
-        #expect(world.apns.counters.rangTwice == 1)
+        #expect(world.apns.counters.alertedTwice == 1)
     }
 }

@@ -20,8 +20,8 @@ import Testing
         Spoiled(reason: .invalidProviderToken, credential: TestWorld.credential(verdict: .bad)),
         Spoiled(reason: .invalidProviderToken, credential: TestWorld.credential(verdict: .unknownKey)),
         Spoiled(reason: .invalidProviderToken, credential: TestWorld.credential(team: "OTHERTEAM1")),
-        Spoiled(reason: .expiredProviderToken, credential: TestWorld.credential(issued: TestWorld.stamp(-3601))),
-        Spoiled(reason: .invalidProviderToken, credential: TestWorld.credential(issued: TestWorld.stamp(3601))),
+        Spoiled(reason: .expiredProviderToken, credential: TestWorld.credential(issued: TestWorld.timestamp(-3601))),
+        Spoiled(reason: .invalidProviderToken, credential: TestWorld.credential(issued: TestWorld.timestamp(3601))),
     ]
 
     static let device: [Spoiled] =

@@ -88,8 +88,8 @@ struct TestWorld {
 
     // MARK: - Messages
 
-    /// Seconds after the start as a stamp.
-    static func stamp(_ offset: Int64) -> Int64 { startMilliseconds / 1000 + offset }
+    /// Seconds after the start as a timestamp.
+    static func timestamp(_ offset: Int64) -> Int64 { startMilliseconds / 1000 + offset }
 
     static func body(
         _ offset: Int64, ball: Int, event: String = "update", alert: String? = nil, state: String? = nil
@@ -97,7 +97,7 @@ struct TestWorld {
         let alertMember = alert.map { ",\"alert\":{\"title\":\"\($0)\",\"body\":\"b\"}" } ?? ""
         let content = state ?? "{\"ball\":\(ball)}"
         return """
-            {"aps":{"timestamp":\(stamp(offset)),"event":"\(event)","content-state":\(content)\(alertMember)}}
+            {"aps":{"timestamp":\(timestamp(offset)),"event":"\(event)","content-state":\(content)\(alertMember)}}
             """
     }
 
@@ -130,6 +130,6 @@ struct TestWorld {
     }
 
     func shown(_ activity: Int) -> Int64? {
-        apns.report(ofActivity: activity)?.stampSeconds.map { $0 - Self.stamp(0) }
+        apns.report(ofActivity: activity)?.timestampSeconds.map { $0 - Self.timestamp(0) }
     }
 }

@@ -151,8 +151,8 @@ struct LintRun {
     /// Lints one payload; `line` is its line number in an NDJSON file.
     mutating func lint(_ bytes: [UInt8], file: String, line: Int?) {
         let result = linter.lint(event: bytes, as: kind, nowMilliseconds: nowMilliseconds, history: history)
-        if isSequence, let stamp = result.producerTimestampSeconds {
-            history.lastTimestampSeconds = max(stamp, history.lastTimestampSeconds ?? stamp)
+        if isSequence, let timestamp = result.producerTimestampSeconds {
+            history.lastTimestampSeconds = max(timestamp, history.lastTimestampSeconds ?? timestamp)
         }
         let about = headers.map { PayloadLinter.lint($0, as: kind, nowMilliseconds: nowMilliseconds) } ?? []
         let items = result.findings.map { finding in

@@ -212,8 +212,8 @@ extension SimulationSettings {
         sendPort = UInt16(clamping: own.sendPort)
         managePort = UInt16(clamping: own.managePort)
         answerDelayMilliseconds = Int64(own.answerDelayMilliseconds)
-        rules.readings.stamps = StampReading(
-            equalIsShown: own.stampReading == .equal,
+        rules.readings.timestamps = TimestampReading(
+            equalIsShown: own.timestampReading == .equal,
             ageSecondsMax: own.pastLimitSeconds == 0 ? nil : Int64(own.pastLimitSeconds))
         rules.phones.isRealistic = own.realisticPhones
         rules.phones.timeScale = own.timeScale

@@ -120,7 +120,7 @@ package final class ShardLoader {
         _ rows: Staged, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
     ) {
         events.recovery.apply(rows.events)
-        events.monitor.noteFutureStamps(adoptions)
+        events.monitor.noteFutureTimestamps(adoptions)
         events.tokenLoader.restoreTokens(rows.events, &summary)
         if adoptions.contains(where: { $0.shard == Shard.registry }) {
             registry.finishLoading()
@@ -131,7 +131,7 @@ package final class ShardLoader {
             for keyState in events.keys.states(in: adoption.shard) where Int(keyState.account.app) >= firstApp {
                 summary.tokens += keyState.subscribers.tokenCount
                 cards.resume(keyState, isPartial: adoption.isPartial)
-                events.recovery.resume(keyState, adoption, rows.events.unrung[adoption.shard] ?? [:], &summary)
+                events.recovery.resume(keyState, adoption, rows.events.unalerted[adoption.shard] ?? [:], &summary)
                 events.monitor.resumeMiss(keyState)
                 events.keys.resumeChannelDoubt(of: keyState)
                 retention.watchAge(keyState)

@@ -97,8 +97,8 @@ final class Lane {
     private(set) var silences = 0
     private var silencedAt = Int64.min
 
-    /// Whether its last item grew too old while it waited. The core offers that again with a fresh stamp, and then the
-    /// lane does not wait its turn anew: in a queue longer than a stamp lasts, it would never be sent.
+    /// Whether its last item grew too old while it waited. The core offers that again with a fresh timestamp, and then
+    /// the lane does not wait its turn anew: in a queue longer than a timestamp lasts, it would never be sent.
     var hasWaitedItsTurn = false
     /// `Current.inheritsPriority` of the waiting item.
     private var waitingInheritsPriority: Bool = false
@@ -234,13 +234,13 @@ final class Lane {
     // MARK: Sending
 
     /// Chooses what goes out now and makes it the current item; nil when nothing is left to send.
-    func choose(now: Moment, stampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> PushItem? {
+    func choose(now: Moment, timestampAgeMaxMilliseconds: Int64, into reports: inout [LaneReport]) -> PushItem? {
         if waiting?.item.isExpired(now) == true { finishWaiting(.expired, &reports) }
         while hasWork {
             if current == nil {
                 current = waiting.take().map { Current(shared: $0, inheritsPriority: waitingInheritsPriority) }
             }
-            guard let outcome = reasonNotToSend(now: now, stampAgeMaxMilliseconds) else { return depart() }
+            guard let outcome = reasonNotToSend(now: now, timestampAgeMaxMilliseconds) else { return depart() }
             hasWaitedItsTurn = outcome == .stale
             if outcome == .superseded, let held = current, held.inheritsPriority || held.item.priority == 10 {
                 waitingInheritsPriority = true
@@ -251,13 +251,13 @@ final class Lane {
     }
 
     /// Why the current item ends without another request; nil if it is to be sent.
-    private func reasonNotToSend(now: Moment, _ stampAgeMax: Int64) -> LaneReport.Outcome? {
+    private func reasonNotToSend(now: Moment, _ timestampAgeMax: Int64) -> LaneReport.Outcome? {
         guard let held = current else { return nil }
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
         if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }
-        // An ordinary notification has no stamp that its device would look at.
-        return destination.kind != .ordinaryToken && held.item.isStale(now, stampAgeMax) ? .stale : nil
+        // An ordinary notification has no timestamp that its device would look at.
+        return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
     }
 
     private func depart() -> PushItem? {
@@ -316,8 +316,8 @@ extension PushItem {
     }
 
     func isStale(_ now: Moment, _ ageMaxMilliseconds: Int64) -> Bool {
-        let (milliseconds, overflow) = stampSeconds.multipliedReportingOverflow(by: 1000)
-        guard !overflow else { return stampSeconds < 0 }
+        let (milliseconds, overflow) = timestampSeconds.multipliedReportingOverflow(by: 1000)
+        guard !overflow else { return timestampSeconds < 0 }
         let (age, ageOverflow) = now.wallMilliseconds.subtractingReportingOverflow(milliseconds)
         return ageOverflow ? milliseconds < 0 : age > ageMaxMilliseconds
     }

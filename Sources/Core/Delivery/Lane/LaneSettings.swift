@@ -3,10 +3,10 @@ public struct LaneSettings: Hashable, Sendable {
     /// Most lanes in memory; beyond it idle ones go first, then offers come back as `overloaded`. 1 to 2^24 - 1.
     /// The last tenth is kept for apps that have less than an equal share.
     public var lanesMax: Int
-    /// Oldest stamp that may be sent, in milliseconds (stamp rule S2).
-    public var stampAgeMaxMilliseconds: Int64
+    /// Oldest timestamp that may be sent, in milliseconds (timestamp rule S2).
+    public var timestampAgeMaxMilliseconds: Int64
     /// How long a lane without work remembers its failures, in milliseconds, so that its back-off goes on growing
-    /// when the core offers the same state with a fresh stamp.
+    /// when the core offers the same state with a fresh timestamp.
     public var lingerMilliseconds: Int64
     /// How many lost answers in a row get a quick replay; further replays back off as after 5xx.
     public var replaysMax: Int
@@ -36,7 +36,7 @@ public struct LaneSettings: Hashable, Sendable {
     /// The defaults. All back-off numbers are our choice; Apple publishes none but the 15 minutes.
     public init(lanesMax: Int = 200_000) {
         self.lanesMax = lanesMax
-        stampAgeMaxMilliseconds = 10_000
+        timestampAgeMaxMilliseconds = 10_000
         lingerMilliseconds = 10_000
         replaysMax = 3
         immediateRetriesMax = 3
@@ -66,7 +66,7 @@ public struct LaneCounters: Hashable, Sendable {
     public var superseded = 0
     /// Items that expired before they were sent.
     public var expired = 0
-    /// Items given back for a fresh stamp.
+    /// Items given back for a fresh timestamp.
     public var stale = 0
     /// Offers turned away because the table had no room for their app.
     public var overloaded = 0

@@ -18,7 +18,7 @@ internal import Randomness
 /// ### Use
 /// The shell offers items, calls `dispatch` for each outlet with as many requests as its pool has room for, hands
 /// over every answer and failure, and calls `tick` when `nextDeadline` passes; `takeEffects` says what is to be done.
-/// Items are chosen, and their stamp and expiry checked, at dispatch and not before, so that whatever waits for a
+/// Items are chosen, and their timestamp and expiry checked, at dispatch and not before, so that whatever waits for a
 /// connection goes on conflating.
 public final class LaneTable {
     /// The knobs.
@@ -139,7 +139,7 @@ public final class LaneTable {
                 continue
             }
             let item = lane.choose(
-                now: now, stampAgeMaxMilliseconds: settings.stampAgeMaxMilliseconds, into: &reports)
+                now: now, timestampAgeMaxMilliseconds: settings.timestampAgeMaxMilliseconds, into: &reports)
             flush()
             guard let item else {
                 retire(lane, now)

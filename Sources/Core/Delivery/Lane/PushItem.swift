@@ -14,8 +14,8 @@ public struct PushItem: Sendable, Hashable {
     public var collapseID: UInt64 = 0
     /// Sequence number of the version within the key: a higher one is newer.
     public var sequence: UInt64
-    /// `aps.timestamp` in whole seconds since 1970 (the stamp).
-    public var stampSeconds: Int64
+    /// `aps.timestamp` in whole seconds since 1970 (the timestamp).
+    public var timestampSeconds: Int64
     /// update or end (or start for a push-to-start token).
     public var event: EventKind
     /// Whether the lane goes on with it although a newer item waits, unless that is the end of its key.
@@ -34,7 +34,7 @@ public struct PushItem: Sendable, Hashable {
     public var expiresAtMilliseconds: Int64?
     /// The payload as the producer wrote it.
     public var payload: [UInt8]
-    /// The positions of the stamp and the alert in the payload.
+    /// The positions of the timestamp and the alert in the payload.
     public var layout: PayloadLayout
 
     /// Whether this is no message, but takes back the ticket's offers up to `offer.number`. A lane does not begin or
@@ -44,7 +44,8 @@ public struct PushItem: Sendable, Hashable {
     /// Makes a recall. It travels like any item, so that it cannot pass the offers that it is about.
     public init(recalling ticket: UInt64, upTo number: UInt64) {
         self.init(
-            ticket: ticket, sequence: 0, stampSeconds: 0, event: .update, important: false, quiet: true, priority: 5,
+            ticket: ticket, sequence: 0, timestampSeconds: 0, event: .update, important: false, quiet: true,
+            priority: 5,
             expirationSeconds: 0, expiresAtMilliseconds: nil, payload: [],
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
         offer.number = number
@@ -53,13 +54,13 @@ public struct PushItem: Sendable, Hashable {
 
     /// Makes an item from its parts.
     public init(
-        ticket: UInt64, sequence: UInt64, stampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,
+        ticket: UInt64, sequence: UInt64, timestampSeconds: Int64, event: EventKind, important: Bool, quiet: Bool,
         priority: UInt8, expirationSeconds: Int64, expiresAtMilliseconds: Int64?, payload: [UInt8],
         layout: PayloadLayout
     ) {
         self.ticket = ticket
         self.sequence = sequence
-        self.stampSeconds = stampSeconds
+        self.timestampSeconds = timestampSeconds
         self.event = event
         self.important = important
         self.quiet = quiet

@@ -3,7 +3,7 @@ internal import LiveActivity
 /// Renders request bodies. Consecutive requests for the same item share one array.
 struct BodyCache {
     private struct Source: Equatable {
-        let stampSeconds: Int64
+        let timestampSeconds: Int64
         let isQuiet: Bool
         let layout: PayloadLayout
         let payload: [UInt8]
@@ -16,7 +16,7 @@ struct BodyCache {
     mutating func body(of item: PushItem) -> [UInt8]? {
         guard item.isBulk else { return Self.render(item) }
         let wanted: Source = Source(
-            stampSeconds: item.stampSeconds, isQuiet: item.quiet, layout: item.layout, payload: item.payload)
+            timestampSeconds: item.timestampSeconds, isQuiet: item.quiet, layout: item.layout, payload: item.payload)
         if wanted != source {
             guard let rendered = Self.render(item) else { return nil }
             body = rendered
@@ -29,7 +29,7 @@ struct BodyCache {
     private static func render(_ item: PushItem) -> [UInt8]? {
         var body: [UInt8] = []
         let fits: Bool = item.layout.render(
-            item.payload.span, stampSeconds: item.stampSeconds, quiet: item.quiet, into: &body)
+            item.payload.span, stampSeconds: item.timestampSeconds, quiet: item.quiet, into: &body)
         return fits ? body : nil
     }
 }

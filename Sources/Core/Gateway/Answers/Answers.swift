@@ -60,7 +60,7 @@ extension GatewayMessage {
         return .state(
             RecordState(
                 sequence: sequence, key: state.key, id: id, epoch: Int64(clamping: record.version.epoch),
-                version: Int64(clamping: record.version.sequence), stampSeconds: record.stampSeconds,
+                version: Int64(clamping: record.version.sequence), stampSeconds: record.timestampSeconds,
                 event: record.event, important: record.important, revision: record.revision,
                 storedAtMilliseconds: record.acceptedAtMilliseconds, outcome: Outcome(state.outcome),
                 payload: Array(record.payload)))

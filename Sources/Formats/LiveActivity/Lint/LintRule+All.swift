@@ -1,8 +1,8 @@
 import Codes
 
 extension LintRule {
-    private static func update(_ rest: String, stamp: String = "1790000000") -> String {
-        #"{"aps":{"timestamp":\#(stamp),"event":"update",\#(rest)}}"#
+    private static func update(_ rest: String, timestamp: String = "1790000000") -> String {
+        #"{"aps":{"timestamp":\#(timestamp),"event":"update",\#(rest)}}"#
     }
 
     private static func start(_ rest: String) -> String {
@@ -41,14 +41,14 @@ extension LintRule {
 
     private static let timestamp = [
         LintRule(.timestampMissing, .error, #"{"aps":{"event":"update",\#(state)}}"#),
-        LintRule(.timestampType, .error, update(state, stamp: #""1790000000""#)),
-        LintRule(.timestampMilliseconds, .error, update(state, stamp: "1790000000000")),
+        LintRule(.timestampType, .error, update(state, timestamp: #""1790000000""#)),
+        LintRule(.timestampMilliseconds, .error, update(state, timestamp: "1790000000000")),
         LintRule(.timestampMisplaced, .error, #"{"timestamp":1790000000,"aps":{"event":"update",\#(state)}}"#),
-        LintRule(.timestampFuture, .warning, update(state, stamp: "1790003600")),
+        LintRule(.timestampFuture, .warning, update(state, timestamp: "1790003600")),
         LintRule(
             .timestampNotNewer, .error, update(state),
             need: .history(SentHistory(lastTimestampSeconds: 1_790_000_000))),
-        LintRule(.timestampPast, .warning, update(state, stamp: "1168364460")),
+        LintRule(.timestampPast, .warning, update(state, timestamp: "1168364460")),
     ]
 
     private static let contentState = [

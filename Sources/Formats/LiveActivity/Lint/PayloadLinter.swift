@@ -41,14 +41,14 @@ public struct PayloadLinter: Sendable {
 
     private func checkHistory(_ report: inout PayloadReport, _ history: SentHistory, _ payload: Span<UInt8>) {
         if inspector.requireTimestamp, let last = history.lastTimestampSeconds,
-            let stamp = report.producerTimestampSeconds, stamp <= last
+            let timestamp = report.producerTimestampSeconds, timestamp <= last
         {
             report.add(
                 Finding(
                     .timestampNotNewer, .error, at: report.timestampOffset, path: "aps.timestamp",
-                    detail: stamp == last
+                    detail: timestamp == last
                         ? "the previous payload had the same timestamp"
-                        : "the previous timestamp was \(last - stamp) s later"))
+                        : "the previous timestamp was \(last - timestamp) s later"))
         }
         guard history.attributesBytes > 0, report.attributesRange == nil, let state = report.contentStateRange else {
             return

@@ -9,41 +9,41 @@ extension PayloadLayout {
         return quiet ? bytes - Int(alertLength) : bytes
     }
 
-    /// Appends the payload with its stamp to `output`. Every other byte is the producer's; `quiet` leaves out the
+    /// Appends the payload with its timestamp to `output`. Every other byte is the producer's; `quiet` leaves out the
     /// alert.
     ///
-    /// False, and nothing is appended, when the layout does not belong to a payload of this size or the stamp is
+    /// False, and nothing is appended, when the layout does not belong to a payload of this size or the timestamp is
     /// negative: both come from disk or from another node and are not trusted.
     public func render(_ payload: Span<UInt8>, stampSeconds: Int64, quiet: Bool, into output: inout [UInt8]) -> Bool {
-        let stamp = Int(stampOffset)..<Int(stampOffset) + Int(stampLength)
+        let timestamp = Int(stampOffset)..<Int(stampOffset) + Int(stampLength)
         let alert = quiet ? Int(alertOffset)..<Int(alertOffset) + Int(alertLength) : 0..<0
         let end = payload.count
-        guard stampSeconds >= 0, stamp.upperBound <= end, alert.upperBound <= end else { return false }
+        guard stampSeconds >= 0, timestamp.upperBound <= end, alert.upperBound <= end else { return false }
         payload.withUnsafeBufferPointer { bytes in
             func copy(_ start: Int, _ stop: Int) {
                 output.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<stop]))
             }
             output.reserveCapacity(output.count + end + 40)
             if alert.isEmpty {
-                copy(0, stamp.lowerBound)
-                appendStamp(stampSeconds, into: &output)
-                copy(stamp.upperBound, end)
-            } else if stamp.upperBound <= alert.lowerBound {
-                copy(0, stamp.lowerBound)
-                appendStamp(stampSeconds, into: &output)
-                copy(stamp.upperBound, alert.lowerBound)
+                copy(0, timestamp.lowerBound)
+                appendTimestamp(stampSeconds, into: &output)
+                copy(timestamp.upperBound, end)
+            } else if timestamp.upperBound <= alert.lowerBound {
+                copy(0, timestamp.lowerBound)
+                appendTimestamp(stampSeconds, into: &output)
+                copy(timestamp.upperBound, alert.lowerBound)
                 copy(alert.upperBound, end)
             } else {
                 copy(0, alert.lowerBound)
-                copy(alert.upperBound, max(alert.upperBound, stamp.lowerBound))
-                appendStamp(stampSeconds, into: &output)
-                copy(max(alert.upperBound, stamp.upperBound), end)
+                copy(alert.upperBound, max(alert.upperBound, timestamp.lowerBound))
+                appendTimestamp(stampSeconds, into: &output)
+                copy(max(alert.upperBound, timestamp.upperBound), end)
             }
         }
         return true
     }
 
-    private func appendStamp(_ seconds: Int64, into output: inout [UInt8]) {
+    private func appendTimestamp(_ seconds: Int64, into output: inout [UInt8]) {
         if stampInsertion != .replace {
             output.append(contentsOf: UnsafeBufferPointer(start: Self.name.utf8Start, count: 12))
         }

@@ -1,6 +1,6 @@
 import Codes
 
-/// The size with the stamp in, and where stamp and alert lie.
+/// The size with the timestamp in, and where timestamp and alert lie.
 extension PayloadRules {
     mutating func checkSize(_ aps: Range<Int>, _ bytes: Span<UInt8>) {
         let layout = layout(aps, bytes)
@@ -22,18 +22,19 @@ extension PayloadRules {
     func layout(_ aps: Range<Int>, _ bytes: Span<UInt8>) -> PayloadLayout? {
         guard bytes.count <= Int(UInt16.max) else { return nil }
         let timestamp = visitor[.timestamp]
-        let stamp: Range<Int>
+        let timestampSeconds: Range<Int>
         let insertion: PayloadLayout.Insertion
         if timestamp.isPresent {
-            stamp = timestamp.spelled
+            timestampSeconds = timestamp.spelled
             insertion = .replace
         } else {
-            stamp = aps.lowerBound + 1..<aps.lowerBound + 1
+            timestampSeconds = aps.lowerBound + 1..<aps.lowerBound + 1
             insertion = visitor.apsHasMembers ? .beforeMembers : .alone
         }
         let alert = alertWithComma(bytes)
         return PayloadLayout(
-            stampOffset: UInt16(stamp.lowerBound), stampLength: UInt16(stamp.count), stampInsertion: insertion,
+            stampOffset: UInt16(timestampSeconds.lowerBound), stampLength: UInt16(timestampSeconds.count),
+            stampInsertion: insertion,
             alertOffset: UInt16(alert.lowerBound), alertLength: UInt16(alert.count))
     }
 

@@ -1,10 +1,10 @@
 /// `[simulator]`: `carillon apns-simulator`.
 public struct SimulatorSettings: Sendable, Hashable {
-    /// What a device does with a stamp equal to the one it shows (Docs/APNs.md 4.3: unknown).
-    public enum StampReading: String, Sendable, CaseIterable {
-        /// The device shows an update only if its stamp is larger.
+    /// What a device does with a timestamp equal to the one it shows (Docs/APNs.md 4.3: unknown).
+    public enum TimestampReading: String, Sendable, CaseIterable {
+        /// The device shows an update only if its timestamp is larger.
         case strict
-        /// The device also shows an update with an equal stamp.
+        /// The device also shows an update with an equal timestamp.
         case equal
     }
 
@@ -20,9 +20,9 @@ public struct SimulatorSettings: Sendable, Hashable {
     public var credentialsDirectory = "data/simulator"
     /// Milliseconds between a request and its answer.
     public var answerDelayMilliseconds = 50
-    /// What a device does with an equal stamp.
-    public var stampReading = StampReading.strict
-    /// Seconds by which a stamp may lie in the past and still be shown; 0: any.
+    /// What a device does with an equal timestamp.
+    public var timestampReading = TimestampReading.strict
+    /// Seconds by which a timestamp may lie in the past and still be shown; 0: any.
     public var pastLimitSeconds = 0
     /// Most virtual devices.
     public var devices = 200_000
@@ -56,7 +56,7 @@ extension SimulatorSettings: SettingsSection {
             "Directory for the simulator's CA (ca.pem) and APNs keys, created at its first start."),
         .integer("answer_delay_ms", \.answerDelayMilliseconds, 0...60_000, "Delay before each response."),
         .word(
-            "stamp_reading", \.stampReading,
+            "stamp_reading", \.timestampReading,
             """
             Whether a device applies an update with the same timestamp as its current state. Apple does not document \
             this, so test both.

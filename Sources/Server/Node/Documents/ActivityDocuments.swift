@@ -236,7 +236,7 @@ struct ActivityDocuments {
         json.member("producer", String(decoding: record.producer, as: UTF8.self))
         json.member("event", record.event.name)
         json.member("has_alert", record.layout.hasAlert)
-        json.member("stamp_s", record.stampSeconds)
+        json.member("stamp_s", record.timestampSeconds)
         json.member("important", record.important)
         json.count("priority", record.priority)
         json.count("payload_bytes", record.payload.count)

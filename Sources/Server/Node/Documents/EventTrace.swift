@@ -130,7 +130,7 @@ extension EventTrace {
                 case .notBefore: "released at its scheduled time"
                 }
             note(.admit, text)
-        case .restamped: note(.admit, "timestamp refreshed before sending")
+        case .timestampRenewed: note(.admit, "timestamp refreshed before sending")
         case .retried(let reason): note(.dispatch, .retried(reason: reason))
         case .settled(let outcome): note(.settle, .settled(outcome))
         }

@@ -81,7 +81,7 @@ extension Figures {
             .gauge("held_back", "Operations waiting for disk writes and replication.", metric: queue(.replicate)) {
                 $0.heldBack
             },
-            .counter("restamped", "Stored updates given a new timestamp.") { $0.owner.restamped },
+            .counter("restamped", "Stored updates given a new timestamp.") { $0.owner.timestampRenewed },
             .gauge("ack_p50_us", "Acknowledgment latency, p50.") { $0.ackNanoseconds.percentile(0.5) / 1000 },
             .gauge("ack_p99_us", "Acknowledgment latency, p99.") { $0.ackNanoseconds.percentile(0.99) / 1000 },
             .histogram(

@@ -80,7 +80,7 @@ final class HealthMonitor {
         facts.rowsTooNew = core.owner.loader.rowsTooNew
         (facts.fillings, facts.memory) = (core.owner.status.fillings, core.memory.own)
         facts.clockSkewSeconds = apns.statistics().clockSkewSeconds
-        facts.stampsAhead = core.owner.status.stampsAhead(now: now)
+        facts.timestampsAhead = core.owner.status.timestampsAhead(now: now)
         producers.addFacts(to: &facts, now: now)
         facts.keysFaults = allowLists.compactMap { $0.unreadable?.description }
         facts.mistakes = reloader.configuration.refusal?.faults.count ?? 0

@@ -160,8 +160,8 @@ struct NodeFacts {
     var phoneRefusal: (reason: String, milliseconds: Int64)?
     /// Seconds that the clock is behind that of APNs; 0 when they agree.
     var clockSkewSeconds: Int64 = 0
-    /// Keys whose stamps lie far ahead: how many, one of them, and by how much.
-    var stampsAhead: (keyCount: Int, first: String, seconds: Int64)?
+    /// Keys whose timestamps lie far ahead: how many, one of them, and by how much.
+    var timestampsAhead: (keyCount: Int, first: String, seconds: Int64)?
     /// How many connections were cut for sending unreadable data, and the callers suspected of the last one.
     var floods: (count: Int, names: [String])?
     /// The names that have a key which is refused for its hidden connections.

@@ -56,8 +56,8 @@ extension NodeHealth {
         return [(facts.name, "the clock of \(facts.name) is \(skew.magnitude) s \(side) APNs")]
     }
 
-    static let leaptStamps = Rule(.stampsAhead) { facts in
-        guard let ahead = facts.stampsAhead else { return [] }
+    static let leaptTimestamps = Rule(.stampsAhead) { facts in
+        guard let ahead = facts.timestampsAhead else { return [] }
         let others = ahead.keyCount > 1 ? ", as are those of at least \(ahead.keyCount - 1) more" : ""
         return [(facts.name, "the timestamp of \(ahead.first) is \(ahead.seconds / 3_600) h in the future\(others)")]
     }

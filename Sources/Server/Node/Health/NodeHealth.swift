@@ -314,7 +314,7 @@ struct NodeHealth {
         filling(.limitReached, isFull: true),
         filling(.limitNear, isFull: false),
         skewedClock,
-        leaptStamps,
+        leaptTimestamps,
         flooded,
         Rule(.clusterRefounded) { facts in
             guard let age = facts.refoundedMilliseconds, age < refoundedMilliseconds else { return [] }

@@ -87,10 +87,10 @@ struct LockScreen {
                 """
         }
         let state: HTML = rows.isEmpty ? "<p>No content state.</p>" : "<dl>\(rows)</dl>"
-        let ring: HTML =
+        let alert: HTML =
             alert.isEmpty ? "" : "<p class=\"alert\"><span class=\"hidden\">Alert: </span><bdi>\(alert)</bdi></p>"
         let end: HTML = event == "end" ? "<p class=\"ended\">This event ends the activity.</p>" : ""
-        return "\(state)\(ring)\(end)"
+        return "\(state)\(alert)\(end)"
     }
 
     /// `homeScore` as `home score`.

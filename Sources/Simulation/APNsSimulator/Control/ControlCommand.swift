@@ -145,16 +145,16 @@ enum ControlCommand {
                 .everything
             }
         let demand: Condition.Demand
-        if let stamp = value["stamp"]?.integer {
-            demand = .stampAtLeast(stamp)
+        if let timestamp = value["stamp"]?.integer {
+            demand = .timestampAtLeast(timestamp)
         } else if let field = value["field"]?.string, let wanted = value["value"] {
             demand = .field(name: field, value: wanted)
-        } else if let rings = value["rings"]?.integer {
-            demand = .rings(Int(clamping: rings))
+        } else if let alerts = value["rings"]?.integer {
+            demand = .alerts(Int(clamping: alerts))
         } else if value["ended"]?.bool == true {
             demand = .ended
         } else if value["newest"]?.bool == true {
-            demand = .newestStamp
+            demand = .newestTimestamp
         } else {
             throw Fault(.simulatorCommand, "needs stamp, field and value, rings, ended or newest", at: "wait")
         }

@@ -26,8 +26,8 @@ enum ControlReport {
             ("requests", counters.requests), ("accepted", counters.accepted), ("refused", counters.refusedTotal),
             ("unanswered", counters.unanswered), ("unprocessed", counters.unprocessed), ("resets", counters.resets),
             ("accepted_twice", counters.acceptedTwice), ("delivered", counters.delivered),
-            ("shown", counters.shown), ("rings", counters.rings), ("went_back", counters.wentBack),
-            ("rang_twice", counters.rangTwice), ("decode_failures", counters.decodeFailures),
+            ("shown", counters.shown), ("rings", counters.alerts), ("went_back", counters.wentBack),
+            ("rang_twice", counters.alertedTwice), ("decode_failures", counters.decodeFailures),
             ("unreadable", counters.unreadable), ("updates_after_end", counters.updatesAfterEnd),
             ("ends_after_end", counters.endsAfterEnd), ("ignored_older", counters.ignoredOlder),
             ("ignored_too_old", counters.ignoredTooOld), ("missed_offline", counters.missedOffline),
@@ -47,7 +47,7 @@ enum ControlReport {
             Member("id", .string(report.id)), Member("app", .string(report.bundleID)),
             Member("policy", .integer(Int64(report.policy.rawValue))),
             Member("accepted", .integer(Int64(report.accepted))),
-            Member("newest_stamp", report.newestStampSeconds.map { .integer($0) } ?? .null),
+            Member("newest_stamp", report.newestTimestampSeconds.map { .integer($0) } ?? .null),
             Member("ended", .bool(report.hasEnded)), Member("stores", .bool(report.isStoring)),
             Member("shown", .object(shown(report.shown))),
         ]
@@ -72,7 +72,7 @@ enum ControlReport {
                 .array(
                     states.groups.map { group in
                         .object([
-                            Member("stamp", group.stampSeconds.map { .integer($0) } ?? .null),
+                            Member("stamp", group.timestampSeconds.map { .integer($0) } ?? .null),
                             Member("online", .integer(Int64(group.online))),
                             Member("offline", .integer(Int64(group.offline))),
                             Member("ended", .integer(Int64(group.ended))),
@@ -122,10 +122,10 @@ enum ControlReport {
             Member("activity", .integer(Int64(report.index))), Member("app", .string(report.bundleID)),
             Member("channel", report.channelID.map { .string($0) } ?? .null),
             Member("ended", .bool(report.hasEnded)),
-            Member("stamp", report.stampSeconds.map { .integer($0) } ?? .null),
+            Member("stamp", report.timestampSeconds.map { .integer($0) } ?? .null),
             Member("shown_at_ms", .integer(report.shownAtMilliseconds)), Member("state", state(report.state)),
             Member("alert", state(report.alert)),
-            Member("rings", .integer(Int64(report.rings))), Member("rang_twice", .integer(Int64(report.rangTwice))),
+            Member("rings", .integer(Int64(report.alerts))), Member("rang_twice", .integer(Int64(report.alertedTwice))),
             Member("went_back", .integer(Int64(report.wentBack))),
             Member("decode_failures", .integer(Int64(report.decodeFailures))),
             Member(
@@ -133,7 +133,7 @@ enum ControlReport {
                 .array(
                     report.history.map { showing in
                         .object([
-                            Member("stamp", .integer(showing.stampSeconds)),
+                            Member("stamp", .integer(showing.timestampSeconds)),
                             Member("at_ms", .integer(showing.atMilliseconds)),
                             Member("event", .string(showing.event.name)),
                         ])

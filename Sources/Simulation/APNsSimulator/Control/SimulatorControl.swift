@@ -195,10 +195,10 @@ public final class SimulatorControl {
         case .everything: break
         }
         switch condition.demand {
-        case .stampAtLeast(let stamp): members.append(JSONValue.Member("stamp", .integer(stamp)))
-        case .newestStamp: members.append(JSONValue.Member("newest", .bool(true)))
+        case .timestampAtLeast(let timestamp): members.append(JSONValue.Member("stamp", .integer(timestamp)))
+        case .newestTimestamp: members.append(JSONValue.Member("newest", .bool(true)))
         case .ended: members.append(JSONValue.Member("ended", .bool(true)))
-        case .rings(let count): members.append(JSONValue.Member("rings", .integer(Int64(count))))
+        case .alerts(let count): members.append(JSONValue.Member("rings", .integer(Int64(count))))
         case .field(let name, let value):
             members += [JSONValue.Member("field", .string(name)), JSONValue.Member("value", value)]
         }

@@ -4,10 +4,10 @@ public import LiveActivity
 public struct SimulatorState: Sendable, Hashable {
     /// What the activities of a channel or of an app's tokens show.
     public struct Shown: Sendable, Hashable {
-        /// Activities that show the same stamp and content.
+        /// Activities that show the same timestamp and content.
         public struct Group: Sendable, Hashable {
-            /// Their stamp; nil: they show nothing.
-            public let stampSeconds: Int64?
+            /// Their timestamp; nil: they show nothing.
+            public let timestampSeconds: Int64?
             /// How many of the activities are on online devices.
             public let online: Int
             /// Offline.
@@ -22,11 +22,11 @@ public struct SimulatorState: Sendable, Hashable {
         public let offline: Int
         /// Ended.
         public let ended: Int
-        /// Online ones that show the newest stamp that APNs accepted for them.
+        /// Online ones that show the newest timestamp that APNs accepted for them.
         public let currentOnline: Int
         /// The newest content state shown, nil when nothing is shown.
         public let newestState: JSONValue?
-        /// What they show, newest stamp first; only the newest groups.
+        /// What they show, newest timestamp first; only the newest groups.
         public let groups: [Group]
     }
 
@@ -40,8 +40,8 @@ public struct SimulatorState: Sendable, Hashable {
         public let policy: Int
         /// Messages accepted.
         public let accepted: Int
-        /// Newest stamp accepted.
-        public let newestStampSeconds: Int64?
+        /// Newest timestamp accepted.
+        public let newestTimestampSeconds: Int64?
         /// An `end` was accepted.
         public let hasEnded: Bool
         /// What devices show.
@@ -106,7 +106,7 @@ extension SimulatorState.Channel {
         app = value["app"]?.string ?? ""
         policy = value.count("policy")
         accepted = value.count("accepted")
-        newestStampSeconds = value["newest_stamp"]?.integer
+        newestTimestampSeconds = value["newest_stamp"]?.integer
         hasEnded = value["ended"]?.bool ?? false
         shown = SimulatorState.Shown(value["shown"] ?? .null)
     }
@@ -131,7 +131,8 @@ extension SimulatorState.Shown {
         newestState = value["newest_state"].flatMap { $0 == JSONValue.null ? Optional<JSONValue>.none : $0 }
         groups = (value["groups"]?.array ?? []).map { group in
             Group(
-                stampSeconds: group["stamp"]?.integer, online: group.count("online"), offline: group.count("offline"),
+                timestampSeconds: group["stamp"]?.integer, online: group.count("online"),
+                offline: group.count("offline"),
                 ended: group.count("ended"))
         }
     }

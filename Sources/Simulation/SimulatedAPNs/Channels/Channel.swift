@@ -15,7 +15,7 @@ struct Channel: Sendable {
     var storedUntilMilliseconds: Int64 = 0
     /// Newest accepted message, whatever became of it.
     var newest: Message?
-    var newestStampSeconds: Int64?
+    var newestTimestampSeconds: Int64?
     var accepted = 0
     var hasEnded = false
     var bucket = Bucket()

@@ -13,7 +13,7 @@ public struct Activity: Sendable {
     /// A state that was shown.
     public struct Showing: Hashable, Sendable {
         /// `aps.timestamp`.
-        public var stampSeconds: Int64
+        public var timestampSeconds: Int64
         /// When the device showed it, milliseconds since 1970.
         public var atMilliseconds: Int64
         /// Identity of the content.
@@ -36,23 +36,23 @@ public struct Activity: Sendable {
     var lifetime: CardLifetime = CardLifetime(startedAt: 0, rules: PhoneRules())
     /// The message it shows; nil until the first. After an `end` without content this is the state that stays.
     public private(set) var shown: Message?
-    /// Stamp of the newest message shown.
-    public private(set) var stampSeconds: Int64?
+    /// Timestamp of the newest message shown.
+    public private(set) var timestampSeconds: Int64?
     /// When it showed that, milliseconds since 1970.
     public private(set) var shownAtMilliseconds: Int64 = 0
     /// Value of the schema's monotone field in what it shows.
     public private(set) var monotone: Double?
     /// Alerts that lit up the device.
-    public private(set) var rings = 0
+    public private(set) var alerts = 0
     /// Times it rang again for the same alert and content.
-    public private(set) var rangTwice = 0
+    public private(set) var alertedTwice = 0
     /// Times it showed something older than before.
     public private(set) var wentBack = 0
     /// Messages that did not decode.
     public private(set) var decodeFailures = 0
     private var recent: [Showing] = []
     private var recentStart = 0
-    private var ringIdentities: [UInt64] = []
+    private var alertIdentities: [UInt64] = []
     /// Sequence of the last message offered while online, or at joining.
     var offered: UInt64 = 0
     /// Message withheld by sabotage.
@@ -79,10 +79,11 @@ public struct Activity: Sendable {
 
     /// A message has reached the device.
     mutating func receive(
-        _ message: Message, obeying reading: StampReading?, nowMilliseconds: Int64, counting counters: inout Counters
+        _ message: Message, obeying reading: TimestampReading?, nowMilliseconds: Int64,
+        counting counters: inout Counters
     ) {
         counters.delivered += 1
-        guard let event = message.event, event != .start, let stamp = message.stampSeconds,
+        guard let event = message.event, event != .start, let timestamp = message.timestampSeconds,
             event == .end || !message.state.isEmpty
         else {
             counters.unreadable += 1
@@ -92,20 +93,23 @@ public struct Activity: Sendable {
             if event == .end { counters.endsAfterEnd += 1 } else { counters.updatesAfterEnd += 1 }
             return
         }
-        if let reading, let ignored = reading.judge(stamp, after: stampSeconds, nowMilliseconds: nowMilliseconds) {
+        if let reading,
+            let ignored = reading.judge(timestamp, after: timestampSeconds, nowMilliseconds: nowMilliseconds)
+        {
             if ignored == .older { counters.ignoredOlder += 1 } else { counters.ignoredTooOld += 1 }
             return
         }
-        show(message, event, stamp, nowMilliseconds, &counters)
+        show(message, event, timestamp, nowMilliseconds, &counters)
     }
 
-    /// The state that a push-to-start brings is shown without judging stamps: it is the first.
-    mutating func begin(_ message: Message, stamp: Int64, nowMilliseconds: Int64, counting counters: inout Counters) {
-        show(message, .start, stamp, nowMilliseconds, &counters)
+    /// The state that a push-to-start brings is shown without judging timestamps: it is the first.
+    mutating func begin(_ message: Message, timestamp: Int64, nowMilliseconds: Int64, counting counters: inout Counters)
+    {
+        show(message, .start, timestamp, nowMilliseconds, &counters)
     }
 
     private mutating func show(
-        _ message: Message, _ event: EventKind, _ stamp: Int64, _ now: Int64, _ counters: inout Counters
+        _ message: Message, _ event: EventKind, _ timestamp: Int64, _ now: Int64, _ counters: inout Counters
     ) {
         let hasState = !message.state.isEmpty
         let verdict = message.verdict(for: hasState ? schema : nil)
@@ -114,9 +118,9 @@ public struct Activity: Sendable {
             counters.decodeFailures += 1
             return
         }
-        noteOrder(stamp, verdict.monotone, &counters)
+        noteOrder(timestamp, verdict.monotone, &counters)
         if hasState { shown = message }
-        stampSeconds = stamp
+        timestampSeconds = timestamp
         shownAtMilliseconds = now
         if event == .end {
             lifetime.finish(.push, dismissalAt: message.timing.dismissalAt, now: now)
@@ -124,33 +128,33 @@ public struct Activity: Sendable {
             lifetime.refresh(staleAt: message.timing.staleAt, now: now)
         }
         counters.shown += 1
-        remember(Showing(stampSeconds: stamp, atMilliseconds: now, stateHash: message.stateHash, event: event))
-        if let ring = message.ring { self.ring(ring, &counters) }
+        remember(Showing(timestampSeconds: timestamp, atMilliseconds: now, stateHash: message.stateHash, event: event))
+        if let alertIdentity = message.alertIdentity { self.showAlert(alertIdentity, &counters) }
     }
 
-    private mutating func noteOrder(_ stamp: Int64, _ value: Double?, _ counters: inout Counters) {
-        let stampFell = stampSeconds.map { stamp < $0 } ?? false
+    private mutating func noteOrder(_ timestamp: Int64, _ value: Double?, _ counters: inout Counters) {
+        let timestampFell = timestampSeconds.map { timestamp < $0 } ?? false
         var valueFell = false
         if let value {
             valueFell = monotone.map { value < $0 } ?? false
             monotone = value
         }
-        guard stampFell || valueFell else { return }
+        guard timestampFell || valueFell else { return }
         wentBack += 1
         counters.wentBack += 1
     }
 
     /// The device lights up for an alert.
-    mutating func ring(_ identity: UInt64, _ counters: inout Counters) {
-        rings += 1
-        counters.rings += 1
-        if ringIdentities.contains(identity) {
-            rangTwice += 1
-            counters.rangTwice += 1
+    mutating func showAlert(_ identity: UInt64, _ counters: inout Counters) {
+        alerts += 1
+        counters.alerts += 1
+        if alertIdentities.contains(identity) {
+            alertedTwice += 1
+            counters.alertedTwice += 1
             return
         }
-        if ringIdentities.count == Limits.ringsRemembered { ringIdentities.removeFirst() }
-        ringIdentities.append(identity)
+        if alertIdentities.count == Limits.alertsRemembered { alertIdentities.removeFirst() }
+        alertIdentities.append(identity)
     }
 
     private mutating func remember(_ showing: Showing) {
@@ -164,8 +168,8 @@ public struct Activity: Sendable {
 
     /// Resets the counters and keeps the shown state.
     mutating func resetCounters() {
-        rings = 0
-        rangTwice = 0
+        alerts = 0
+        alertedTwice = 0
         wentBack = 0
         decodeFailures = 0
     }

@@ -8,13 +8,13 @@ public final class Message: Sendable {
     /// `aps.event`; nil if it is absent or unknown to devices.
     public let event: EventKind?
     /// `aps.timestamp` in whole seconds, nil when absent or no number.
-    public let stampSeconds: Int64?
+    public let timestampSeconds: Int64?
     /// Bytes of `content-state` as they came; empty when absent.
     public let state: [UInt8]
     /// Identity of the content: a hash of `state`.
     public let stateHash: UInt64
     /// Identity of what rings: a hash of the alert and the content; nil when the message does not ring.
-    public let ring: UInt64?
+    public let alertIdentity: UInt64?
     /// Bytes of `alert` as they came; empty when absent.
     public let alert: [UInt8]
     /// When APNs accepted it, milliseconds since 1970.
@@ -39,15 +39,16 @@ public final class Message: Sendable {
     }
 
     init(
-        sequence: UInt64, event: EventKind?, stampSeconds: Int64?, state: [UInt8], ring: UInt64?, alert: [UInt8],
+        sequence: UInt64, event: EventKind?, timestampSeconds: Int64?, state: [UInt8], alertIdentity: UInt64?,
+        alert: [UInt8],
         acceptedAtMilliseconds: Int64, timing: Timing, verdicts: [Verdict]
     ) {
         self.sequence = sequence
         self.event = event
-        self.stampSeconds = stampSeconds
+        self.timestampSeconds = timestampSeconds
         self.state = state
         self.stateHash = FNV1a.hash(state)
-        self.ring = ring
+        self.alertIdentity = alertIdentity
         self.alert = alert
         self.acceptedAtMilliseconds = acceptedAtMilliseconds
         self.verdicts = verdicts
@@ -57,11 +58,12 @@ public final class Message: Sendable {
     /// A copy of the message with the verdict of one more schema.
     func judged(by verdict: Verdict) -> Message {
         Message(
-            sequence: sequence, event: event, stampSeconds: stampSeconds, state: state, ring: ring, alert: alert,
+            sequence: sequence, event: event, timestampSeconds: timestampSeconds, state: state,
+            alertIdentity: alertIdentity, alert: alert,
             acceptedAtMilliseconds: acceptedAtMilliseconds, timing: timing, verdicts: verdicts + [verdict])
     }
 
-    /// Whether a device would show the same after either of the two, whatever their stamps and alerts.
+    /// Whether a device would show the same after either of the two, whatever their timestamps and alerts.
     func saysTheSame(as other: Message) -> Bool { event == other.event && state == other.state }
 
     /// The verdict for a schema; without a schema every state decodes.

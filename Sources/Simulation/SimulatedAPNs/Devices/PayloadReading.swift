@@ -5,7 +5,7 @@ import Primitives
 /// (Docs/APNs.md 4.7).
 struct PayloadReading {
     var event: EventKind?
-    var stampSeconds: Int64?
+    var timestampSeconds: Int64?
     /// Bytes of `content-state`; empty when absent or no object.
     var state: [UInt8] = []
     /// Bytes of `alert`; empty when absent.
@@ -41,7 +41,7 @@ struct PayloadReading {
             if member.kind == .object { state = copy(bytes, member.value) }
         } else if member.isNamed("timestamp", in: bytes) {
             // A string's range leaves its quotes out, so the kind has to be looked at.
-            if member.kind.isNumber { stampSeconds = JSONText.double(bytes, member.value).flatMap(wholeSeconds) }
+            if member.kind.isNumber { timestampSeconds = JSONText.double(bytes, member.value).flatMap(wholeSeconds) }
         } else if member.isNamed("event", in: bytes) {
             if member.kind.isString { event = EventKind(name: JSONText.string(bytes, member.value)) }
         } else if member.isNamed("alert", in: bytes) {
@@ -83,7 +83,7 @@ struct PayloadReading {
     }
 
     /// Identity of what would ring: the alert together with the content.
-    var ring: UInt64? { alert.isEmpty ? nil : FNV1a.hash(state, from: FNV1a.hash(alert)) }
+    var alertIdentity: UInt64? { alert.isEmpty ? nil : FNV1a.hash(state, from: FNV1a.hash(alert)) }
 }
 
 private func copy(_ bytes: borrowing Span<UInt8>, _ range: Range<Int>) -> [UInt8] {

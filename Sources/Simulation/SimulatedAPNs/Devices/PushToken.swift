@@ -25,7 +25,7 @@ struct PushToken: Sendable {
     /// Whether the phone has rotated this token. APNs still accepts pushes to it, but they reach nothing.
     var isReplaced: Bool = false
     var bucket = Bucket()
-    var newestStampSeconds: Int64?
+    var newestTimestampSeconds: Int64?
     var accepted = 0
 }
 

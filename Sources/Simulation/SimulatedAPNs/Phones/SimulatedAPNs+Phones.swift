@@ -41,7 +41,7 @@ extension SimulatedAPNs {
         sequence += 1
         activity.beginLocally(
             Message(
-                sequence: sequence, event: .start, stampSeconds: nil, state: state, ring: nil, alert: [],
+                sequence: sequence, event: .start, timestampSeconds: nil, state: state, alertIdentity: nil, alert: [],
                 acceptedAtMilliseconds: now, timing: Message.Timing(), verdicts: []))
         guard let index = add(activity, now) else { throw .full }
         return index

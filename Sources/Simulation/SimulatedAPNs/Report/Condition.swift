@@ -14,16 +14,16 @@ public struct Condition: Hashable, Sendable {
 
     /// What each of them has to show.
     public enum Demand: Hashable, Sendable {
-        /// A stamp of at least so many seconds.
-        case stampAtLeast(Int64)
-        /// The newest stamp that APNs accepted for it.
-        case newestStamp
+        /// A timestamp of at least so many seconds.
+        case timestampAtLeast(Int64)
+        /// The newest timestamp that APNs accepted for it.
+        case newestTimestamp
         /// A content state with this member.
         case field(name: String, value: JSONValue)
         /// That it has ended.
         case ended
         /// At least so many rings.
-        case rings(Int)
+        case alerts(Int)
     }
 
     /// The activities to examine.
@@ -73,10 +73,10 @@ extension SimulatedAPNs {
     private func fulfils(_ index: Int, _ demand: Condition.Demand, _ judged: inout [UInt64: Bool]) -> Bool {
         let activity = activities[index]
         switch demand {
-        case .stampAtLeast(let seconds): return activity.stampSeconds.map { $0 >= seconds } ?? false
-        case .newestStamp: return isCurrent(index)
+        case .timestampAtLeast(let seconds): return activity.timestampSeconds.map { $0 >= seconds } ?? false
+        case .newestTimestamp: return isCurrent(index)
         case .ended: return activity.hasEnded(by: clockMilliseconds)
-        case .rings(let count): return activity.rings >= count
+        case .alerts(let count): return activity.alerts >= count
         case .field(let name, let value):
             guard let shown = activity.shown else { return false }
             if let known = judged[shown.sequence] { return known }

@@ -19,12 +19,12 @@ public struct Counters: Hashable, Sendable {
     /// Messages that changed what a device shows.
     public var shown = 0
     /// Alerts that lit up a device.
-    public var rings = 0
+    public var alerts = 0
     /// Times a device showed an older state than before: a smaller stamp, or a smaller value of the schema's monotone
     /// field.
     public var wentBack = 0
     /// Times a device rang again for the same alert with the same content.
-    public var rangTwice = 0
+    public var alertedTwice = 0
     /// Messages whose content state or attributes did not decode.
     public var decodeFailures = 0
     /// Messages that no device understands: no JSON, no `aps`, no stamp, unknown event.

@@ -22,7 +22,7 @@ extension SimulatedAPNs {
         guard let channel = channels[id] else { return nil }
         return ChannelReport(
             id: id, bundleID: channel.bundleID, policy: channel.policy, accepted: channel.accepted,
-            newestStampSeconds: channel.newestStampSeconds, hasEnded: channel.hasEnded,
+            newestTimestampSeconds: channel.newestTimestampSeconds, hasEnded: channel.hasEnded,
             isStoring: channel.stored != nil, shown: shownStates(of: channel.followers))
     }
 
@@ -47,9 +47,9 @@ extension SimulatedAPNs {
         return ActivityReport(
             index: index, device: activity.device, isOnline: devices[activity.device].isOnline,
             bundleID: activity.bundleID, channelID: channelID, hasEnded: activity.hasEnded(by: clockMilliseconds),
-            stampSeconds: activity.stampSeconds, shownAtMilliseconds: activity.shownAtMilliseconds,
-            state: activity.shown?.state ?? [], alert: activity.shown?.alert ?? [], rings: activity.rings,
-            rangTwice: activity.rangTwice,
+            timestampSeconds: activity.timestampSeconds, shownAtMilliseconds: activity.shownAtMilliseconds,
+            state: activity.shown?.state ?? [], alert: activity.shown?.alert ?? [], alerts: activity.alerts,
+            alertedTwice: activity.alertedTwice,
             wentBack: activity.wentBack, decodeFailures: activity.decodeFailures, history: activity.history,
             token: token, attributes: activity.attributes, lifetime: activity.lifetime)
     }
@@ -84,19 +84,19 @@ extension SimulatedAPNs {
         return tokens[text]
     }
 
-    /// Newest stamp that APNs accepted for an activity.
-    func newestStamp(for index: Int) -> Int64? {
+    /// Newest timestamp that APNs accepted for an activity.
+    func newestTimestamp(for index: Int) -> Int64? {
         switch activities[index].way {
-        case .token(let text): tokens[text]?.newestStampSeconds
-        case .channel(let id): channels[id]?.newestStampSeconds
+        case .token(let text): tokens[text]?.newestTimestampSeconds
+        case .channel(let id): channels[id]?.newestTimestampSeconds
         }
     }
 
     /// Whether APNs has accepted nothing newer for an activity than what it shows. A start does not travel by the
     /// activity's token or channel, so it can be ahead of them, or bring the last broadcast's state by itself.
     func isCurrent(_ index: Int) -> Bool {
-        guard let newest = newestStamp(for: index) else { return true }
-        if let stamp = activities[index].stampSeconds { return stamp >= newest }
+        guard let newest = newestTimestamp(for: index) else { return true }
+        if let timestamp = activities[index].timestampSeconds { return timestamp >= newest }
         guard case .channel(let id) = activities[index].way, let last = channels[id]?.newest, last.event == .update,
             let shown = activities[index].shown
         else { return false }
@@ -104,7 +104,7 @@ extension SimulatedAPNs {
     }
 
     private struct Key: Hashable {
-        let stamp: Int64?
+        let timestamp: Int64?
         let hash: UInt64
     }
 
@@ -115,11 +115,11 @@ extension SimulatedAPNs {
         for index in indices {
             let activity = activities[index]
             let isOnline = devices[activity.device].isOnline
-            let key = Key(stamp: activity.stampSeconds, hash: activity.shown?.stateHash ?? 0)
+            let key = Key(timestamp: activity.timestampSeconds, hash: activity.shown?.stateHash ?? 0)
             var group =
                 groups[key]
                 ?? ShownStates.Group(
-                    stampSeconds: key.stamp, stateHash: key.hash, online: 0, offline: 0, ended: 0)
+                    timestampSeconds: key.timestamp, stateHash: key.hash, online: 0, offline: 0, ended: 0)
             if isOnline { group.online += 1 } else { group.offline += 1 }
             if activity.hasEnded(by: clockMilliseconds) { group.ended += 1 }
             groups[key] = group
@@ -127,7 +127,7 @@ extension SimulatedAPNs {
             if let shown = activity.shown, shown.sequence > newest?.sequence ?? 0 { newest = shown }
         }
         let sorted = groups.values.sorted {
-            ($0.stampSeconds ?? .min, $0.stateHash) > ($1.stampSeconds ?? .min, $1.stateHash)
+            ($0.timestampSeconds ?? .min, $0.stateHash) > ($1.timestampSeconds ?? .min, $1.stateHash)
         }
         states.online = sorted.reduce(0) { $0 + $1.online }
         states.offline = sorted.reduce(0) { $0 + $1.offline }

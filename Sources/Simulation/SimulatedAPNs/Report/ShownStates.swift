@@ -2,10 +2,10 @@ public import LiveActivity
 
 /// A summary of what the activities of one channel, or of one app's tokens, show.
 public struct ShownStates: Hashable, Sendable {
-    /// Activities that show the same stamp and content.
+    /// Activities that show the same timestamp and content.
     public struct Group: Hashable, Sendable {
-        /// Their stamp; nil: they show nothing yet.
-        public var stampSeconds: Int64?
+        /// Their timestamp; nil: they show nothing yet.
+        public var timestampSeconds: Int64?
         /// Identity of the content.
         public var stateHash: UInt64
         /// How many of them are on devices that are online.
@@ -25,9 +25,9 @@ public struct ShownStates: Hashable, Sendable {
     public var offline = 0
     /// Activities that have ended.
     public var ended = 0
-    /// Activities that show the newest accepted stamp of their channel or token, online ones only.
+    /// Activities that show the newest accepted timestamp of their channel or token, online ones only.
     public var currentOnline = 0
-    /// What they show, newest stamp first.
+    /// What they show, newest timestamp first.
     public var groups: [Group] = []
     /// Activities beyond `groups`.
     public var others = 0
@@ -45,8 +45,8 @@ public struct ChannelReport: Hashable, Sendable {
     public var policy: StoragePolicy
     /// Messages accepted.
     public var accepted: Int
-    /// Newest stamp accepted.
-    public var newestStampSeconds: Int64?
+    /// Newest timestamp accepted.
+    public var newestTimestampSeconds: Int64?
     /// Whether an `end` was accepted.
     public var hasEnded: Bool
     /// Whether a message is stored at this moment.
@@ -105,8 +105,8 @@ public struct ActivityReport: Hashable, Sendable {
     public var channelID: String?
     /// Whether it has ended.
     public var hasEnded: Bool
-    /// Stamp shown.
-    public var stampSeconds: Int64?
+    /// Timestamp shown.
+    public var timestampSeconds: Int64?
     /// When it was shown, milliseconds since 1970.
     public var shownAtMilliseconds: Int64
     /// State shown, as it came.
@@ -114,9 +114,9 @@ public struct ActivityReport: Hashable, Sendable {
     /// The alert that came with that state; empty if it had none.
     public var alert: [UInt8]
     /// Alerts that rang.
-    public var rings: Int
+    public var alerts: Int
     /// Times it rang again for the same alert and content.
-    public var rangTwice: Int
+    public var alertedTwice: Int
     /// Times it showed an older state than before.
     public var wentBack: Int
     /// Messages that did not decode.

@@ -21,7 +21,7 @@ public enum Limits {
     /// Shown states that a device remembers.
     public static let historyPerActivity = 16
     /// Recent alerts that an activity remembers in order to detect ringing twice.
-    public static let ringsRemembered = 64
+    public static let alertsRemembered = 64
     /// Latest accepted `apns-id`s among which a repetition is noticed.
     public static let messageIDsRemembered = 1 << 18
     /// Bytes of a channel ID; longer ones are `BadChannelId`.

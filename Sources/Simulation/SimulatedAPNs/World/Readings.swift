@@ -2,7 +2,7 @@
 /// the section of Docs/APNs.md that discusses them.
 public struct Readings: Hashable, Sendable {
     /// When a device shows a message (Docs/APNs.md 4.3).
-    public var stamps: StampReading
+    public var timestamps: TimestampReading
     /// Whether a broadcast without `apns-expiration` or `apns-priority`, which the table calls required, is refused
     /// (`BadExpirationDate`, `BadPriority`); else 0 and 10 are assumed as in Apple's own sample commands (3.2).
     public var refusesIncompleteBroadcasts: Bool
@@ -21,12 +21,12 @@ public struct Readings: Hashable, Sendable {
 
     /// Makes a set of readings; the defaults are the usual ones.
     public init(
-        stamps: StampReading = StampReading(), refusesIncompleteBroadcasts: Bool = true,
+        timestamps: TimestampReading = TimestampReading(), refusesIncompleteBroadcasts: Bool = true,
         lateJoinersGetStoredMessage: Bool = false, refusesUnreadableBodies: Bool = false,
         endedTokensAreUnregistered: Bool = false,
         errorsShrinkStreams: Bool = true, certificateTroubleIsGoAway: Bool = false
     ) {
-        self.stamps = stamps
+        self.timestamps = timestamps
         self.refusesIncompleteBroadcasts = refusesIncompleteBroadcasts
         self.lateJoinersGetStoredMessage = lateJoinersGetStoredMessage
         self.refusesUnreadableBodies = refusesUnreadableBodies
@@ -36,9 +36,9 @@ public struct Readings: Hashable, Sendable {
     }
 }
 
-/// The stamp rule of a device: both readings of Docs/APNs.md 4.3.
-public struct StampReading: Hashable, Sendable {
-    /// Whether a message with the stamp already shown is shown too.
+/// The timestamp rule of a device: both readings of Docs/APNs.md 4.3.
+public struct TimestampReading: Hashable, Sendable {
+    /// Whether a message with the timestamp already shown is shown too.
     public var equalIsShown: Bool
     /// A message older than this against the device's clock is ignored; nil: age does not matter.
     public var ageSecondsMax: Int64?
@@ -49,10 +49,10 @@ public struct StampReading: Hashable, Sendable {
         self.ageSecondsMax = ageSecondsMax
     }
 
-    /// Whether a message stamped `stamp` may follow `shown` at `nowMilliseconds`.
-    func judge(_ stamp: Int64, after shown: Int64?, nowMilliseconds: Int64) -> Ignored? {
-        if let shown, stamp < shown || (stamp == shown && !equalIsShown) { return .older }
-        if let limit = ageSecondsMax, nowMilliseconds / 1000 - stamp > limit { return .tooOld }
+    /// Whether a message stamped `timestamp` may follow `shown` at `nowMilliseconds`.
+    func judge(_ timestamp: Int64, after shown: Int64?, nowMilliseconds: Int64) -> Ignored? {
+        if let shown, timestamp < shown || (timestamp == shown && !equalIsShown) { return .older }
+        if let limit = ageSecondsMax, nowMilliseconds / 1000 - timestamp > limit { return .tooOld }
         return nil
     }
 

@@ -41,8 +41,8 @@ extension SimulatedAPNs {
             counters.unreadable += 1
             return
         }
-        if let stamp = reading.stampSeconds {
-            token.newestStampSeconds = max(stamp, token.newestStampSeconds ?? stamp)
+        if let timestamp = reading.timestampSeconds {
+            token.newestTimestampSeconds = max(timestamp, token.newestTimestampSeconds ?? timestamp)
         }
         switch token.kind {
         case .update(let index):
@@ -63,7 +63,7 @@ extension SimulatedAPNs {
         let attributesDecode = schema.map { index in
             schemas[index].decodesAttributes(reading.attributes.span)
         }
-        guard reading.event == .start, reading.stampSeconds != nil, !reading.alert.isEmpty, !reading.alertIsFlat,
+        guard reading.event == .start, reading.timestampSeconds != nil, !reading.alert.isEmpty, !reading.alertIsFlat,
             reading.attributesType == type, !reading.attributes.isEmpty, attributesDecode ?? true
         else {
             counters.startsDropped += 1
@@ -101,10 +101,10 @@ extension SimulatedAPNs {
         sequence += 1
         var timing = reading.timing
         timing.isLowPriority = (inquiry.fields.priority ?? "10") != "10"
-        let ring = !rules.phones.quietStartsAlert && reading.isQuietStart ? nil : reading.ring
+        let alertIdentity = !rules.phones.quietStartsAlert && reading.isQuietStart ? nil : reading.alertIdentity
         return Message(
-            sequence: sequence, event: reading.event, stampSeconds: reading.stampSeconds, state: reading.state,
-            ring: ring, alert: reading.alert, acceptedAtMilliseconds: inquiry.now, timing: timing,
+            sequence: sequence, event: reading.event, timestampSeconds: reading.timestampSeconds, state: reading.state,
+            alertIdentity: alertIdentity, alert: reading.alert, acceptedAtMilliseconds: inquiry.now, timing: timing,
             verdicts: used.map { verdict($0, reading.state, reading.alertIsFlat) })
     }
 
@@ -123,8 +123,8 @@ extension SimulatedAPNs {
         let message = message(reading, schemas: channel.schemas, inquiry)
         channel.accepted += 1
         channel.newest = message
-        if let stamp = message.stampSeconds {
-            channel.newestStampSeconds = max(stamp, channel.newestStampSeconds ?? stamp)
+        if let timestamp = message.timestampSeconds {
+            channel.newestTimestampSeconds = max(timestamp, channel.newestTimestampSeconds ?? timestamp)
         }
         if message.event == .end { channel.hasEnded = true }
         let expiration = min(

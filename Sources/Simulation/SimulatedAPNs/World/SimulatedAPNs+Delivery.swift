@@ -75,25 +75,26 @@ extension SimulatedAPNs {
         case .start(let token): begin(delivery, token, now)
         case .banner(let device):
             counters.delivered += 1
-            guard delivery.isOnPhone || devices[device].isOnline, delivery.message.ring != nil else { return }
+            guard delivery.isOnPhone || devices[device].isOnline, delivery.message.alertIdentity != nil else { return }
             devices[device].banners += 1
         }
     }
 
     private mutating func arrive(_ message: Message, atActivity index: Int, _ now: Int64) {
         guard admit(message, toActivity: index, now) else { return }
-        let reading: StampReading? = faults.sabotage == .reorder ? nil : rules.readings.stamps
-        let ringsBefore = activities[index].rings
+        let reading: TimestampReading? = faults.sabotage == .reorder ? nil : rules.readings.timestamps
+        let alertsBefore = activities[index].alerts
         activities[index].receive(message, obeying: reading, nowMilliseconds: now, counting: &counters)
-        guard faults.sabotage == .doubleRing, activities[index].rings > ringsBefore, let ring = message.ring
+        guard faults.sabotage == .doubleRing, activities[index].alerts > alertsBefore,
+            let alertIdentity = message.alertIdentity
         else { return }
-        activities[index].ring(ring, &counters)
+        activities[index].showAlert(alertIdentity, &counters)
     }
 
     /// A push-to-start arrives: a new activity, if the device can have one.
     private mutating func begin(_ delivery: Delivery, _ token: String, _ now: Int64) {
         counters.delivered += 1
-        guard let order = delivery.start, let stamp = delivery.message.stampSeconds,
+        guard let order = delivery.start, let timestamp = delivery.message.timestampSeconds,
             case .start(let device, _)? = tokens[token]?.kind, admitStart(on: device, now),
             delivery.message.verdict(for: order.schema).decodes, let way = way(of: order),
             let index = add(
@@ -104,7 +105,7 @@ extension SimulatedAPNs {
         }
         counters.started += 1
         activities[index].attributes = order.attributes
-        activities[index].begin(delivery.message, stamp: stamp, nowMilliseconds: now, counting: &counters)
+        activities[index].begin(delivery.message, timestamp: timestamp, nowMilliseconds: now, counting: &counters)
     }
 
     /// How the new activity gets its updates; nil when its channel does not exist.

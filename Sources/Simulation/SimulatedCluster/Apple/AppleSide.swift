@@ -37,7 +37,7 @@ struct AppleSide: Sendable {
     private var activitiesSeen: Int = 0
     private var effects: [Effect] = []
 
-    init(seed: UInt64, equalStampsAreShown: Bool) {
+    init(seed: UInt64, equalTimestampsAreShown: Bool) {
         let shape = ActivitySchema(
             name: Self.schema,
             contentState: [
@@ -47,7 +47,7 @@ struct AppleSide: Sendable {
             monotoneField: "n")
         let rules = Rules(
             environment: .sandbox,
-            readings: Readings(stamps: StampReading(equalIsShown: equalStampsAreShown)), errorsMax: nil)
+            readings: Readings(timestamps: TimestampReading(equalIsShown: equalTimestampsAreShown)), errorsMax: nil)
         apns = SimulatedAPNs(
             rules: rules, apps: Self.bundles.map { SimulatedApp(bundleID: $0, teamID: "TEAM000001") }, keys: [],
             schemas: [shape], seed: seed)
@@ -55,9 +55,9 @@ struct AppleSide: Sendable {
 
     var nextArrivalMilliseconds: Int64? { apns.nextArrivalMilliseconds }
     var wentBack: Int { apns.counters.wentBack }
-    var rangTwice: Int { apns.counters.rangTwice }
+    var alertedTwice: Int { apns.counters.alertedTwice }
     var shown: Int { apns.counters.shown }
-    var rings: Int { apns.counters.rings }
+    var alerts: Int { apns.counters.alerts }
 
     /// Sets the longest delay of a delivery, and the number of requests after which a connection gets GOAWAY.
     mutating func setFaults(reorderMilliseconds: Int64, goAwayAfter: Int) {
@@ -156,17 +156,17 @@ struct AppleSide: Sendable {
     }
 
     /// What an activity shows: the content state's bytes, and whether it has ended.
-    func shown(activity: Int) -> (state: [UInt8], hasEnded: Bool, stampSeconds: Int64?, detail: String) {
+    func shown(activity: Int) -> (state: [UInt8], hasEnded: Bool, timestampSeconds: Int64?, detail: String) {
         guard let report = apns.report(ofActivity: activity) else { return ([], false, nil, "no such activity") }
-        let detail = "went back \(report.wentBack), rang twice \(report.rangTwice)"
-        return (report.state, report.hasEnded, report.stampSeconds, detail)
+        let detail = "went back \(report.wentBack), rang twice \(report.alertedTwice)"
+        return (report.state, report.hasEnded, report.timestampSeconds, detail)
     }
 
-    /// The first activity that rang twice (if `rang`) or went back to an older state, for the text of a violation.
-    func culprit(among activities: [Int], rang: Bool) -> Int? {
+    /// The first activity that rang twice (if `alerted`) or went back to an older state, for the text of a violation.
+    func culprit(among activities: [Int], alerted: Bool) -> Int? {
         activities.first { index in
             guard let report = apns.report(ofActivity: index) else { return false }
-            return rang ? report.rangTwice > 0 : report.wentBack > 0
+            return alerted ? report.alertedTwice > 0 : report.wentBack > 0
         }
     }
 

@@ -1,12 +1,13 @@
 internal import Delivery
 internal import LiveActivity
 
-/// Checks I16 and part of I15 on requests written to APNs. For every name, stamps grow with versions, a version always
-/// has the same event and stamp, stamps are at most 30 s ahead of the clock, and nothing newer follows an end.
+/// Checks I16 and part of I15 on requests written to APNs. For every name, timestamps grow with versions, a version
+/// always has the same event and timestamp, timestamps are at most 30 s ahead of the clock, and nothing newer follows
+/// an end.
 struct DeliveryChecks: Sendable {
     private struct Version: Sendable {
         var sequence: UInt64
-        var stamp: Int64
+        var timestamp: Int64
         var mark: EventMark
         var event: EventKind
     }
@@ -21,8 +22,8 @@ struct DeliveryChecks: Sendable {
     /// Versions of each instance of a name that were written, by sequence.
     private var versions: [Name: [Version]] = [:]
     /// The starts that were written, each with the state that it carried.
-    private var starts: [Name: [(state: EventMark, stamp: Int64)]] = [:]
-    /// Newest stamp that APNs was given, by destination.
+    private var starts: [Name: [(state: EventMark, timestamp: Int64)]] = [:]
+    /// Newest timestamp that APNs was given, by destination.
     private var newest: [Destination: Int64] = [:]
     /// The last event of each name before it was forgotten. A lane may still write those, but their versions are void.
     private var forgotten: [Int: EventMark] = [:]
@@ -39,10 +40,10 @@ struct DeliveryChecks: Sendable {
     func isForgotten(_ mark: EventMark) -> Bool { forgotten[mark.producer].map { mark <= $0 } ?? false }
 
     mutating func written(_ mark: EventMark, _ item: PushItem, wallMilliseconds: Int64) -> Checks.Problem? {
-        let lead = item.stampSeconds - wallMilliseconds / 1000
+        let lead = item.timestampSeconds - wallMilliseconds / 1000
         leadMax = max(leadMax, lead)
         guard lead <= Self.leadSecondsMax else {
-            return (.stampsGrow, "the stamp of \(mark) leads the clock by \(lead) s")
+            return (.timestampsGrow, "the stamp of \(mark) leads the clock by \(lead) s")
         }
         // A start has no version of its own; see `follows`.
         guard !isForgotten(mark), item.event != .start else { return nil }
@@ -50,14 +51,14 @@ struct DeliveryChecks: Sendable {
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }
         let at = known.firstIndex { $0.sequence >= item.sequence } ?? known.count
-        let new = Version(sequence: item.sequence, stamp: item.stampSeconds, mark: mark, event: item.event)
+        let new = Version(sequence: item.sequence, timestamp: item.timestampSeconds, mark: mark, event: item.event)
         if at < known.count, known[at].sequence == item.sequence {
             let before = known[at]
-            guard before.mark == mark, before.stamp == item.stampSeconds else {
+            guard before.mark == mark, before.timestamp == item.timestampSeconds else {
                 return (
                     .versionsAreUnique,
-                    "version \(item.sequence) of name \(mark.producer) was sent as \(before.mark) stamp \(before.stamp)"
-                        + " and as \(mark) stamp \(item.stampSeconds)"
+                    "version \(item.sequence) of name \(mark.producer) was sent as \(before.mark)"
+                        + " stamp \(before.timestamp) and as \(mark) stamp \(item.timestampSeconds)"
                 )
             }
             return nil
@@ -72,23 +73,30 @@ struct DeliveryChecks: Sendable {
     mutating func follows(_ mark: EventMark, _ item: PushItem, isExempt: (EventMark) -> Bool) -> Checks.Problem? {
         guard !isForgotten(mark) else { return nil }
         let name = Name(producer: mark.producer, instance: mark.instance)
-        func check(_ start: (state: EventMark, stamp: Int64), _ other: EventMark, _ stamp: Int64) -> Checks.Problem? {
-            guard other > start.state, stamp <= start.stamp, !isExempt(other) else { return nil }
-            return (.stampsGrow, "a start with \(start.state) has timestamp \(start.stamp), and \(other) has \(stamp)")
+        func check(_ start: (state: EventMark, timestamp: Int64), _ other: EventMark, _ timestamp: Int64) -> Checks
+            .Problem?
+        {
+            guard other > start.state, timestamp <= start.timestamp, !isExempt(other) else { return nil }
+            return (
+                .timestampsGrow,
+                "a start with \(start.state) has timestamp \(start.timestamp), and \(other) has \(timestamp)"
+            )
         }
-        guard item.event == .start else { return starts[name]?.compactMap { check($0, mark, item.stampSeconds) }.first }
-        starts[name, default: []].append((mark, item.stampSeconds))
-        return versions[name]?.compactMap { check((mark, item.stampSeconds), $0.mark, $0.stamp) }.first
+        guard item.event == .start else {
+            return starts[name]?.compactMap { check($0, mark, item.timestampSeconds) }.first
+        }
+        starts[name, default: []].append((mark, item.timestampSeconds))
+        return versions[name]?.compactMap { check((mark, item.timestampSeconds), $0.mark, $0.timestamp) }.first
     }
 
     private func ordered(_ known: [Version], _ at: Int) -> Checks.Problem? {
         let new = known[at]
         for (older, newer) in [(at - 1, at), (at, at + 1)] where older >= 0 && newer < known.count {
-            guard known[older].stamp < known[newer].stamp else {
+            guard known[older].timestamp < known[newer].timestamp else {
                 return (
-                    .stampsGrow,
-                    "version \(known[newer].sequence) of name \(new.mark.producer) has stamp \(known[newer].stamp),"
-                        + " version \(known[older].sequence) had \(known[older].stamp)"
+                    .timestampsGrow,
+                    "version \(known[newer].sequence) of name \(new.mark.producer) has stamp \(known[newer].timestamp),"
+                        + " version \(known[older].sequence) had \(known[older].timestamp)"
                 )
             }
             if known[older].event == .end, known[newer].event != .end {
@@ -98,10 +106,10 @@ struct DeliveryChecks: Sendable {
         return nil
     }
 
-    /// Records that a request reached APNs. Returns true if no newer stamp arrived for its destination before.
+    /// Records that a request reached APNs. Returns true if no newer timestamp arrived for its destination before.
     mutating func arrived(_ item: PushItem, at place: Destination) -> Bool {
-        guard let before = newest[place], before > item.stampSeconds else {
-            newest[place] = item.stampSeconds
+        guard let before = newest[place], before > item.timestampSeconds else {
+            newest[place] = item.timestampSeconds
             return true
         }
         return false

@@ -67,13 +67,13 @@ extension World {
         let producer = producers[phone.producer]
         guard let newest = producer.acknowledged[phone.instance], !producer.mayEndExpired(phone.instance, from: newest)
         else { return }
-        let (state, hasEnded, stamp, _) = apple.shown(activity: phone.activity)
+        let (state, hasEnded, timestamp, _) = apple.shown(activity: phone.activity)
         let shown = EventMark(in: Array("\"content-state\":".utf8) + state)?.number ?? -1
         let name = "\(phone.producer)#\(phone.instance)"
         guard shown >= newest else {
             return fail(
                 .lastStateArrives, nil,
-                "a device of name \(name) shows \(shown) (stamp \(stamp ?? 0)), not \(newest)")
+                "a device of name \(name) shows \(shown) (stamp \(timestamp ?? 0)), not \(newest)")
         }
         guard !producer.ended.contains(phone.instance) || hasEnded else {
             return fail(.lastStateArrives, nil, "a device of name \(name) has not ended")

@@ -16,27 +16,27 @@ extension World {
         plan(.retry(.ordinary(device: device.index)), after: 700 + scheme.dice.below(5_000))
     }
 
-    mutating func noteRingOffer(_ item: PushItem, _ places: [Destination]) {
+    mutating func noteAlertOffer(_ item: PushItem, _ places: [Destination]) {
         for place in places where !item.isRecall {
-            if let (device, instance) = ring(of: item, at: place) { device.lastOffers[instance] = place.kind }
+            if let (device, instance) = alert(of: item, at: place) { device.lastOffers[instance] = place.kind }
         }
     }
 
     /// P5: for each instance and device, APNs accepts at most one start and one fallback alert. It accepts both only if
     /// the start was offered after the fallback, for a token that came late.
-    mutating func checkRing(_ push: PushUnderWay) {
-        guard let (device, instance) = ring(of: push.item, at: push.destination) else { return }
+    mutating func checkAlert(_ push: PushUnderWay) {
+        guard let (device, instance) = alert(of: push.item, at: push.destination) else { return }
         let kind = push.destination.kind
         if kind == .ordinaryToken { report.fallbacks += 1 }
-        let isRepeated = !device.rings[instance, default: []].insert(kind).inserted
-        guard isRepeated || device.rings[instance]?.count == 2 && device.lastOffers[instance] != .startToken else {
+        let isRepeated = !device.alerts[instance, default: []].insert(kind).inserted
+        guard isRepeated || device.alerts[instance]?.count == 2 && device.lastOffers[instance] != .startToken else {
             return
         }
         let text: String = isRepeated ? "twice by its \(kind)" : "by its start and then by a fallback"
-        fail(.ringsOnce, nodes[push.node], "name \(device.producer)#\(instance) rings on a device \(text)")
+        fail(.alertsOnce, nodes[push.node], "name \(device.producer)#\(instance) rings on a device \(text)")
     }
 
-    private func ring(of item: PushItem, at place: Destination) -> (device: StartDevice, instance: Int)? {
+    private func alert(of item: PushItem, at place: Destination) -> (device: StartDevice, instance: Int)? {
         let address = place.address
         guard let device = startDevices.first(where: { $0.token == address || $0.ordinaryToken == address }),
             let instance = EventMark.alertField("title", in: item.payload)
@@ -46,7 +46,7 @@ extension World {
 
     /// I17: a start that nothing disturbed rings in one of the two ways on every device with an ordinary token.
     mutating func checkFallbacks(_ producer: Int, _ instance: Int, startedAt at: Int64) {
-        for device in startDevices where device.producer == producer && device.rings[instance] == nil {
+        for device in startDevices where device.producer == producer && device.alerts[instance] == nil {
             guard let since = device.ordinarySince, since + Self.startMilliseconds <= at else { continue }
             return fail(
                 .lastStateArrives, nil,

@@ -26,7 +26,7 @@ final class StartDevice {
     var ordinaryToken: [UInt8]?
     var ordinarySince: Int64?
     /// For which of its tokens APNs has accepted the alert of each instance's start.
-    var rings: [Int: Set<Destination.Kind>] = [:]
+    var alerts: [Int: Set<Destination.Kind>] = [:]
     /// The token to which that alert was last offered.
     var lastOffers: [Int: Destination.Kind] = [:]
 

@@ -32,7 +32,7 @@ final class SendingLoop {
 
     init(seed: UInt64, now: Moment, mutant: Mutant?, budgets: AdmissionSettings = AdmissionSettings()) {
         var lanes = LaneSettings(lanesMax: 4_096)
-        if mutant == .staleStampSent { lanes.stampAgeMaxMilliseconds = .max / 2 }
+        if mutant == .staleStampSent { lanes.timestampAgeMaxMilliseconds = .max / 2 }
         lanes.provesTokens = true
         var pool = PoolSettings()
         pool.connectionsMax = 2

@@ -32,8 +32,8 @@ package struct Violation: Hashable, Sendable {
         case acknowledgedIsCopied = "I14"
         /// A device does not go back, and nothing follows an end.
         case deviceNeverGoesBack = "I15"
-        /// Stamps grow with versions and lead by at most 30 s.
-        case stampsGrow = "I16"
+        /// Timestamps grow with versions and lead by at most 30 s.
+        case timestampsGrow = "I16"
         /// After healing every device shows the newest acknowledged state.
         case lastStateArrives = "I17"
         /// Replicas are equal.
@@ -75,7 +75,7 @@ package struct Violation: Hashable, Sendable {
         /// An export has what was acknowledged, and an import restores it.
         case backupsAreComplete = "I37"
         /// Nothing rings twice.
-        case ringsOnce = "P5"
+        case alertsOnce = "P5"
         /// A request is answered in the end.
         case liveness = "L1"
     }

@@ -94,7 +94,7 @@ extension World {
     private mutating func noteAccepted(_ push: PushUnderWay) {
         if let story { return deliver(push, to: story) }
         noteArrival(push)
-        if scheme.plan == .fallbacks { checkRing(push) }
+        if scheme.plan == .fallbacks { checkAlert(push) }
         guard !push.item.isSignOutEnd, let mark = EventMark(of: push.item) else { return }
         if scheme.plan == .audiences { noteAcceptedForFans(push, mark) }
         let own = half(mark, isChannel: push.destination.kind == .channel)
@@ -245,12 +245,12 @@ extension World {
     private mutating func afterDelivery(_ node: SimulatedNode?) {
         takeStarted()
         if apple.wentBack > 0 {
-            let culprit = apple.culprit(among: phones.map(\.activity), rang: false)
+            let culprit = apple.culprit(among: phones.map(\.activity), alerted: false)
             return fail(.deviceNeverGoesBack, node, "\(describe(activity: culprit)) went back")
         }
-        if apple.rangTwice > 0 {
-            let culprit = apple.culprit(among: phones.map(\.activity), rang: true)
-            fail(.ringsOnce, node, "\(describe(activity: culprit)) rang twice for one event")
+        if apple.alertedTwice > 0 {
+            let culprit = apple.culprit(among: phones.map(\.activity), alerted: true)
+            fail(.alertsOnce, node, "\(describe(activity: culprit)) rang twice for one event")
         }
     }
 

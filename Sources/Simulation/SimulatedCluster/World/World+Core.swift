@@ -140,7 +140,7 @@ extension World {
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
             if !item.isRecall { spend(node, item, places, now) }
             noteLateOffer(item, places)
-            if scheme.plan == .fallbacks { noteRingOffer(item, places) }
+            if scheme.plan == .fallbacks { noteAlertOffer(item, places) }
             post(.offer(item, places), toLoopOf: node)
         case .withdraw(let tickets):
             trace(node, "withdraws tickets \(tickets)")

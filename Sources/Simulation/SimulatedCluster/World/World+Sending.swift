@@ -101,7 +101,7 @@ extension World {
         }
         trace(
             node,
-            "writes \(mark) v\(item.sequence) stamp \(item.stampSeconds)\(item.quiet ? " quiet" : "") to phones"
+            "writes \(mark) v\(item.sequence) stamp \(item.timestampSeconds)\(item.quiet ? " quiet" : "") to phones"
                 + " \(audience[place]?.map(\.index) ?? [])")
         if place.kind == .startToken, isAimed, dice.chance(perMille: 200) { strike(node.index, within: 40) }
         // For a start, `mark` is the state that it carries. Only its own expiry applies to it.
@@ -131,11 +131,11 @@ extension World {
         fail(.leaseBeforeWrite, node, "writes to APNs without a lease, \(over) ms after its end")
     }
 
-    /// Rule S2: when an item is chosen, its stamp is at most 10 s old, plus an allowance for clock error.
+    /// Rule S2: when an item is chosen, its timestamp is at most 10 s old, plus an allowance for clock error.
     private mutating func checkAge(_ node: SimulatedNode, _ item: PushItem) {
-        let age = (SimulatedClock.start + node.choseAt) / 1000 - item.stampSeconds
+        let age = (SimulatedClock.start + node.choseAt) / 1000 - item.timestampSeconds
         guard age > 13 + scheme.clocksBehindMost / 1000 else { return }
-        fail(.stampsGrow, node, "chooses a version whose stamp is \(age) s old")
+        fail(.timestampsGrow, node, "chooses a version whose stamp is \(age) s old")
     }
 
     /// I29: no event is sent before its `not_before_ms`, allowing for clock error. An end may be sent early once the

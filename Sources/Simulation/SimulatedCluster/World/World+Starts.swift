@@ -35,7 +35,7 @@ extension World {
             else { return fail(.liveness, nil, "an activity began that nobody asked for") }
             trace(nil, "name \(mark.producer)#\(mark.instance) begins on a device")
             guard device.phones[mark.instance] == nil else {
-                return fail(.ringsOnce, nil, "name \(mark.producer)#\(mark.instance) began twice on a device")
+                return fail(.alertsOnce, nil, "name \(mark.producer)#\(mark.instance) began twice on a device")
             }
             report.starts += 1
             let phone = Phone(

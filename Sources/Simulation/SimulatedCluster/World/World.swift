@@ -93,7 +93,7 @@ struct World {
         self.options = options
         report = SimulationReport(seed: seed)
         network = SimulatedNetwork(nodes: nodes)
-        apple = AppleSide(seed: dice.next(), equalStampsAreShown: dice.chance(perMille: 500))
+        apple = AppleSide(seed: dice.next(), equalTimestampsAreShown: dice.chance(perMille: 500))
         var places: [String: Int] = [:]
         for index in 0..<nodes {
             places[Seat.control(index)] = index

@@ -142,12 +142,12 @@ private final class BatchClient {
 
     private func offer(_ count: Int) {
         guard count > 0 else { return }
-        let stamp = Clock.wallMilliseconds() / 1000
+        let timestamp = Clock.wallMilliseconds() / 1000
         var offers: [LaneOffer] = []
         offers.reserveCapacity(count)
         for _ in 0..<count {
             let item = PushItem(
-                ticket: UInt64(offered % destinations.count), sequence: UInt64(offered), stampSeconds: stamp,
+                ticket: UInt64(offered % destinations.count), sequence: UInt64(offered), timestampSeconds: timestamp,
                 event: .update, important: false, quiet: false, priority: 10, expirationSeconds: 1_767_225_600,
                 expiresAtMilliseconds: nil, payload: body, layout: Self.layout)
             offers.append(LaneOffer(item: item, destination: destinations[offered % destinations.count]))

@@ -9,8 +9,8 @@ package enum TraceStage: Hashable, Sendable {
     case admitted
     /// The event was released to the lanes after being deferred for this reason.
     case admittedAfter(Deferral)
-    /// The event leaves with a later stamp than it was accepted with.
-    case restamped
+    /// The event leaves with a later timestamp than it was accepted with.
+    case timestampRenewed
     /// A lane could not deliver the event and tries again.
     case retried(reason: String)
     /// The event has its outcome.

@@ -26,15 +26,15 @@ package struct EventRecord: Hashable, Sendable {
     /// How many bytes follow the recent events: none, or the audience behind its count and perhaps the lifecycle.
     private let tailCount: UInt16
 
-    /// The record's version. A fresh stamp makes a new version of the same event.
+    /// The record's version. A fresh timestamp makes a new version of the same event.
     package var version: Version { Version(epoch: number(at: place(.epoch)), sequence: number(at: place(.sequence))) }
-    /// Sequence of the first version of this event: stays when a fresh stamp is given, so that an alert's intent is
+    /// Sequence of the first version of this event: stays when a fresh timestamp is given, so that an alert's intent is
     /// found again.
     package var born: UInt64 { number(at: place(.born)) }
     /// Which instance of the name it belongs to, from 1.
     package var instance: UInt32 { number(at: place(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
-    package var stampSeconds: Int64 { Moment.bounded(seconds: number(at: place(.stamp))) }
+    package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: place(.timestamp))) }
     /// start, update or end.
     package var event: EventKind { EventKind(rawValue: bytes[place(.event)]) ?? .update }
     /// Keeps a waiting place of its own until sent or expired.
@@ -69,7 +69,7 @@ package struct EventRecord: Hashable, Sendable {
         _ = Coder.decode(part: bytes[counted(at: tailPlace.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
         return lifecycle
     }
-    /// The positions of the stamp and the alert in the payload.
+    /// The positions of the timestamp and the alert in the payload.
     package var layout: PayloadLayout {
         var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
         bytes.withUnsafeBytes { bytes in
@@ -86,7 +86,7 @@ package struct EventRecord: Hashable, Sendable {
     package var fields: EventRecordFields {
         get {
             EventRecordFields(
-                version: version, born: born, instance: instance, stampSeconds: stampSeconds, event: event,
+                version: version, born: born, instance: instance, timestampSeconds: timestampSeconds, event: event,
                 important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,

@@ -36,7 +36,7 @@ package struct EventRecordFields: Hashable {
     package var version = Version(epoch: 0, sequence: 0)
     package var born: UInt64 = 0
     package var instance: UInt32 = 0
-    package var stampSeconds: Int64 = 0
+    package var timestampSeconds: Int64 = 0
     package var event = EventKind.update
     var important = false
     package var flags: Flags = []
@@ -54,7 +54,7 @@ package struct EventRecordFields: Hashable {
 
     package init(
         version: Version = Version(epoch: 0, sequence: 0), born: UInt64 = 0, instance: UInt32 = 0,
-        stampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],
+        timestampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],
         priority: UInt8 = 0, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
         expiresAtMilliseconds: Int64? = nil, acceptedAtMilliseconds: Int64 = 0, eventID: [UInt8] = [],
         producer: [UInt8] = [], audience: [UInt8] = [],
@@ -64,7 +64,7 @@ package struct EventRecordFields: Hashable {
         self.version = version
         self.born = born
         self.instance = instance
-        self.stampSeconds = stampSeconds
+        self.timestampSeconds = timestampSeconds
         self.event = event
         self.important = important
         self.flags = flags
@@ -94,7 +94,7 @@ package struct EventRecordFields: Hashable {
         coder.require(born <= version.sequence && version.sequence <= Version.sequenceMax)
         coder.field(&instance)
         coder.require(instance > 0)
-        coder.field(&stampSeconds)
+        coder.field(&timestampSeconds)
         coder.choice(&event)
         coder.field(&important)
         // A later release may put flags here that this one can do without.
@@ -123,7 +123,7 @@ package struct EventRecordFields: Hashable {
 
     /// Where `code` puts the fields that come before the first one of a varying length.
     enum Offset: Int {
-        case epoch = 1, sequence = 9, born = 17, instance = 25, stamp = 29, event = 37, important = 38, flags = 39
+        case epoch = 1, sequence = 9, born = 17, instance = 25, timestamp = 29, event = 37, important = 38, flags = 39
         case priority = 40, revision = 41
     }
 

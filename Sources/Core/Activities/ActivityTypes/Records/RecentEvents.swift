@@ -100,9 +100,9 @@ package struct RecentEvents: Equatable, Sendable {
     /// A short hash of a payload without its timestamp, which a producer may renew when it sends an event again. One
     /// payload in 32,768 is taken for another one.
     package static func content(of payload: [UInt8], _ layout: PayloadLayout) -> UInt16 {
-        let stamp = min(Int(layout.stampOffset), payload.count)
-        let rest = min(stamp + Int(layout.stampLength), payload.count)
-        let hash = payload.withUnsafeBytes { mix(mix(0x9E37_79B9_7F4A_7C15, $0[..<stamp]), $0[rest...]) }
+        let timestamp = min(Int(layout.stampOffset), payload.count)
+        let rest = min(timestamp + Int(layout.stampLength), payload.count)
+        let hash = payload.withUnsafeBytes { mix(mix(0x9E37_79B9_7F4A_7C15, $0[..<timestamp]), $0[rest...]) }
         return UInt16(truncatingIfNeeded: hash >> 48)
     }
 

@@ -18,8 +18,8 @@ package struct OwnerCounters: Hashable, Sendable {
     package var pinned: UInt64 = 0
     /// Destinations offered to lanes.
     package var offered: UInt64 = 0
-    /// Fresh stamps given to old records.
-    package var restamped: UInt64 = 0
+    /// Fresh timestamps given to old records.
+    package var timestampRenewed: UInt64 = 0
     /// Reports from lanes.
     package var reports: UInt64 = 0
     /// Reports that fitted no event in flight.

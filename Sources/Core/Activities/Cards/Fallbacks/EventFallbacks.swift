@@ -102,7 +102,7 @@ final class EventFallbacks {
         let storedSeconds: Int64 = context.settings.storedSeconds
         var item = PushItem(
             pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
-            stamp: now.wallSeconds, storedSeconds: storedSeconds)
+            timestamp: now.wallSeconds, storedSeconds: storedSeconds)
         // In a lane, an end would replace the notification before it.
         (item.event, item.important, item.isBulk) = (.update, true, pass.plan.ledger.count > Self.recordsPerStep)
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wallMilliseconds + storedSeconds * 1000

@@ -38,7 +38,7 @@ struct StartComposer {
     private let update: StoredEvent?
     private let channel: [UInt8]?
     private let languages: [[UInt8]]
-    private let stamp: Int64
+    private let timestamp: Int64
     private let now: Moment
     private let storedSeconds: Int64
 
@@ -51,7 +51,7 @@ struct StartComposer {
         let isBehind = keyState.protected.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
         languages = request.targets.alerts.map(\.language)
-        stamp = keyState.startTimestamp(now: now)
+        timestamp = keyState.startTimestamp(now: now)
         self.now = now
     }
 
@@ -94,7 +94,7 @@ struct StartComposer {
         guard let payload = FallbackPayload(start: start) else { return nil }
         var item = item(payload.bytes, payload.layout, variant)
         // No newer event will replace a fallback, so it needs an expiry to end its lane's retries.
-        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? (stamp + storedSeconds) * 1000
+        item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? (timestamp + storedSeconds) * 1000
         return item
     }
 
@@ -120,7 +120,7 @@ struct StartComposer {
 
     private func item(_ payload: [UInt8], _ layout: PayloadLayout, _ variant: Variant) -> PushItem {
         var item = PushItem(
-            request.storedEvent, of: request.keyState, payload: payload, layout: layout, stamp: stamp,
+            request.storedEvent, of: request.keyState, payload: payload, layout: layout, timestamp: timestamp,
             storedSeconds: storedSeconds)
         (item.ticket, item.registrant, item.important) = (request.keyState.tickets.current, variant.registrant, true)
         return item

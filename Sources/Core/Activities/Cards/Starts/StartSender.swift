@@ -98,7 +98,7 @@ final class StartSender {
             if keyState.protected?.isReleased == false { states.insert(keyState.protected, at: 0) }
             if let broadcast = keyState.subscribers.channels.first(where: { $0.instance == keyState.instance })?
                 .underWay,
-                broadcast.record.stampSeconds >= keyState.startTimestamp(now: now)
+                broadcast.record.timestampSeconds >= keyState.startTimestamp(now: now)
             {
                 states.insert(broadcast, at: 0)
             }

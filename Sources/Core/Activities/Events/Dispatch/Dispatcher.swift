@@ -77,12 +77,12 @@ package final class Dispatcher {
             return nil
         }
         let count: Int = keyState.subscribers.count(of: due.record.instance)
-        // A large audience takes seconds to send to, so it needs the whole life of a stamp.
-        if count > OfferBuilder.smallAudienceMax, due.record.stampSeconds < now.wallSeconds - 1 {
+        // A large audience takes seconds to send to, so it needs the whole life of a timestamp.
+        if count > OfferBuilder.smallAudienceMax, due.record.timestampSeconds < now.wallSeconds - 1 {
             due.requireFreshTimestamp()
         }
-        // Without an audience the stamp may stay stale, which saves a take-over from rewriting every such record.
-        if count > 0 { refreshStamp(due, of: keyState) }
+        // Without an audience the timestamp may stay stale, which saves a take-over from rewriting every such record.
+        if count > 0 { refreshTimestamp(due, of: keyState) }
         return due
     }
 
@@ -122,24 +122,24 @@ package final class Dispatcher {
         guard !subscribers.isEmpty else { return }
         // An event that found no subscriber is settled by the answers of the first ones that come.
         if event.isUnoffered { keyState.release(event, now: now) }
-        refreshStamp(event, of: keyState)
+        refreshTimestamp(event, of: keyState)
         offers.offer(event, of: keyState, to: subscribers)
     }
 
-    /// Rule S2. If the older record gets a fresh stamp, the newest gets one too, so that it stays the newer.
-    private func refreshStamp(_ event: StoredEvent, of keyState: KeyState) {
-        guard event.isTooOld || Stamp.isStale(event.record.stampSeconds, clockSeconds: now.wallSeconds),
+    /// Rule S2. If the older record gets a fresh timestamp, the newest gets one too, so that it stays the newer.
+    private func refreshTimestamp(_ event: StoredEvent, of keyState: KeyState) {
+        guard event.isTooOld || TimestampRules.isStale(event.record.timestampSeconds, clockSeconds: now.wallSeconds),
             context.mutant != .staleStampSent, let newest = keyState.newest
         else { return }
-        guard !keyState.isApart(event) else { return restamp(event, of: keyState, by: context.effective(.next)) }
-        restamp(event, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedStamp)))
-        if event !== newest { restamp(newest, of: keyState, by: .reusing(event.record.stampSeconds + 1)) }
+        guard !keyState.isApart(event) else { return renewTimestamp(event, of: keyState, by: context.effective(.next)) }
+        renewTimestamp(event, of: keyState, by: context.effective(KeyTimestamps.Rule(unused: newest.unusedTimestamp)))
+        if event !== newest { renewTimestamp(newest, of: keyState, by: .reusing(event.record.timestampSeconds + 1)) }
     }
 
-    private func restamp(_ event: StoredEvent, of keyState: KeyState, by rule: KeyTimestamps.Rule) {
-        context.outbox.counters.restamped += 1
+    private func renewTimestamp(_ event: StoredEvent, of keyState: KeyState, by rule: KeyTimestamps.Rule) {
+        context.outbox.counters.timestampRenewed += 1
         let former = event.sequence
-        keyState.restamp(event, by: rule, epoch: context.shards[keyState.shard].epoch, now: now)
+        keyState.renewTimestamp(event, by: rule, epoch: context.shards[keyState.shard].epoch, now: now)
         monitor.renumberMiss(former, to: event.sequence, of: keyState)
         if event === keyState.newest { keys.writer.touchRecord(keyState) } else { keys.writer.writeProtected(keyState) }
     }

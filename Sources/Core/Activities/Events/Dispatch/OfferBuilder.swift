@@ -78,7 +78,7 @@ final class OfferBuilder {
         batch = keyState.queueOffer(after: batch)
         var item = PushItem(
             event, of: keyState, payload: Array(event.record.payload), layout: event.record.layout,
-            stamp: event.record.stampSeconds,
+            timestamp: event.record.timestampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
         item.isHuge = subscribers.count >= Self.hugeAudienceMin
@@ -108,7 +108,7 @@ final class OfferBuilder {
         let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)
         let id = TraceID(event, of: keyState)
         context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
-        if event.sequence != event.born { context.outbox.emit(.stage(id, .restamped)) }
+        if event.sequence != event.born { context.outbox.emit(.stage(id, .timestampRenewed)) }
         return id.event
     }
 }

@@ -7,18 +7,18 @@ import Wire
 
 /// Tracks which keys are late, have missed an update or have timestamps far in the future.
 package final class DeliveryMonitor {
-    /// A stamp more than this many seconds ahead comes from wrong clocks or from a node that sent false data.
+    /// A timestamp more than this many seconds ahead comes from wrong clocks or from a node that sent false data.
     private static let futureSeconds: Int64 = 3_600
     /// Most such keys that are remembered: an operator needs to know that it is many, not how many.
-    private static let futureStampedMax = 1_000
+    private static let keysInFutureMax = 1_000
 
     /// The keys whose devices lack the newest state, by when that began.
     private var unsent = TimeLine<KeyState>()
     package private(set) var misses = Misses()
     /// The destinations whose pushes are being retried, by name.
     private var stragglers = LargeMap<KeyState, Stragglers>()
-    /// Keys whose stamps were far in the future at take-over.
-    private var futureStamped: Set<KeyState> = []
+    /// Keys whose timestamps were far in the future at take-over.
+    private var keysInFuture: Set<KeyState> = []
 
     private let context: OwnerContext
     private let keys: KeyStore
@@ -228,26 +228,26 @@ package final class DeliveryMonitor {
 
     // MARK: Future timestamps
 
-    private func hasFutureStamp(_ keyState: KeyState, now: Moment) -> Bool {
+    private func hasFutureTimestamp(_ keyState: KeyState, now: Moment) -> Bool {
         keyState.isUsed && keyState.timestamps.last > now.wallSeconds + Self.futureSeconds
     }
 
-    /// Records adopted keys whose stamps are far in the future. The stamps stay in force, because devices may have
-    /// received them and would drop any lower one.
-    package func noteFutureStamps(_ adoptions: [Adoption]) {
-        var found: Set<KeyState> = futureStamped.filter { hasFutureStamp($0, now: now) }
+    /// Records adopted keys whose timestamps are far in the future. The timestamps stay in force, because devices may
+    /// have received them and would drop any lower one.
+    package func noteFutureTimestamps(_ adoptions: [Adoption]) {
+        var found: Set<KeyState> = keysInFuture.filter { hasFutureTimestamp($0, now: now) }
         for adoption in adoptions where context.shards.owns(adoption.shard) {
-            for keyState in keys.states(in: adoption.shard) where found.count < Self.futureStampedMax {
-                if hasFutureStamp(keyState, now: now) { found.insert(keyState) }
+            for keyState in keys.states(in: adoption.shard) where found.count < Self.keysInFutureMax {
+                if hasFutureTimestamp(keyState, now: now) { found.insert(keyState) }
             }
         }
-        futureStamped = found
+        keysInFuture = found
     }
 
-    /// How many adopted keys still have stamps far in the future, with one example and its lead; nil if there are
+    /// How many adopted keys still have timestamps far in the future, with one example and its lead; nil if there are
     /// none.
-    package func stampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
-        let found: Set<KeyState> = futureStamped.filter { hasFutureStamp($0, now: now) }
+    package func timestampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
+        let found: Set<KeyState> = keysInFuture.filter { hasFutureTimestamp($0, now: now) }
         guard let keyState = found.min() else { return nil }
         return (found.count, keyState.key.name, keyState.timestamps.last - now.wallSeconds)
     }

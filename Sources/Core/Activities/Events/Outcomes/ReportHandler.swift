@@ -60,7 +60,7 @@ package final class ReportHandler {
         } else {
             context.outbox.counters.reportsUnmatched += 1
         }
-        if let subscriber, event?.isPassedOn == true { handoff.noteUnrung(subscriber, of: keyState) }
+        if let subscriber, event?.isPassedOn == true { handoff.noteUnalerted(subscriber, of: keyState) }
         handoff.putBack(keyState)
         settler.review(keyState)
         return nil

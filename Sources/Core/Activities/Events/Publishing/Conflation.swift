@@ -21,35 +21,36 @@ final class Conflation {
     func makeWay(_ keyState: KeyState, for next: PublishInput) -> KeyTimestamps.Rule {
         guard let old = keyState.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(keyState)
-        let alertStamp = keyState.protected.flatMap { $0.yieldsPlace ? $0.unusedStamp : nil }
+        let alertTimestamp = keyState.protected.flatMap { $0.yieldsPlace ? $0.unusedTimestamp : nil }
         if let alert = keyState.protected, next.replacesAlert(alert, now) {
-            freed = alertStamp
+            freed = alertTimestamp
             if !alert.isReleased { context.outbox.counters.conflated += 1 }
             settler.dropProtected(keyState)
         }
         let fate = keyState.fateOfNewest(before: next, now: now)
         guard fate == .replaced else {
-            let unused: Int64? = alertStamp.flatMap(keyState.inheritTimestamp)
+            let unused: Int64? = alertTimestamp.flatMap(keyState.inheritTimestamp)
             settler.dropProtected(keyState)
             keyState.moveAside(stands: fate == .stands)
             writer.writeProtected(keyState)
             return KeyTimestamps.Rule(unused: unused)
         }
-        let unused = old.unusedStamp
+        let unused = old.unusedTimestamp
         if !old.isReleased { context.outbox.counters.conflated += 1 }
         settler.giveUp(old, of: keyState, as: .superseded)
-        // Reuse the stamp of a record that was never sent, or a fast producer would push stamps ahead of the clock.
+        // Reuse the timestamp of a record that was never sent, or a fast producer would push timestamps ahead of the
+        // clock.
         guard let unused else { return .next }
         return freed.map { .rewinding(to: $0) } ?? .reusing(unused)
     }
 
     /// Ends the standing state, because the newest record is due or an unscheduled one replaces it. Returns the
-    /// standing record's stamp for reuse if the record is dropped unsent.
+    /// standing record's timestamp for reuse if the record is dropped unsent.
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
         guard let standing = keyState.endStanding() else { return nil }
         // An important record or an alert keeps its place until it has reached its followers.
         if standing.keepsPlace, keyState.isAwaited(standing) { return nil }
-        let unused = standing.unusedStamp
+        let unused = standing.unusedTimestamp
         settler.dropProtected(keyState)
         return unused
     }

@@ -74,7 +74,7 @@ package final class EventHandoff {
         while let keyState = recalledKeys.popLast() {
             putBack(keyState)
             guard let alert = keyState.passedOnAlerts.first else { continue }
-            for subscriber in keyState.audience(of: alert) { noteUnrung(subscriber, of: keyState) }
+            for subscriber in keyState.audience(of: alert) { noteUnalerted(subscriber, of: keyState) }
         }
     }
 
@@ -101,7 +101,7 @@ package final class EventHandoff {
     // MARK: Passing alerts on
 
     // Passes an alert that has reached only some of its tokens on to the next owner. The intent stays, and an
-    // `UnrungRow` makes an exception for each token that the alert has certainly not reached.
+    // `UnalertedRow` makes an exception for each token that the alert has certainly not reached.
     //
     // Only one owner can use such a row. The one that writes it never offers the record again, and the one that reads
     // it rings only after it has committed the row's replacement. A crash in between loses the alert, but never repeats
@@ -118,8 +118,8 @@ package final class EventHandoff {
         for keyState in keys.states(in: shard) {
             for alert in keyState.unfinishedAlerts where !alert.isRecalled && !alert.isExpired(now: now) {
                 // After a load all tokens lack an unsettled record, also those on which it has rung.
-                let unrung = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
-                guard !unrung.isEmpty else { continue }
+                let unalerted = keyState.audience(of: alert).filter { $0.lacks(alert) && $0.isNew(to: alert) }
+                guard !unalerted.isEmpty else { continue }
                 // The record is stored even if there is no room for its tokens, so that the next owner counts the loss.
                 if alert === keyState.protected {
                     alert.markStored()
@@ -127,10 +127,10 @@ package final class EventHandoff {
                     keys.writer.writeProtected(keyState)
                     context.shards.notePutBack(in: shard, batch: context.buffer.batchNumber)
                 }
-                guard unrung.count <= room else { continue }
-                room -= unrung.count
+                guard unalerted.count <= room else { continue }
+                room -= unalerted.count
                 alert.markPassedOn()
-                recall(alert, of: keyState, from: unrung)
+                recall(alert, of: keyState, from: unalerted)
                 recalledKeys.append(keyState)
             }
         }
@@ -138,7 +138,7 @@ package final class EventHandoff {
     }
 
     /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
-    func noteUnrung(_ subscriber: Subscriber, of keyState: KeyState) {
+    func noteUnalerted(_ subscriber: Subscriber, of keyState: KeyState) {
         let alerts = keyState.passedOnAlerts
         guard let alert = alerts.first(where: { subscriber.sent < $0.born && subscriber.lacks($0) }),
             let last = alerts.last, let token = tokens.active[subscriber.destination], token.doubt == nil
@@ -146,13 +146,15 @@ package final class EventHandoff {
         subscriber.markSent(upTo: last.born)
         keyState.setBehind(subscriber, true)
         let epoch = alert === keyState.protected ? context.shards[keyState.shard].epoch : 0
-        let row = UnrungRow(alert.record, wasServed: token.wasServed, protectedIn: epoch)
+        let row = UnalertedRow(alert.record, wasServed: token.wasServed, protectedIn: epoch)
         context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), row.bytes)
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
     }
 
     /// The tokens whose rows say that a loaded alert has not reached them.
-    func tokensUnrung(by alert: StoredEvent, of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> [Subscriber] {
+    func tokensNotAlerted(by alert: StoredEvent, of keyState: KeyState, _ rows: [Destination: UnalertedRow])
+        -> [Subscriber]
+    {
         guard !rows.isEmpty, keyState.mayPassOn(alert) else { return [] }
         let epoch = context.shards[keyState.shard].epoch
         return keyState.audience(of: alert).filter { subscriber in
@@ -163,27 +165,27 @@ package final class EventHandoff {
 
     /// Lets the loaded alerts ring for the tokens whose rows say that they have not. Returns whether the newest
     /// record has such rows.
-    func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnrungRow]) -> Bool {
+    func resumeAlerts(of keyState: KeyState, _ rows: [Destination: UnalertedRow]) -> Bool {
         guard !rows.isEmpty else { return false }
         var resumed: StoredEvent?
         for alert in keyState.unfinishedAlerts {
-            let unrung = tokensUnrung(by: alert, of: keyState, rows)
-            if alert === keyState.protected { keyState.releaseLoaded(alert, onlyTo: unrung, now: now) }
-            for subscriber in unrung {
+            let unalerted = tokensNotAlerted(by: alert, of: keyState, rows)
+            if alert === keyState.protected { keyState.releaseLoaded(alert, onlyTo: unalerted, now: now) }
+            for subscriber in unalerted {
                 context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), [1])
                 tokens.active[subscriber.destination]?.setServed(rows[subscriber.destination]?.wasServed == true)
                 subscriber.allowAlerts()
                 keyState.owe(subscriber, now: now)
             }
-            if context.mutant == .passedOnAlertRingsForAll, !unrung.isEmpty {
+            if context.mutant == .passedOnAlertRingsForAll, !unalerted.isEmpty {
                 for subscriber in keyState.audience(of: alert) { subscriber.allowAlerts() }
             }
             // The newest alert also rings on the tokens that have yet to get the older one.
-            guard !unrung.isEmpty || resumed != nil else { continue }
+            guard !unalerted.isEmpty || resumed != nil else { continue }
             keyState.queueOffer(after: context.buffer.batchNumber)
             // The intent must never be taken back, because the alert may have rung on tokens that have left since.
             alert.noteSentToOthers()
-            if !unrung.isEmpty { resumed = alert }
+            if !unalerted.isEmpty { resumed = alert }
         }
         return resumed === keyState.newest
     }

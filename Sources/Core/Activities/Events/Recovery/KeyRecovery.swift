@@ -51,7 +51,8 @@ package final class KeyRecovery {
 
     /// Decides what a loaded key's subscribers lack. The usual rules do the rest.
     package func resume(
-        _ keyState: KeyState, _ adoption: Adoption, _ unrung: [Destination: UnrungRow], _ summary: inout RecoverySummary
+        _ keyState: KeyState, _ adoption: Adoption, _ unalerted: [Destination: UnalertedRow],
+        _ summary: inout RecoverySummary
     ) {
         guard let newest = keyState.newest else { return }
         summary.records += 1
@@ -59,7 +60,7 @@ package final class KeyRecovery {
         if context.mutant == .noReassertion { giveUpLoaded(keyState) }
         if context.mutant != .timesForgotten { keyState.resumeSchedule(now: now) }
         let older = keyState.loadedProtectedAlert
-        let isPassedOn = older.map { !handoff.tokensUnrung(by: $0, of: keyState, unrung).isEmpty } ?? false
+        let isPassedOn = older.map { !handoff.tokensNotAlerted(by: $0, of: keyState, unalerted).isEmpty } ?? false
         if older != nil, !isPassedOn { summary.quieted += 1 }
         if !keyState.needsLoadedProtected, !isPassedOn { clearLoadedProtected(keyState) }
         if let protected = keyState.protected, protected.record.instance != keyState.instance {
@@ -72,8 +73,8 @@ package final class KeyRecovery {
         if context.mutant == .reassertionRings {
             for subscriber in keyState.subscribers.all { subscriber.allowAlerts() }
         }
-        let rings = handoff.resumeAlerts(of: keyState, unrung)
-        summary.count(keyState, isSentAgain: reasserts, rings: rings, now: now)
+        let alerts = handoff.resumeAlerts(of: keyState, unalerted)
+        summary.count(keyState, isSentAgain: reasserts, alerts: alerts, now: now)
         if !newest.isSettled {
             monitor.noteUnsent(keyState, since: now.bootMilliseconds(ofStored: newest.record.acceptedAtMilliseconds))
         }
@@ -88,7 +89,7 @@ package final class KeyRecovery {
     private func mayBeOvertaken(_ keyState: KeyState) -> Bool {
         guard let current = keyState.current, current.isSettled, !current.isStart, !current.isExpired(now: now)
         else { return false }
-        let sentAt = max(current.record.acceptedAtMilliseconds, current.record.stampSeconds * 1000)
+        let sentAt = max(current.record.acceptedAtMilliseconds, current.record.timestampSeconds * 1000)
         return current.stands || sentAt + context.settings.reassertMilliseconds >= now.wallMilliseconds
     }
 
@@ -130,12 +131,12 @@ package final class KeyRecovery {
 }
 
 extension RecoverySummary {
-    fileprivate mutating func count(_ keyState: KeyState, isSentAgain: Bool, rings: Bool, now: Moment) {
+    fileprivate mutating func count(_ keyState: KeyState, isSentAgain: Bool, alerts: Bool, now: Moment) {
         if keyState.protected?.stands == false { importants += 1 }
         guard let newest = keyState.newest, newest.isDue(now: now) else { return }
         if isSentAgain { reasserted += 1 }
         guard !newest.isSettled else { return }
         unsettled += 1
-        if newest.record.layout.hasAlert, keyState.hasIntent(for: newest), !rings { quieted += 1 }
+        if newest.record.layout.hasAlert, keyState.hasIntent(for: newest), !alerts { quieted += 1 }
     }
 }

@@ -11,7 +11,7 @@ package struct StagedRows: Sendable {
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
-    package var unrung: [UInt16: [Destination: UnrungRow]] = [:]
+    package var unalerted: [UInt16: [Destination: UnalertedRow]] = [:]
     var doubts: [Destination: TokenDoubt] = [:]
 
     package init() {}
@@ -44,7 +44,7 @@ package struct StagedRows: Sendable {
                 doubts[place] = doubt
             } else {
                 behind.append((shard, place))
-                if let row = UnrungRow(bytes: value) { unrung[shard, default: [:]][place] = row }
+                if let row = UnalertedRow(bytes: value) { unalerted[shard, default: [:]][place] = row }
             }
         default: return false
         }

@@ -58,7 +58,7 @@ package final class SignOutEnds {
         let expiry = now.wallSeconds + context.settings.storedSeconds
         var item = PushItem(
             ticket: keyState.tickets.current, sequence: keyState.lastSequence,
-            stampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
+            timestampSeconds: keyState.dismissalTimestamp(now: now), event: .end,
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant
@@ -106,7 +106,7 @@ package final class SignOutEnds {
             return
         }
         end.item.offer = Offer(subject: .dismissal, number: keyState.numberOffer())
-        end.item.stampSeconds = max(end.item.stampSeconds, now.wallSeconds)
+        end.item.timestampSeconds = max(end.item.timestampSeconds, now.wallSeconds)
         end.isInLane = true
         context.buffer.afterWrites(keyState.shard, .offer(end.item, [end.token.destination]))
     }

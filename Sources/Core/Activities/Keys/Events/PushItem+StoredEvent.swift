@@ -6,25 +6,25 @@ import Wire
 extension PushItem {
     /// The push for an event. APNs may store it for `storedSeconds` unless the event has an expiry.
     package init(
-        _ event: StoredEvent, of keyState: KeyState, payload: [UInt8], layout: PayloadLayout, stamp: Int64,
+        _ event: StoredEvent, of keyState: KeyState, payload: [UInt8], layout: PayloadLayout, timestamp: Int64,
         storedSeconds: Int64
     ) {
         self.init(
-            ticket: event.ticket, sequence: event.sequence, stampSeconds: stamp,
+            ticket: event.ticket, sequence: event.sequence, timestampSeconds: timestamp,
             event: event.record.event, important: event.keepsPlace, quiet: false,
             priority: event.record.priority,
-            expirationSeconds: Self.expiration(of: event, keyState, stamp, storedSeconds),
+            expirationSeconds: Self.expiration(of: event, keyState, timestamp, storedSeconds),
             expiresAtMilliseconds: event.record.expiresAtMilliseconds, payload: payload, layout: layout)
     }
 
     /// `apns-expiration`: 0 on a channel that stores nothing, because APNs refuses anything else there (Docs/APNs.md
     /// 3.2).
-    private static func expiration(of event: StoredEvent, _ keyState: KeyState, _ stamp: Int64, _ storedSeconds: Int64)
-        -> Int64
-    {
+    private static func expiration(
+        of event: StoredEvent, _ keyState: KeyState, _ timestamp: Int64, _ storedSeconds: Int64
+    ) -> Int64 {
         if keyState.account.scope == .channelUnstored || event.record.flags.contains(.unstored) { return 0 }
-        guard let expiry = event.record.expiresAtMilliseconds else { return stamp + storedSeconds }
-        return min(max(1, (expiry + 999) / 1000), stamp + Self.storedSecondsMax)
+        guard let expiry = event.record.expiresAtMilliseconds else { return timestamp + storedSeconds }
+        return min(max(1, (expiry + 999) / 1000), timestamp + Self.storedSecondsMax)
     }
 
     /// APNs stores nothing for longer than 30 days (Docs/APNs.md 5.5). Capping the expiry there avoids sending a

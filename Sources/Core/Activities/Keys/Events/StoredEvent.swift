@@ -33,7 +33,7 @@ package final class StoredEvent {
     /// The name's `offerCount` when Admit released the record; nil while it waits for that. Subscribers that joined
     /// later get it without its alert, and do not count for its receipt.
     var release: UInt64?
-    /// Whether the stamp may have reached a device, so that no other record may reuse it (rule S1).
+    /// Whether the timestamp may have reached a device, so that no other record may reuse it (rule S1).
     private(set) var mayHaveLeft: Bool
     /// Whether the answer to one of its requests was lost, or a former owner has stored the intent to send it.
     var mayHaveArrived = false
@@ -83,7 +83,7 @@ package final class StoredEvent {
         if isPushToStart { markReleased(as: 0, to: 0) }
     }
 
-    /// Numbers the event within its name. Unlike its version, this survives a fresh stamp.
+    /// Numbers the event within its name. Unlike its version, this survives a fresh timestamp.
     package var born: UInt64 { record.born }
     package var sequence: UInt64 { record.version.sequence }
     package var isStart: Bool { record.event == .start }
@@ -107,8 +107,8 @@ package final class StoredEvent {
     var isUnsent: Bool { !isReleased || waitingCount > 0 }
     /// Whether the event is unreleased or has found no subscriber. Without one it stays unsettled until one joins.
     package var isUnoffered: Bool { !isSettled && tally.offered == 0 }
-    /// The stamp, if it was certainly never sent.
-    package var unusedStamp: Int64? { mayHaveLeft ? nil : record.stampSeconds }
+    /// The timestamp, if it was certainly never sent.
+    package var unusedTimestamp: Int64? { mayHaveLeft ? nil : record.timestampSeconds }
 
     package func isDue(now: Moment) -> Bool { dueAtMilliseconds <= now.wallMilliseconds }
     package func isExpired(now: Moment) -> Bool {

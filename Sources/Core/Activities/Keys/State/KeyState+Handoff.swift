@@ -72,9 +72,9 @@ extension KeyState {
 
     /// Releases the loaded protected event to these tokens alone, because any other may show a newer state.
     /// Tokens that register from now on are latecomers, and skip it.
-    package func releaseLoaded(_ older: StoredEvent, onlyTo unrung: [Subscriber], now: Moment) {
+    package func releaseLoaded(_ older: StoredEvent, onlyTo unalerted: [Subscriber], now: Moment) {
         for subscriber in audience(of: older) { subscriber.has = older.born }
-        for subscriber in unrung { subscriber.has = 0 }
+        for subscriber in unalerted { subscriber.has = 0 }
         release(older, now: now)
         for subscriber in audience(of: older) { catchUp(subscriber, hasSettled: false) }
     }

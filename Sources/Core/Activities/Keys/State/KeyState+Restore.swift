@@ -25,15 +25,15 @@ extension KeyState {
         self.recent = recent
         instance = record.instance
         lastSequence = record.version.sequence
-        timestamps.resume(after: record.stampSeconds)
+        timestamps.resume(after: record.timestampSeconds)
         lifetime.noteUse(stored: max(record.acceptedAtMilliseconds, record.notBeforeMilliseconds ?? .min))
     }
 
-    /// Loads the protected event. Later versions and stamps will exceed its own.
+    /// Loads the protected event. Later versions and timestamps will exceed its own.
     package func restoreProtected(_ record: EventRecord) {
         guard newest != nil else { return }
         lastSequence = max(lastSequence, record.version.sequence)
-        timestamps.resume(after: record.stampSeconds)
+        timestamps.resume(after: record.timestampSeconds)
         protected = StoredEvent(loaded: record, ticket: tickets.current)
         protected?.isStored = true
     }

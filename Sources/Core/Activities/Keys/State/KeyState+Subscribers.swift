@@ -83,12 +83,12 @@ extension KeyState {
             dismiss(channel, now: now)
         }
         // A refused record has not rung, unless an answer was lost or a former owner has sent it again.
-        let rings = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
+        let alerts = wasRefused && current?.mayHaveArrived == false && current?.acceptedHereAt != nil
         subscribers.channels = destinations.map { destination in
             if let known = kept.first(where: { $0.destination == destination }) { return known }
             let channel = Subscriber(destination, instance: nil, since: offerCount)
             catchUp(channel, hasSettled: false)
-            if rings { channel.sent = 0 }
+            if alerts { channel.sent = 0 }
             owe(channel, now: now)
             return channel
         }

@@ -2,14 +2,15 @@ package import ActivityTypes
 package import Primitives
 import Wire
 
-/// How a key's records get their versions and stamps.
+/// How a key's records get their versions and timestamps.
 extension KeyState {
     /// Makes the event the newest record.
     package func accept(
         _ event: PublishInput, instance: UInt32, epoch: UInt64, rule: KeyTimestamps.Rule, priority: UInt8, now: Moment
     ) -> StoredEvent {
-        let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
-        let stored = makeEvent(event, instance: instance, epoch: epoch, stamp: stamp, priority: priority, now: now)
+        let timestamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+        let stored = makeEvent(
+            event, instance: instance, epoch: epoch, timestamp: timestamp, priority: priority, now: now)
         let wasOwed = newest?.isReleased == true
         self.instance = instance
         newest = stored
@@ -22,12 +23,13 @@ extension KeyState {
 
     /// Gives a version to a start that only adds devices to the running instance. It does not become the newest record.
     package func acceptAddedStart(_ event: PublishInput, epoch: UInt64, now: Moment) -> StoredEvent {
-        makeEvent(event, instance: instance, epoch: epoch, stamp: timestamps.last, priority: event.priority, now: now)
+        makeEvent(
+            event, instance: instance, epoch: epoch, timestamp: timestamps.last, priority: event.priority, now: now)
     }
 
     /// Gives an event the key's next version.
     private func makeEvent(
-        _ event: PublishInput, instance: UInt32, epoch: UInt64, stamp: Int64, priority: UInt8, now: Moment
+        _ event: PublishInput, instance: UInt32, epoch: UInt64, timestamp: Int64, priority: UInt8, now: Moment
     ) -> StoredEvent {
         let lastRevision = instance == self.instance ? newest?.record.revision : nil
         let version = Version(epoch: epoch, sequence: nextSequence())
@@ -35,7 +37,8 @@ extension KeyState {
         if event.isUnstored { flags.insert(.unstored) }
         if event.wantsFallback { flags.insert(.fallback) }
         let fields = EventRecordFields(
-            version: version, born: version.sequence, instance: instance, stampSeconds: stamp, event: event.event,
+            version: version, born: version.sequence, instance: instance, timestampSeconds: timestamp,
+            event: event.event,
             important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
             expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
@@ -45,13 +48,13 @@ extension KeyState {
         return StoredEvent(EventRecord(fields), of: event, ticket: tickets.current, now: now)
     }
 
-    /// Gives a record a fresh stamp, which makes it a new version of the same event (rule S2).
-    package func restamp(_ event: StoredEvent, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
-        let stamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
+    /// Gives a record a fresh timestamp, which makes it a new version of the same event (rule S2).
+    package func renewTimestamp(_ event: StoredEvent, by rule: KeyTimestamps.Rule, epoch: UInt64, now: Moment) {
+        let timestamp: Int64 = timestamps.issue(rule, clockSeconds: now.wallSeconds)
         let version = Version(epoch: epoch, sequence: nextSequence())
         recent.renumber(event.sequence, to: version.sequence)
         var fields = event.record.fields
-        (fields.version, fields.stampSeconds) = (version, stamp)
+        (fields.version, fields.timestampSeconds) = (version, timestamp)
         event.record.fields = fields
         event.isTooOld = false
     }
@@ -64,16 +67,18 @@ extension KeyState {
     /// Gives an unsent newest record the timestamp of the unsent alert that it displaces, or timestamps would run
     /// ahead of the clock. Returns the timestamp that this frees.
     package func inheritTimestamp(ofAlert displaced: Int64) -> Int64? {
-        guard let newest, let unused = newest.unusedStamp else { return nil }
+        guard let newest, let unused = newest.unusedTimestamp else { return nil }
         if protected?.isTooOld == true { newest.isTooOld = true }
-        newest.record.fields.stampSeconds = displaced
+        newest.record.fields.timestampSeconds = displaced
         return unused
     }
 
     /// The timestamp of an end for a token that has left. It gets no later push, so this uses no timestamp up.
     package func dismissalTimestamp(now: Moment) -> Int64 { timestamps.preview(.next, clockSeconds: now.wallSeconds) }
 
-    private var startRule: KeyTimestamps.Rule { .start(lowestUnsent: protected?.unusedStamp ?? newest?.unusedStamp) }
+    private var startRule: KeyTimestamps.Rule {
+        .start(lowestUnsent: protected?.unusedTimestamp ?? newest?.unusedTimestamp)
+    }
 
     /// The timestamp of a start that leaves now. `noteStart` issues it, and must follow before the key changes.
     package func startTimestamp(now: Moment) -> Int64 { timestamps.preview(startRule, clockSeconds: now.wallSeconds) }
@@ -81,17 +86,17 @@ extension KeyState {
     /// A start leaves with the state of the event `carried`. Events that must still show after it will get a higher
     /// timestamp, and so will `omitted`, whose state did not fit into the start.
     package func noteStart(carrying carried: UInt64, omitting omitted: StoredEvent?, now: Moment) {
-        let stamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
-        for case let event? in [protected, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+        let timestamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
+        for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
             if event.born > carried || !event.isReleased || event === omitted { event.isTooOld = true }
         }
     }
 
     /// The same for the starts of a former owner, the last of which left at this time.
     package func resumeStarts(sentUpTo milliseconds: Int64) {
-        let stamp: Int64 = milliseconds / 1000 - 1
-        timestamps.resume(after: stamp)
-        for case let event? in [protected, newest] where event.record.stampSeconds <= stamp && !event.isStart {
+        let timestamp: Int64 = milliseconds / 1000 - 1
+        timestamps.resume(after: timestamp)
+        for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
             if recent.isPending(event.sequence) { event.isTooOld = true }
         }
     }

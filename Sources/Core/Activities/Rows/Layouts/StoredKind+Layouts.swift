@@ -8,7 +8,7 @@ extension StoredKind {
         case .record, .beside: EventRecordFields.lifecycleLayoutVersion
         case .intent, .settlement: SmallRows.layoutVersion
         case .token: TokenRow.layoutVersion
-        case .behind: UnrungRow.layoutVersion
+        case .behind: UnalertedRow.layoutVersion
         case .deviceProfile: 1
         case .deviceToken: 2
         case .signOut, .erasure: 1

@@ -6,7 +6,7 @@ extension TransferRecord.Event {
     package init(_ record: EventRecord, _ outcome: EventOutcome) {
         self.init()
         (id, instance, version) = (record.eventID, record.instance, record.version.sequence)
-        (timestamp, revision, acceptedAt) = (record.stampSeconds, record.revision, record.acceptedAtMilliseconds)
+        (timestamp, revision, acceptedAt) = (record.timestampSeconds, record.revision, record.acceptedAtMilliseconds)
         (notBefore, expiresAt) = (record.notBeforeMilliseconds, record.expiresAtMilliseconds)
         (producer, priority, important) = (record.producer, record.priority, record.important)
         (keepsAlert, isUnstored) = (record.flags.contains(.keepsAlert), record.flags.contains(.unstored))

@@ -25,7 +25,7 @@ struct ImportedEvent {
         if event.fallback, kind != .start { flags.insert(.fallback) }
         fields = EventRecordFields(
             version: Version(epoch: epoch, sequence: event.version), born: event.version, instance: event.instance,
-            stampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
+            timestampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
             priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
             expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,
             producer: event.producer, layout: layout, payload: payload, lifecycle: event.lifecycle)

@@ -36,8 +36,8 @@ package final class OwnerStatus {
 
     package var tokenlessCount: Int { events.monitor.tokenlessCount }
 
-    package func stampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
-        events.monitor.stampsAhead(now: now)
+    package func timestampsAhead(now: Moment) -> (keyCount: Int, first: String, seconds: Int64)? {
+        events.monitor.timestampsAhead(now: now)
     }
 
     /// The events that have been held back for longer than this, by producer.

@@ -3,8 +3,8 @@ import SimulatedAPNs
 import Testing
 
 /// When a device shows a message: both readings of Docs/APNs.md 4.3, ends, and what must never happen.
-@Suite struct StampTests {
-    @Test func onlyNewerStampsAreShown() throws {
+@Suite struct TimestampTests {
+    @Test func onlyNewerTimestampsAreShown() throws {
         var world = try TestWorld()
         let channel = world.createChannel()
         let follower = try world.follower(of: channel)
@@ -16,12 +16,12 @@ import Testing
         #expect(world.apns.counters.ignoredOlder == 2)
         #expect(world.apns.counters.wentBack == 0)
         let history = world.apns.report(ofActivity: follower.activity)?.history
-        #expect(history?.map { $0.stampSeconds - TestWorld.stamp(0) } == [5, 6])
+        #expect(history?.map { $0.timestampSeconds - TestWorld.timestamp(0) } == [5, 6])
     }
 
-    @Test func equalStampsByReading() throws {
+    @Test func equalTimestampsByReading() throws {
         var rules = Rules()
-        rules.readings.stamps = StampReading(equalIsShown: true)
+        rules.readings.timestamps = TimestampReading(equalIsShown: true)
         var world = try TestWorld(rules: rules)
         let channel = world.createChannel()
         let follower = try world.follower(of: channel)
@@ -32,9 +32,9 @@ import Testing
                 == "{\"ball\":3}")
     }
 
-    @Test func oldStampsByReading() throws {
+    @Test func oldTimestampsByReading() throws {
         var rules = Rules()
-        rules.readings.stamps = StampReading(ageSecondsMax: 10)
+        rules.readings.timestamps = TimestampReading(ageSecondsMax: 10)
         var world = try TestWorld(rules: rules)
         let channel = world.createChannel()
         let follower = try world.follower(of: channel)
@@ -49,7 +49,7 @@ import Testing
         var world = try TestWorld()
         let holder = try world.holder()
         world.push(holder.token, TestWorld.body(1, ball: 1))
-        world.push(holder.token, "{\"aps\":{\"timestamp\":\(TestWorld.stamp(2)),\"event\":\"end\"}}")
+        world.push(holder.token, "{\"aps\":{\"timestamp\":\(TestWorld.timestamp(2)),\"event\":\"end\"}}")
         world.push(holder.token, TestWorld.body(3, ball: 3))
         world.push(holder.token, TestWorld.body(4, ball: 4, event: "end"))
         let report = world.apns.report(ofActivity: holder.activity)
@@ -107,7 +107,7 @@ import Testing
         let channel = world.createChannel()
         let follower = try world.follower(of: channel)
         let body = """
-            {"aps":{"timestamp":\(TestWorld.stamp(1)),"event":"update","content-state":{"ball":1},\
+            {"aps":{"timestamp":\(TestWorld.timestamp(1)),"event":"update","content-state":{"ball":1},\
             "alert":{"loc-key":"a"}}}
             """
         #expect(world.broadcast(channel, body) == 200)

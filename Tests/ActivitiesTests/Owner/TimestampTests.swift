@@ -7,7 +7,7 @@ import Primitives
 import Testing
 
 /// Rules S1 to S3 of `aps.timestamp`.
-@Suite struct StampTests {
+@Suite struct TimestampTests {
     private static let second = CoreDriver.start / 1000
 
     private func following() -> CoreDriver {
@@ -19,28 +19,28 @@ import Testing
     @Test func firstEventTakesTheClock() {
         var driver = following()
         let offers = driver.publishDurably(CoreDriver.event("a")).offers
-        #expect(offers.map(\.item.stampSeconds) == [Self.second])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second])
     }
 
-    @Test func stampsGrowWithoutTheClock() {
+    @Test func timestampsGrowWithoutTheClock() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("a"))
         driver.now.wallMilliseconds -= 5_000
         driver.publishDurably(CoreDriver.event("b"))
         let offers = driver.wait(milliseconds: 1_000).offers
-        #expect(offers.map(\.item.stampSeconds) == [Self.second + 1])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second + 1])
     }
 
-    @Test func unusedRecordGivesItsStampAway() {
+    @Test func unusedRecordGivesItsTimestampAway() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("a"))
         for id in ["b", "c", "d", "e", "f"] { driver.publishDurably(CoreDriver.event(id)) }
         let offers = driver.wait(milliseconds: 1_000).offers
         #expect(offers.map(\.item.eventName) == ["f"])
-        #expect(offers.map(\.item.stampSeconds) == [Self.second + 1])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second + 1])
     }
 
-    @Test func takenOverStampFollowsTheClock() {
+    @Test func timestampAfterFailoverFollowsTheClock() {
         var driver = following()
         driver.publishDurably(CoreDriver.event("a"))
         driver.publishDurably(CoreDriver.event("b"))
@@ -48,10 +48,10 @@ import Testing
         driver.now.wallMilliseconds += 4_000
         driver.publishDurably(CoreDriver.event("c"))
         let offers = driver.wait(milliseconds: 100).offers
-        #expect(offers.map(\.item.stampSeconds) == [Self.second + 4])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second + 4])
     }
 
-    @Test func pinnedRecordKeepsItsStampAndTheNextGetsItsOwn() {
+    @Test func pinnedRecordKeepsItsTimestampAndTheNextGetsItsOwn() {
         var driver = following()
         // Due at once, but the disk is slow: the record is pinned.
         #expect(driver.publish(CoreDriver.event("a")).offers.isEmpty)
@@ -60,10 +60,10 @@ import Testing
         #expect(driver.core.counters.pinned == 1)
         let first = driver.commit().offers
         #expect(first.map(\.item.eventName) == ["a"])
-        #expect(first.map(\.item.stampSeconds) == [Self.second])
+        #expect(first.map(\.item.timestampSeconds) == [Self.second])
         let second = driver.wait(milliseconds: 1_000).offers
         #expect(second.map(\.item.eventName) == ["c"])
-        #expect(second.map(\.item.stampSeconds) == [Self.second + 1])
+        #expect(second.map(\.item.timestampSeconds) == [Self.second + 1])
     }
 
     @Test func fastProducerDoesNotStarveItsKeyOnASlowDisk() {
@@ -90,37 +90,37 @@ import Testing
         offers += driver.wait(milliseconds: 1_000).offers
         #expect(Set(offers.map(\.item.sequence)).count == 1)
         #expect(offers.allSatisfy { $0.item.sequence > item.sequence })
-        #expect(offers.allSatisfy { $0.item.stampSeconds == Self.second + 12 })
+        #expect(offers.allSatisfy { $0.item.timestampSeconds == Self.second + 12 })
         #expect(offers.flatMap(\.destinations).count == 2)
-        #expect(driver.core.counters.restamped == 1)
+        #expect(driver.core.counters.timestampRenewed == 1)
     }
 
-    @Test func freshStampIsStoredBeforeItIsSent() {
+    @Test func freshTimestampIsStoredBeforeItIsSent() {
         var driver = following()
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.now = driver.now.advanced(byMilliseconds: 12_000)
         let report = LaneReport(item, to: destinations[0], .stale)
         #expect(driver.send(.report([report])).offers.isEmpty)
         #expect(!driver.uncommitted.isEmpty)
-        #expect(driver.commit().offers.map(\.item.stampSeconds) == [Self.second + 12])
+        #expect(driver.commit().offers.map(\.item.timestampSeconds) == [Self.second + 12])
     }
 
-    @Test func recordThatWaitedTooLongIsStampedAnewAtItsRelease() {
+    @Test func recordThatWaitedTooLongGetsANewTimestampAtItsRelease() {
         var driver = following()
         let notBefore = CoreDriver.start + 20_000
         #expect(driver.publishDurably(CoreDriver.event("a", notBefore: notBefore)).offers.isEmpty)
         let offers = driver.wait(milliseconds: 20_000).offers
-        #expect(offers.map(\.item.stampSeconds) == [Self.second + 20])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second + 20])
     }
 
-    @Test func staleImportantAndNewestAreStampedAnewInOrder() {
+    @Test func staleImportantAndNewestGetNewTimestampsInOrder() {
         var driver = following()
         let goal = driver.publishDurably(CoreDriver.event("goal", important: true)).offers[0]
         driver.publishDurably(CoreDriver.event("ball"))
         driver.wait(milliseconds: 16_000)
         let sent = driver.deliver(driver.report(goal.item, goal.destinations[0], .stale), seconds: 3)
         #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].sequence < sent[1].sequence)
-        #expect(sent[0].stampSeconds < sent[1].stampSeconds && sent[0].stampSeconds >= Self.second + 16)
+        #expect(sent[0].timestampSeconds < sent[1].timestampSeconds && sent[0].timestampSeconds >= Self.second + 16)
     }
 
     @Test func staleImportantPassesANewestThatHasNotLeft() {
@@ -130,7 +130,7 @@ import Testing
         driver.publish(CoreDriver.event("ball", notBefore: driver.now.wallMilliseconds + 3_000))
         let sent = driver.deliver(driver.commit() + driver.report(goal.item, goal.destinations[0], .stale), seconds: 5)
         #expect(sent.map(\.eventName) == ["goal", "ball"] && sent[0].sequence < sent[1].sequence)
-        #expect(sent[0].stampSeconds < sent[1].stampSeconds)
+        #expect(sent[0].timestampSeconds < sent[1].timestampSeconds)
     }
 
     @Test func staleImportantStaysAwayWhereTheNewestMayHaveBeenSent() {
@@ -150,13 +150,13 @@ import Testing
     }
 
     @Test(arguments: [(500, true), (9_000, true), (30_000, false)] as [(Int64, Bool)])
-    func reassertionKeepsAStampOfTenSecondsAndNoOlder(pause: Int64, keeps: Bool) {
+    func reassertionKeepsATimestampOfTenSecondsAndNoOlder(pause: Int64, keeps: Bool) {
         var driver = following()
         let (item, _) = driver.publishDurably(CoreDriver.event("a")).offers[0]
         driver.restart(afterMilliseconds: pause)
         let offers = driver.effects.offers + driver.commit().offers
         guard offers.count == 1 else { return #expect(offers.count == 1) }
-        #expect((offers[0].item.stampSeconds == item.stampSeconds) == keeps)
+        #expect((offers[0].item.timestampSeconds == item.timestampSeconds) == keeps)
         #expect((offers[0].item.sequence == item.sequence) == keeps)
     }
 
@@ -168,10 +168,10 @@ import Testing
         driver.commit()
         driver.publishDurably(CoreDriver.event("c"))
         let offers = driver.wait(milliseconds: 1_000).offers
-        #expect(offers.map(\.item.stampSeconds) == [Self.second + 2])
+        #expect(offers.map(\.item.timestampSeconds) == [Self.second + 2])
     }
 
-    @Test func stampsStayCloseToTheClock() {
+    @Test func timestampsStayCloseToTheClock() {
         var driver = following()
         var lead: Int64 = 0
         for step in 0..<2_000 {
@@ -179,7 +179,7 @@ import Testing
             var out = driver.publish(CoreDriver.event("e\(step)"))
             if step % 3 == 0 { out += driver.commit() }
             for offer in out.offers {
-                lead = max(lead, offer.item.stampSeconds - driver.now.wallMilliseconds / 1000)
+                lead = max(lead, offer.item.timestampSeconds - driver.now.wallMilliseconds / 1000)
             }
         }
         #expect(lead <= 2)
