@@ -30,7 +30,7 @@ import Wire
         guard case .failure(let refused) = try order(method, target, key: key, body) else {
             throw Fault(.internalTrouble, "it was taken")
         }
-        return try JSONValue(parsing: refused.answer.body.span)
+        return try JSONValue(parsing: refused.response.body.span)
     }
 
     private let channel = "/v1/apps/cricket/channels/match%2F7"
@@ -113,7 +113,7 @@ import Wire
     func onlyKnownPathsAreTaken(method: String, target: String, status: Int) {
         switch APIRequest.find(method: method, target: target) {
         case .success: #expect(status == 200)
-        case .failure(let refused): #expect(refused.answer.status == status)
+        case .failure(let refused): #expect(refused.response.status == status)
         }
     }
 
@@ -135,8 +135,8 @@ import Wire
 
     @Test func aPayloadIsLintedWithoutBeingSent() throws {
         let body = #"{"aps":{"event":"update"}}"#
-        guard case .answer(let answer) = try order("POST", "/v1/lint?kind=device", body).get() else { return }
-        let json = try JSONValue(parsing: answer.body.span)
+        guard case .response(let response) = try order("POST", "/v1/lint?kind=device", body).get() else { return }
+        let json = try JSONValue(parsing: response.body.span)
         #expect(json["verdict"] == "reject" && json["findings"]?[0]?["line"] == 1)
         #expect(try refusal("POST", "/v1/lint?kind=x", body)["field"] == "kind")
     }

@@ -19,7 +19,7 @@ import Wire
         return GatewayMessage(devices: result.json, sequence: sequence)
     }
 
-    private func json(_ answer: HTTPAnswer) throws -> JSONValue { try JSONValue(parsing: answer.body.span) }
+    private func json(_ response: HTTPResponse) throws -> JSONValue { try JSONValue(parsing: response.body.span) }
 
     @Test func theWindowFollowsLatencyAndErrorsNameTheirLines() throws {
         var upload = try #require(try upload("devices", String(repeating: "{}\n\n", count: 4_500)))
@@ -36,8 +36,8 @@ import Wire
                 upload.take(response(batch.sequence, accepted: batch.lineCount - 1), now: now)
             }
         }
-        let result = BulkResult(try json(upload.answer))
-        #expect(upload.isFinished && upload.answer.status == 200 && result.accepted == 4_495)
+        let result = BulkResult(try json(upload.response))
+        #expect(upload.isFinished && upload.response.status == 200 && result.accepted == 4_495)
         #expect(result.errors.map(\.line) == [1, 2001, 4001, 6001, 8001])
     }
 
@@ -48,16 +48,16 @@ import Wire
         _ = upload.next(sequence: 2, now: 0)
         upload.take(.nack(Nack(.shardMoves, sequence: 2, retryMilliseconds: 100)), now: 0)
         #expect(upload.next(sequence: 3, now: 0) == nil)
-        #expect(upload.isFinished && upload.answer.status == 503)
-        #expect(try json(upload.answer)["resume_line"]?.integer == 1001)
+        #expect(upload.isFinished && upload.response.status == 503)
+        #expect(try json(upload.response)["resume_line"]?.integer == 1001)
     }
 
     @Test func withoutAnAcceptedLineTheRequestFails() throws {
-        #expect(try upload("devices", "\n")?.answer.status == 400)
+        #expect(try upload("devices", "\n")?.response.status == 400)
         var one = try #require(try upload("devices", "{}"))
         _ = one.next(sequence: 1, now: 0)
         one.take(response(1, accepted: 0), now: 0)
-        #expect(one.answer.status == 403)
+        #expect(one.response.status == 403)
     }
 
     @Test func aSingleUpdateTokenKeepsItsResponse() throws {

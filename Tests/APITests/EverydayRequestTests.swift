@@ -54,11 +54,11 @@ import Wire
     @Test func aBatchIsRefusedAsAWholeOnlyIfNoEventCouldSucceed() throws {
         let call = try APIRequest.find(method: "POST", target: "/v1/apps/a/events").get()
         func status(_ body: String, _ code: Code, field: String = "") throws -> Int {
-            let answers: [(item: APIRequest.Item, answer: HTTPAnswer)] = try items("/events", body).map { item in
-                if case .failure(let refused) = item { return (item, refused.answer) }
-                return (item, HTTPAnswer(refusing: code, field: field))
+            let responses: [(item: APIRequest.Item, response: HTTPResponse)] = try items("/events", body).map { item in
+                if case .failure(let refused) = item { return (item, refused.response) }
+                return (item, HTTPResponse(refusing: code, field: field))
             }
-            return call.answer(answers).status
+            return call.response(responses).status
         }
         #expect(try status("channel,id\na,1", .ended) == 400)
         #expect(try status("x\n" + Self.line, .ended) == 202)
@@ -69,10 +69,10 @@ import Wire
 
     @Test(arguments: [Code.channelFailed, .producerLimit, .overloaded])
     func aLastingRefusalDoesNotInviteRetries(code: Code) {
-        let lasting = HTTPAnswer(refusing: Nack(code, sequence: 1))
+        let lasting = HTTPResponse(refusing: Nack(code, sequence: 1))
         #expect(lasting.status == 422 && lasting.header.isEmpty)
-        let passing = HTTPAnswer(refusing: Nack(code, sequence: 1, retryMilliseconds: 5))
-        #expect(passing.status == code.httpStatus && passing.header == [HTTPAnswer.Field("Retry-After", "1")])
+        let passing = HTTPResponse(refusing: Nack(code, sequence: 1, retryMilliseconds: 5))
+        #expect(passing.status == code.httpStatus && passing.header == [HTTPResponse.Field("Retry-After", "1")])
     }
 
     @Test(arguments: ["match/7", "league/tokens/match/7"])

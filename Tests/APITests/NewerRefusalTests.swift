@@ -8,10 +8,10 @@ import Wire
     @Test func anUnknownCodeIsJudgedByItsRetryTime() {
         var nack = Nack(.badField, sequence: 1)
         (nack.code, nack.slug) = ("CRL-P999", "something-new")
-        #expect(HTTPAnswer(refusing: nack).status == 400 && !nack.fault.code.retryable)
+        #expect(HTTPResponse(refusing: nack).status == 400 && !nack.fault.code.retryable)
         nack.retryMilliseconds = 1500
-        let answer = HTTPAnswer(refusing: nack)
-        #expect(answer.status == 503 && answer.header == [HTTPAnswer.Field("Retry-After", "2")])
+        let response = HTTPResponse(refusing: nack)
+        #expect(response.status == 503 && response.header == [HTTPResponse.Field("Retry-After", "2")])
         #expect(nack.fault.code.retryable)
     }
 }

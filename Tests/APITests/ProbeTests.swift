@@ -5,8 +5,8 @@ import Testing
 
 @Suite struct ProbeTests {
     private func health(_ troubles: JSONValue) throws -> (status: Int, document: JSONValue) {
-        let answer = Probe.health(["cluster": ["troubles": troubles]])
-        return (answer.status, try JSONValue(parsing: answer.body.span))
+        let response = Probe.health(["cluster": ["troubles": troubles]])
+        return (response.status, try JSONValue(parsing: response.body.span))
     }
 
     @Test func healthSaysWhatIsWrongAndNamesNobody() throws {

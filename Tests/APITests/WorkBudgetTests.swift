@@ -26,7 +26,7 @@ import Wire
         #expect(try taken(path, String(repeating: Self.event, count: 1000), &budget) == 100)
         #expect(try taken(path, junk, &budget) == 17)
         let refusal = try #require(budget.refusal(for: "a", now: 0))
-        #expect(refusal.status == 429 && refusal.header == [HTTPAnswer.Field("Retry-After", "2")])
+        #expect(refusal.status == 429 && refusal.header == [HTTPResponse.Field("Retry-After", "2")])
         #expect(budget.refusal(for: "b", now: 0) == nil)
         budget.forgetSettled(now: 1000)
         #expect(try taken(path, junk, &budget, now: 1000) == 4)

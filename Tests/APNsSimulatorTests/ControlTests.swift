@@ -145,11 +145,11 @@ import Testing
             .reorderMilliseconds(5), .lostOneIn(1), .sabotage(.dropLast), .delayMilliseconds(3), .unansweredOneIn(9),
             .sick(SickConnections(.crawl, count: 2, after: 5, listener: .manage)),
         ])
-        let answer = try test.control.send("fault")
-        #expect(answer["sabotage"]?.string == "drop-last")
-        #expect(answer["delay_ms"]?.integer == 3)
-        #expect(answer["sick"]?.string == "crawl" && answer["sick_port"]?.string == "manage")
-        #expect(answer["sick_connections"]?.integer == 2 && answer["sick_after"]?.integer == 5)
+        let response = try test.control.send("fault")
+        #expect(response["sabotage"]?.string == "drop-last")
+        #expect(response["delay_ms"]?.integer == 3)
+        #expect(response["sick"]?.string == "crawl" && response["sick_port"]?.string == "manage")
+        #expect(response["sick_connections"]?.integer == 2 && response["sick_after"]?.integer == 5)
         try test.control.setFaults([.clear, .sabotage(nil)])
         let cleared = try test.control.send("fault")
         #expect(cleared["sabotage"]?.string == "none")

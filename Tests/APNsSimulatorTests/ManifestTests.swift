@@ -89,12 +89,12 @@ import Testing
                 id: RequestID(connection: 1, stream: 1), fields: scene.fields, credential: credential,
                 body: try TestFile.contents(Self.directory + entry.file)),
             nowMilliseconds: Self.now, into: &scene.effects)
-        let answers = scene.effects.compactMap { if case .answer(_, let answer) = $0 { answer } else { nil } }
-        let answer = try #require(answers.first)
-        // Where the manifest knows no reason the answer is open (Docs/APNs.md 9): here 200.
-        if let status = entry.status, status == 200 || entry.reason != nil { #expect(answer.status == status) }
+        let responses = scene.effects.compactMap { if case .response(_, let response) = $0 { response } else { nil } }
+        let response = try #require(responses.first)
+        // Where the manifest knows no reason the response is open (Docs/APNs.md 9): here 200.
+        if let status = entry.status, status == 200 || entry.reason != nil { #expect(response.status == status) }
         if let reason = entry.reason {
-            let body = answer.body
+            let body = response.body
             #expect(try JSONValue(parsing: body.span)["reason"]?.string == reason)
         }
         let activity = scene.world.device(scene.device)?.activities.first

@@ -138,8 +138,8 @@ import Testing
         try client.wait("1000 streams") { client.limits.last == 1000 }
     }
 
-    @Test func answersTakeTheirTime() throws {
-        let test = try TestSimulator { $0.answerDelayMilliseconds = 30 }
+    @Test func responsesTakeTheirTime() throws {
+        let test = try TestSimulator { $0.responseDelayMilliseconds = 30 }
         let channel = try test.createChannel()
         let client = try test.connect()
         let fields = TestSimulator.broadcastFields(channel, try test.authorization())
@@ -155,7 +155,7 @@ import Testing
     }
 
     @Test func goAwayLeavesLaterStreamsUnprocessed() throws {
-        let test = try TestSimulator { $0.answerDelayMilliseconds = 20 }
+        let test = try TestSimulator { $0.responseDelayMilliseconds = 20 }
         let channel = try test.createChannel()
         let client = try test.connect()
         let fields = TestSimulator.broadcastFields(channel, try test.authorization())

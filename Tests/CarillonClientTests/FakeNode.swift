@@ -65,7 +65,7 @@ final class FakeNode: Sendable {
                             }
                         }
                         guard case .success(let request) = decoded else { return }
-                        for answer in script(request) { port.send(answer.frames(), to: message.identity) }
+                        for response in script(request) { port.send(response.frames(), to: message.identity) }
                     }) == 256
                 {}
                 outgoing.wakeup.clear()

@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct ClusterHealthTests {
     private func health(_ change: (String, JSONValue) -> JSONValue?) -> ClusterHealth {
-        ClusterHealth(SampleAnswers.status(change))
+        ClusterHealth(SampleResponses.status(change))
     }
 
     private func spoil(_ node: String, _ change: @escaping (JSONValue) -> JSONValue?) -> ClusterHealth {
@@ -16,7 +16,7 @@ import Testing
     }
 
     /// Some nodes find the same wrong.
-    private func found(_ trouble: JSONValue..., by nodes: [String] = SampleAnswers.names) -> ClusterHealth {
+    private func found(_ trouble: JSONValue..., by nodes: [String] = SampleResponses.names) -> ClusterHealth {
         health { name, document in
             nodes.contains(name) ? document.with("cluster", "troubles", value: .array(trouble)) : document
         }
@@ -28,10 +28,10 @@ import Testing
         #expect(health.stops.text == "safe to stop: n1, n2, n3, one at a time")
     }
 
-    @Test func whoeverDoesNotAnswerIsNamedOnce() {
-        let silent = SampleAnswers.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
-        let lease = SampleAnswers.trouble(.votersMissing, about: "n3", "the cluster counts on the vote of n3")
-        let lacks: JSONValue = [SampleAnswers.shards(1365, of: "n3")]
+    @Test func whoeverDoesNotRespondIsNamedOnce() {
+        let silent = SampleResponses.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
+        let lease = SampleResponses.trouble(.votersMissing, about: "n3", "the cluster counts on the vote of n3")
+        let lacks: JSONValue = [SampleResponses.shards(1365, of: "n3")]
         let health = health { name, document in
             name == "n3"
                 ? JSONValue?.none
@@ -45,7 +45,7 @@ import Testing
     @Test func nobodyIsToldToWaitOrToLookAtAClockWithoutACoordinator() {
         let health = health { name, document in
             let troubles = [Code.coordinatorMissing, .leaseMissing, .shardsUnserved].map {
-                SampleAnswers.trouble($0, about: $0 == .coordinatorMissing ? "" : name, "text")
+                SampleResponses.trouble($0, about: $0 == .coordinatorMissing ? "" : name, "text")
             }
             return document.with("cluster", "troubles", value: .array(troubles)).with(
                 "cluster", "coordinator", value: .null)
@@ -55,37 +55,37 @@ import Testing
 
     @Test func theCauseOfAnAPNsOutageComesFromTheAffectedNode() {
         let health = health { name, document in
-            let trouble = SampleAnswers.trouble(.apnsCutOff, about: "n2", name == "n2" ? "TLS failed" : "no cause")
+            let trouble = SampleResponses.trouble(.apnsCutOff, about: "n2", name == "n2" ? "TLS failed" : "no cause")
             return document.with("cluster", "troubles", value: [trouble])
         }
         #expect(health.reasons == ["TLS failed"])
     }
 
     @Test func aNodeThatRunsIsNotToBeReplaced() {
-        let blind = SampleAnswers.status(of: "n1").with(
-            "cluster", "troubles", value: [SampleAnswers.trouble(.nodeSilent, about: "n2", "n2 does not answer")])
+        let blind = SampleResponses.status(of: "n1").with(
+            "cluster", "troubles", value: [SampleResponses.trouble(.nodeSilent, about: "n2", "n2 does not answer")])
         let health = ClusterHealth([
-            NodeAnswer(name: "n1", result: .success(blind)),
-            NodeAnswer(name: "n2", result: .success(SampleAnswers.status(of: "n2"))),
+            NodeResponse(name: "n1", result: .success(blind)),
+            NodeResponse(name: "n2", result: .success(SampleResponses.status(of: "n2"))),
         ])
         #expect(health.troubles.contains { $0.code == .nodeUnheard && $0.about == "n2" })
         #expect(!health.troubles.contains { $0.code == .nodeSilent })
     }
 
     /// The node's disk is good, so the advice must not be to replace it.
-    @Test func whoDoesNotAnswerTheCommandMayRunAllTheSame() {
+    @Test func whoDoesNotRespondToTheCommandMayRunAllTheSame() {
         let unasked = health { $0 == "n3" ? JSONValue?.none : $1 }
         #expect(unasked.troubles.map(\.code) == [.nodeUnasked])
         #expect(unasked.reasons == ["n3 is not responding (no-answer), but its peers can reach it"])
-        let refused = ClusterHealth([NodeAnswer(name: "n1", result: .failure(Fault(.refusedConnection)))])
+        let refused = ClusterHealth([NodeResponse(name: "n1", result: .failure(Fault(.refusedConnection)))])
         #expect(refused.troubles.map(\.code) == [.nodeUnasked])
     }
 
     @Test func aNodeWithoutDescriptorsSaysSoThroughAnother() {
-        var answers = SampleAnswers.status { $0 == "n3" ? JSONValue?.none : $1 }
+        var responses = SampleResponses.status { $0 == "n3" ? JSONValue?.none : $1 }
         let told: JSONValue = [["code": "CRL-T186", "about": "n3", "text": "n3 has 20"], ["code": "CRL-T146"]]
-        answers[2].relayed = ["cluster": ["troubles": told]]
-        let health = ClusterHealth(answers)
+        responses[2].relayed = ["cluster": ["troubles": told]]
+        let health = ClusterHealth(responses)
         #expect(Set(health.troubles.map(\.code)) == [.nodeUnasked, .descriptorsRunOut])
         #expect(health.warnings == ["n3 has 20"])
     }
@@ -95,22 +95,22 @@ import Testing
         let gone = health { $0 == "n3" ? JSONValue?.none : $1.with("cluster", "enrolled", value: ["n1", "n2"]) }
         #expect(gone.troubles.map(\.code) == [.nodeAbsent] && gone.troubles.first?.about == "n3")
         // One that was stopped is not heard, and is a member all the same.
-        let others: JSONValue = [SampleAnswers.member("n1"), SampleAnswers.member("n2")]
+        let others: JSONValue = [SampleResponses.member("n1"), SampleResponses.member("n2")]
         let stopped = health { $0 == "n3" ? JSONValue?.none : $1.with("members", value: others) }
         #expect(stopped.troubles.map(\.code) == [.nodeSilent])
     }
 
     /// One key file may be wrong on one node.
     @Test func whoGetsNothingServedIsNamed() {
-        let served = SampleAnswers.trouble(.apnsServesNothing, about: "cricket", "APNs has served nothing")
+        let served = SampleResponses.trouble(.apnsServesNothing, about: "cricket", "APNs has served nothing")
         #expect(found(served, by: ["n2"]).reasons == ["APNs has served nothing (on n2)"])
         #expect(found(served).reasons == ["APNs has served nothing"])
     }
 
     @Test func aFileThatWasNotCopiedIsNamed() {
-        func node(_ name: String, _ sections: JSONValue) -> NodeAnswer {
-            let document = SampleAnswers.status(of: name).adding("configuration", ["sections": sections])
-            return NodeAnswer(name: name, result: .success(document))
+        func node(_ name: String, _ sections: JSONValue) -> NodeResponse {
+            let document = SampleResponses.status(of: name).adding("configuration", ["sections": sections])
+            return NodeResponse(name: name, result: .success(document))
         }
         let whole: JSONValue = ["app.shop": "a", "app.tennis": "b", "producer.scores": "c"]
         let health = ClusterHealth([
@@ -118,9 +118,11 @@ import Testing
         ])
         let found = health.troubles.first { $0.code == .configurationsDiffer }
         #expect(found?.text == "[app.tennis] is missing on n3 (and 1 more)")
-        let changed = SampleAnswers.status(of: "n1").adding("time_ms", 900_000)
+        let changed = SampleResponses.status(of: "n1").adding("time_ms", 900_000)
             .adding("configuration", ["since_ms": 400_000, "sections": whole])
-        let changing = ClusterHealth([NodeAnswer(name: "n1", result: .success(changed)), node("n2", ["app.shop": "a"])])
+        let changing = ClusterHealth([
+            NodeResponse(name: "n1", result: .success(changed)), node("n2", ["app.shop": "a"]),
+        ])
         #expect(changing.isHealthy, "a rolling restart goes on")
         #expect(changing.troubles.contains { $0.code == .configurationsChange })
         let alike = ClusterHealth([node("n1", whole), node("n2", whole)])
@@ -129,11 +131,11 @@ import Testing
 
     @Test func valuesAreComparedAmongTheNodesThatReportThem() {
         func differences(_ configurations: [JSONValue]) -> [String] {
-            let answers = zip(["n1", "n2", "n3"], configurations).map { name, configuration in
-                let document = SampleAnswers.status(of: name).adding("configuration", configuration)
-                return NodeAnswer(name: name, result: .success(document))
+            let responses = zip(["n1", "n2", "n3"], configurations).map { name, configuration in
+                let document = SampleResponses.status(of: name).adding("configuration", configuration)
+                return NodeResponse(name: name, result: .success(document))
             }
-            return ClusterHealth(answers).troubles.filter { $0.code == .configurationsDiffer }.map(\.text)
+            return ClusterHealth(responses).troubles.filter { $0.code == .configurationsDiffer }.map(\.text)
         }
         let three: JSONValue = ["values": ["cluster.replicas": "3"]]
         let one: JSONValue = ["values": ["cluster.replicas": "1"]]
@@ -158,14 +160,14 @@ import Testing
 
     /// `carillon status --node`.
     @Test func oneNodeIsWellWhenItFindsNothingUnhealthy() {
-        let well = SampleAnswers.status(of: "n1")
+        let well = SampleResponses.status(of: "n1")
         let ends = { (troubles: JSONValue) in
             StatusCommand.exitStatus(ofNode: well.with("cluster", "troubles", value: troubles))
         }
         #expect(ends([]) == .success)
-        #expect(ends([SampleAnswers.trouble(.restartNeeded, about: "n1", "n1 has to be started again")]) == .success)
+        #expect(ends([SampleResponses.trouble(.restartNeeded, about: "n1", "n1 has to be started again")]) == .success)
         for code in [Code.leaseMissing, .diskFailing, .nodeRemoved] {
-            #expect(ends([SampleAnswers.trouble(code, about: "n1", "something")]) == .unhealthy, "\(code)")
+            #expect(ends([SampleResponses.trouble(code, about: "n1", "something")]) == .unhealthy, "\(code)")
         }
         #expect(StatusCommand.exitStatus(ofNode: well.with("phase", value: "draining")) == .unhealthy)
     }
@@ -173,14 +175,14 @@ import Testing
     /// A command with an outdated configuration misses a share of the shards, although the cluster serves them.
     @Test func aLivingNodeThatTheConfigurationLacksIsNamed() {
         let health = health { _, document in
-            document.with("members", value: [SampleAnswers.member("n4")]).with("shards", "owned", value: 1024)
+            document.with("members", value: [SampleResponses.member("n4")]).with("shards", "owned", value: 1024)
         }
         #expect(health.isHealthy && health.troubles.map(\.code) == [.nodeUnlisted], "\(health.troubles)")
     }
 
     /// One that hears no coordinator does not speak for the others.
     @Test func aNodeThatMissesTheCoordinatorIsNotTheCluster() {
-        let missing = SampleAnswers.trouble(.coordinatorMissing, about: "", "there is no coordinator")
+        let missing = SampleResponses.trouble(.coordinatorMissing, about: "", "there is no coordinator")
         #expect(found(missing, by: ["n3"]).troubles.map(\.code) == [.leaseMissing])
     }
 
@@ -210,8 +212,8 @@ import Testing
     }
 
     @Test func oneCauseIsToldOnce() {
-        let disk = SampleAnswers.trouble(.diskFailing, about: "n2", "the disk of n2 takes no writes")
-        let lease = SampleAnswers.trouble(.leaseMissing, about: "n2", "n2 has no lease")
+        let disk = SampleResponses.trouble(.diskFailing, about: "n2", "the disk of n2 takes no writes")
+        let lease = SampleResponses.trouble(.leaseMissing, about: "n2", "n2 has no lease")
         #expect(found(disk).reasons == ["the disk of n2 takes no writes"])
         #expect(found(lease, disk).reasons == ["the disk of n2 takes no writes"], "it has no lease because of its disk")
         #expect(found(lease, by: ["n2"]).reasons == ["n2 has no lease"])
@@ -219,11 +221,11 @@ import Testing
 
     /// Each names the other, has no copies there, and the coordinator gives one of them no lease.
     @Test func aMissingLinkIsToldOnceByBothEnds() {
-        let link = SampleAnswers.trouble(.linkMissing, about: "n1 and n2", "n1 and n2 do not reach each other")
-        let lease = SampleAnswers.trouble(.leaseMissing, about: "n1", "n1 has no lease")
+        let link = SampleResponses.trouble(.linkMissing, about: "n1 and n2", "n1 and n2 do not reach each other")
+        let lease = SampleResponses.trouble(.leaseMissing, about: "n1", "n1 has no lease")
         let health = health { name, document in
             guard name != "n3" else { return document }
-            let lacks: JSONValue = [SampleAnswers.shards(1365, of: name == "n1" ? "n2" : "n1")]
+            let lacks: JSONValue = [SampleResponses.shards(1365, of: name == "n1" ? "n2" : "n1")]
             return document.with("cluster", "troubles", value: name == "n1" ? [lease, link] : [link])
                 .with("copies", "short", value: 1365).with("copies", "lacking", value: lacks)
         }
@@ -231,10 +233,10 @@ import Testing
     }
 
     @Test func singleDevicesAreAWarning() {
-        let late = SampleAnswers.trouble(.destinationsLate, about: "cricket", "order/7 waits")
+        let late = SampleResponses.trouble(.destinationsLate, about: "cricket", "order/7 waits")
         let health = found(late)
         #expect(health.isHealthy && health.warnings == ["order/7 waits (on n1, and more on n2, n3)"])
-        let gone = found(SampleAnswers.trouble(.nodeSilent, about: "n9", "n1 does not hear n9"))
+        let gone = found(SampleResponses.trouble(.nodeSilent, about: "n9", "n1 does not hear n9"))
         #expect(gone.isHealthy && gone.troubles.map(\.code) == [.nodeForgotten])
     }
 
@@ -249,8 +251,8 @@ import Testing
 
     /// The disk of n3 was replaced a moment ago: with the next one the cluster would be lost.
     @Test func aClusterIsNotHealthyBeforeEveryCopyIsThere() {
-        let lacks: JSONValue = [SampleAnswers.shards(1344, of: "n3", isRemoved: true)]
-        let needs: JSONValue = [SampleAnswers.shards(1344, of: "n1"), SampleAnswers.shards(1344, of: "n2")]
+        let lacks: JSONValue = [SampleResponses.shards(1344, of: "n3", isRemoved: true)]
+        let needs: JSONValue = [SampleResponses.shards(1344, of: "n1"), SampleResponses.shards(1344, of: "n2")]
         let health = health { _, document in
             document.with("copies", "short", value: 1344).with("copies", "lacking", value: lacks)
                 .with("copies", "needed", value: needs)
@@ -270,15 +272,15 @@ import Testing
     }
 
     @Test func aNodeThatMayNotStopIsToldWhy() {
-        let single = SampleAnswers.status { $1.with("cluster", "is_single", value: true) }
+        let single = SampleResponses.status { $1.with("cluster", "is_single", value: true) }
         #expect(ClusterText([single[0]]).refusal(toStop: "n1").contains("is the only node"))
-        let lone = SampleAnswers.status { $1.with("cluster", "voters", value: ["n1"]) }
+        let lone = SampleResponses.status { $1.with("cluster", "voters", value: ["n1"]) }
         #expect(ClusterText(lone).refusal(toStop: "n1").contains("no coordinator could be elected"))
     }
 
     /// Only packets between the nodes vanish: nobody is to give up their copies.
-    @Test func copiesOfNodesThatAnswerAreNotGivenUp() {
-        let stuck = SampleAnswers.trouble(.shardsStuck, about: "n1 and n3", "64 shards are stuck")
+    @Test func replicasOfNodesThatRespondAreNotGivenUp() {
+        let stuck = SampleResponses.trouble(.shardsStuck, about: "n1 and n3", "64 shards are stuck")
         #expect(found(stuck, by: ["n2"]).troubles.map(\.code) == [.shardsUnread])
         let lost = health { name, document in
             name == "n3" ? JSONValue?.none : document.with("cluster", "troubles", value: [stuck])
@@ -291,7 +293,7 @@ import Testing
         for wanted in [1, 2] as [Int64] {
             let health = health { _, document in
                 document.with("copies", "wanted", value: .integer(wanted))
-                    .with("copies", "needed", value: [SampleAnswers.shards(1366, of: "n1")])
+                    .with("copies", "needed", value: [SampleResponses.shards(1366, of: "n1")])
             }
             #expect(health.isHealthy && health.troubles.map(\.code) == [.copiesFew])
         }
@@ -299,7 +301,7 @@ import Testing
 
     /// The command may reach the one that waits.
     @Test func twoProcessesUnderOneNameAreOneTrouble() {
-        let both = SampleAnswers.trouble(.nodeDoubled, about: "n2", "two processes are n2")
+        let both = SampleResponses.trouble(.nodeDoubled, about: "n2", "two processes are n2")
         let health = health { name, document in
             let told = document.with("cluster", "troubles", value: [both])
             return name == "n2" ? told.with("shards", "owned", value: 0).with("shards", "active", value: 0) : told
@@ -314,19 +316,19 @@ import Testing
     }
 
     @Test func aClusterOfOneNeedsNobody() {
-        let single = SampleAnswers.status(of: "n1").with("cluster", "is_single", value: true)
+        let single = SampleResponses.status(of: "n1").with("cluster", "is_single", value: true)
             .with("cluster", "coordinator", value: .null).with("members", value: [])
             .with("shards", "owned", value: 4097).with("shards", "active", value: 4097)
-        #expect(ClusterHealth([NodeAnswer(name: "n1", result: .success(single))]).isHealthy)
+        #expect(ClusterHealth([NodeResponse(name: "n1", result: .success(single))]).isHealthy)
         let plain: JSONValue = ["node": "n1", "cluster": "carillon", "phase": "running", "nodes": 1]
-        #expect(ClusterHealth([NodeAnswer(name: "n1", result: .success(plain))]).isHealthy)
+        #expect(ClusterHealth([NodeResponse(name: "n1", result: .success(plain))]).isHealthy)
         #expect(!ClusterHealth([]).isHealthy)
     }
 
     @Test func theTextSaysWhatIsWrongAndWhatToDo() {
-        let silent = SampleAnswers.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
+        let silent = SampleResponses.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
         let text = ClusterText(
-            SampleAnswers.status { $0 == "n3" ? .none : .some($1.with("cluster", "troubles", value: [silent])) })
+            SampleResponses.status { $0 == "n3" ? .none : .some($1.with("cluster", "troubles", value: [silent])) })
         #expect(
             text.headline
                 == "carillon: NOT HEALTHY, coordinator n2 (term 3), 2 of 3 nodes responding, 2731 of 4097 shards served"

@@ -9,20 +9,20 @@ import Wire
 
 @Suite struct ClusterViewTests {
     @Test func membersAreListedWithTheirRole() {
-        let text = MemberText.table(SampleAnswers.status(of: "n1")).text(wide: false)
+        let text = MemberText.table(SampleResponses.status(of: "n1")).text(wide: false)
         let lines = text.split(separator: "\n").map(String.init)
         #expect(lines.count == 4)
         #expect(lines[1] == "n1     alive   voter         a         100    1366       4097   -3 ms")
         #expect(lines[2].contains("coordinator"))
-        let wide = MemberText.table(SampleAnswers.status(of: "n1")).text(wide: true)
+        let wide = MemberText.table(SampleResponses.status(of: "n1")).text(wide: true)
         #expect(wide.contains("tcp://127.0.0.1:7721"))
     }
 
     @Test func whoFlapsIsNamedByTheCoordinatorsWord() throws {
-        var members = SampleAnswers.names.map(SampleAnswers.member)
+        var members = SampleResponses.names.map(SampleResponses.member)
         members[2] = members[2].adding("flap_penalty_ms", 18_000)
-        let own = SampleAnswers.status(of: "n1")
-        let coordinators = SampleAnswers.status(of: "n2").with("members", value: .array(members))
+        let own = SampleResponses.status(of: "n1")
+        let coordinators = SampleResponses.status(of: "n2").with("members", value: .array(members))
         let flapping = MemberText.flapping([own, coordinators])
         #expect(flapping == ["n3": 18_000])
         let lines = MemberText.table(own, flapping: flapping).text().split(separator: "\n")
@@ -36,8 +36,8 @@ import Wire
     }
 
     @Test func theNewestPlacementCountsAndOwnersSpeakForTheirShards() throws {
-        let answers = SampleAnswers.shards()
-        let view = try #require(ShardView(answers, try answers.documents()))
+        let responses = SampleResponses.shards()
+        let view = try #require(ShardView(responses, try responses.documents()))
         #expect(view.rows.map(\.owner) == ["n1", "n2", "n2", "n3"])
         #expect(view.rows.map(\.state) == ["active", "active", "opening", "closed"])
         #expect(view.key?.epoch == 2 && view.key?.replicas == ["n2", "n1", "n3"])
@@ -49,20 +49,20 @@ import Wire
     }
 
     @Test func aNodeThatIsAwayLeavesItsShardsWithoutAWord() throws {
-        var answers = SampleAnswers.shards()
-        answers[1] = NodeAnswer(name: "n2", result: .failure(Fault(.noAnswer)))
-        let view = try #require(ShardView(answers, try answers.documents()))
+        var responses = SampleResponses.shards()
+        responses[1] = NodeResponse(name: "n2", result: .failure(Fault(.noAnswer)))
+        let view = try #require(ShardView(responses, try responses.documents()))
         #expect(view.rows.map(\.state) == ["active", "", "", "closed"])
         #expect(ShardView([], [.object([])]) == nil)
     }
 
     @Test func stuckShardsAreTheCoordinatorsWordWithTheNextStep() throws {
-        var answers = SampleAnswers.shards()
-        let document = try #require(answers[1].document)
-        #expect(ShardView(answers, [document])?.stuck == nil, "nobody coordinates")
-        #expect(ShardView(answers, try answers.documents())?.served == [0, 1])
-        answers[1] = NodeAnswer(name: "n2", result: .success(document.adding("stuck", SampleAnswers.stuck)))
-        let stuck = try #require(ShardView(answers, try answers.documents())?.stuck)
+        var responses = SampleResponses.shards()
+        let document = try #require(responses[1].document)
+        #expect(ShardView(responses, [document])?.stuck == nil, "nobody coordinates")
+        #expect(ShardView(responses, try responses.documents())?.served == [0, 1])
+        responses[1] = NodeResponse(name: "n2", result: .success(document.adding("stuck", SampleResponses.stuck)))
+        let stuck = try #require(ShardView(responses, try responses.documents())?.stuck)
         #expect(stuck.map(\.shards) == [[1, 2], [3], [4096]])
         #expect(stuck[0].reason == "n2 (removed) and n3 are not responding; a replica remains on n1")
         #expect(stuck[1].reason == "n1, n2 and n3 are not responding; no replica remains")
@@ -92,13 +92,13 @@ import Wire
     }
 
     @Test func aTraceIsInTheOrderOfTimeAndStages() {
-        func answer(_ node: String, _ stages: [(String, Int64)]) -> NodeAnswer {
+        func response(_ node: String, _ stages: [(String, Int64)]) -> NodeResponse {
             let steps = stages.map { ["stage": .string($0.0), "at_ms": .integer($0.1), "text": "x"] as JSONValue }
-            return NodeAnswer(name: node, result: .success(["node": .string(node), "stages": .array(steps)]))
+            return NodeResponse(name: node, result: .success(["node": .string(node), "stages": .array(steps)]))
         }
         let steps = TraceStep.all([
-            answer("n2", [("Replicate", 105), ("Settle", 190)]), answer("n1", [("Route", 105), ("Ingest", 104)]),
-            NodeAnswer(name: "n3", result: .failure(Fault(.noAnswer))),
+            response("n2", [("Replicate", 105), ("Settle", 190)]), response("n1", [("Route", 105), ("Ingest", 104)]),
+            NodeResponse(name: "n3", result: .failure(Fault(.noAnswer))),
         ])
         #expect(steps.map(\.stage) == ["Ingest", "Route", "Replicate", "Settle"])
         #expect(steps.map(\.node) == ["n1", "n1", "n2", "n2"])

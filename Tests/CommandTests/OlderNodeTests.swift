@@ -9,7 +9,7 @@ import Testing
 /// The CLI against nodes of an earlier release.
 @Suite struct OlderNodeTests {
     @Test func nodesThatReportNoReplicaCountGetNoWarningAboutIt() {
-        let health = ClusterHealth(SampleAnswers.status { $1.with("copies", value: .null) })
+        let health = ClusterHealth(SampleResponses.status { $1.with("copies", value: .null) })
         #expect(health.isHealthy && health.troubles.isEmpty)
     }
 }

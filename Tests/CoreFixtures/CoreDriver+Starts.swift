@@ -57,9 +57,9 @@ extension CoreDriver {
         return effects
     }
 
-    package mutating func show(_ key: Key = activity()) -> ActivityAnswer? {
+    package mutating func show(_ key: Key = activity()) -> ActivityResponse? {
         let out = send(.showActivity(origin: origin(), key: key)) + commit()
-        for case .activity(let answer) in out.replies { return answer }
+        for case .activity(let response) in out.replies { return response }
         return nil
     }
 

@@ -130,7 +130,7 @@ extension [OwnerEffect] {
     package var replies: [Reply] { compactMap { if case .reply(_, let reply) = $0 { reply } else { nil } } }
 
     package var acknowledgements: [Acknowledgement] {
-        replies.compactMap { if case .acknowledged(let answer) = $0 { answer } else { nil } }
+        replies.compactMap { if case .acknowledged(let response) = $0 { response } else { nil } }
     }
 
     /// Slugs of refusals.

@@ -29,7 +29,7 @@ import Testing
         let node = SmallCluster.alone.twin(of: "n1")
         for request in Decoder.requests { node.take(request) }
         node.live([10, 1_000])
-        let headers = node.answers.map { String(decoding: $0[1], as: UTF8.self) }
+        let headers = node.responses.map { String(decoding: $0[1], as: UTF8.self) }
         #expect(headers.contains { $0.hasPrefix(#"{"command":"ack""#) }, "\(headers)")
     }
 

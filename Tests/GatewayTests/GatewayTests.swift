@@ -87,7 +87,7 @@ import Wire
         #expect(node.take(try event(2)).isEmpty)
         #expect(node.gateway.nextDeadline != nil)
         for _ in 0..<100 { node.turn() }
-        #expect(node.answers() == ["1/2 no-answer"])
+        #expect(node.responses() == ["1/2 no-answer"])
         #expect(node.gateway.requestCount == 0 && node.gateway.counters.late == 1)
         #expect(node.gateway.nextDeadline == nil)
     }
@@ -172,8 +172,8 @@ import Wire
         _ = node.take(hello(), scores)
         var batch = Batch(sequence: 0, items: [])
         for number in 2...20 { batch.items.append(.failure(WireFault(.badField, sequence: Int64(number)))) }
-        let answers = node.take(decoded: batch)
-        #expect(answers.first == "1/2 bad-field" && answers.last == "1/20 producer-limit")
+        let responses = node.take(decoded: batch)
+        #expect(responses.first == "1/2 bad-field" && responses.last == "1/20 producer-limit")
     }
 
     @Test func tooManyRequestsAreTurnedAwayByName() throws {
@@ -183,8 +183,8 @@ import Wire
         }
         _ = node.take(hello(), scores)
         #expect(node.take(hello(2), from: 2, scores) == ["2/2 producer-limit"], "one session is open")
-        let answers = try [3, 4].map { node.take(try event($0)).first ?? "" }
-        #expect(answers == ["1/3 ack", "1/4 ack"], "time has passed")
+        let responses = try [3, 4].map { node.take(try event($0)).first ?? "" }
+        #expect(responses == ["1/3 ack", "1/4 ack"], "time has passed")
         node.change { gateway in
             for _ in 0..<3 { _ = gateway.allowance(of: "scores").take(now: 1 << 40) }
             #expect(!gateway.allowance(of: "scores").take(now: 1 << 40))
@@ -245,9 +245,9 @@ import Wire
         #expect(node.take(try event(2, kind: .channel), from: 2) == ["2/2 unknown-channel"])
         // They all wait for it, and none passes another.
         let items = try (2...4).map { try event($0, kind: .channel) }
-        var answers = node.take(.batch(Batch(sequence: 0, items: items)))
-        for _ in 0..<20 where answers.count < 3 { answers += node.answers() }
-        #expect(answers == ["1/2 ack", "1/3 ack", "1/4 ack"] && node.gateway.requestCount == 0)
+        var responses = node.take(.batch(Batch(sequence: 0, items: items)))
+        for _ in 0..<20 where responses.count < 3 { responses += node.responses() }
+        #expect(responses == ["1/2 ack", "1/3 ack", "1/4 ack"] && node.gateway.requestCount == 0)
         #expect(node.take(try event(5, kind: .channel)) == ["1/5 ack"])
         #expect(node.take(try event(6, "order/1", kind: .channel)) == ["1/6 not-allowed"])
         #expect(node.commands == ["scores ok"], "the audit log has one channel")
@@ -273,9 +273,9 @@ import Wire
         guard case .publish(var both) = try event(2, kind: .channel), case .publish(let later) = try event(3)
         else { return }
         both.activity = later.target
-        var answers = node.take(together: [.publish(both), .publish(later)])
-        for _ in 0..<20 where answers.count < 2 { answers += node.answers() }
-        #expect(answers.sorted() == ["1/2 ack", "1/3 ack"])
+        var responses = node.take(together: [.publish(both), .publish(later)])
+        for _ in 0..<20 where responses.count < 2 { responses += node.responses() }
+        #expect(responses.sorted() == ["1/2 ack", "1/3 ack"])
         #expect(node.newestEventID(of: later.target.name) == "event-3")
     }
 
@@ -289,9 +289,9 @@ import Wire
         for _ in 0..<Gateway.waitMillisecondsMax / 50 { node.turn() }
         #expect(node.take(try event(4, kind: .channel)).isEmpty)
         node.makeChannelsLate()
-        var answers: [String] = []
-        for _ in 0..<20 where answers.count < 3 { answers += node.answers() }
-        #expect(answers.sorted() == [hasPeer ? "1/2 overloaded" : "1/2 ack", "1/3 ack", "1/4 ack"])
+        var responses: [String] = []
+        for _ in 0..<20 where responses.count < 3 { responses += node.responses() }
+        #expect(responses.sorted() == [hasPeer ? "1/2 overloaded" : "1/2 ack", "1/3 ack", "1/4 ack"])
     }
 
     @Test func aChangeThatWaitedLongInItsDoorIsRefusedUnlessTheNodeIsAlone() throws {
@@ -310,9 +310,9 @@ import Wire
         #expect(node.take(try event(2, kind: .channel), afterMilliseconds: 2_000).isEmpty)
         for _ in 0..<20 { node.turn() }
         node.makeChannelsLate()
-        var answers: [String] = []
-        for _ in 0..<20 where answers.isEmpty { answers += node.answers() }
-        #expect(answers == ["1/2 overloaded"])
+        var responses: [String] = []
+        for _ in 0..<20 where responses.isEmpty { responses += node.responses() }
+        #expect(responses == ["1/2 overloaded"])
     }
 
     @Test func anEventForTwoKeysOnADetourIsNotOvertakenOnItsActivity() throws {
@@ -332,8 +332,8 @@ import Wire
         let delete = ChannelRequest(sequence: 2, action: .delete, app: "shop", channel: "match/9")
         let commands = [ProducerMessage](repeating: .channel(delete), count: Allowance.commandsAtOnce + 1)
         let events = [try event(3, "match/3", kind: .channel), try event(4)]
-        let answers = node.take(decoded: Batch(sequence: 0, items: commands + events))
-        #expect(answers.filter { $0.hasSuffix("producer-limit") } == ["1/2 producer-limit", "1/3 producer-limit"])
+        let responses = node.take(decoded: Batch(sequence: 0, items: commands + events))
+        #expect(responses.filter { $0.hasSuffix("producer-limit") } == ["1/2 producer-limit", "1/3 producer-limit"])
     }
 
     @Test func aProducerWithALowRateCanAskAboutChannels() {
@@ -375,28 +375,29 @@ import Wire
         _ = node.take(hello(), scores)
         #expect(node.take(try event(2, kind: .channel)) == [])
         node.turn(milliseconds: NewChannels.patienceMilliseconds)
-        #expect(node.answers() == ["1/2 channel-failed"])
+        #expect(node.responses() == ["1/2 channel-failed"])
     }
 
     /// The holder of a node's key cannot answer requests that were not forwarded to that node.
-    @Test func anotherNodeAnswersWhatItWasAsked() throws {
+    @Test func anotherNodeRespondsToWhatItWasAsked() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
         let target = try #require(Target(app: "shop", kind: .activity, name: "match/1"))
         let question = ProducerMessage.get(Get(sequence: 7, target: target))
-        let answer = { (sequence: Int64) in GatewayMessage.nodeStatus(sequence: sequence, document: []) }
-        #expect(node.handOn(question, answer: answer(7)).map { $0.prefix(14) } == ["1/7 nodeStatus"])
-        #expect(node.handOn(question, answer: answer(8)) == ["1/7 no-answer"])
-        #expect(node.handOn(question, answer: .pong(sequence: 7, nowMilliseconds: 1)) == ["1/7 no-answer"])
-        #expect(node.handOn(question, answer: answer(7), unasked: [answer(9), .credit(0)]).count == 1)
+        let response = { (sequence: Int64) in GatewayMessage.nodeStatus(sequence: sequence, document: []) }
+        #expect(node.handOn(question, response: response(7)).map { $0.prefix(14) } == ["1/7 nodeStatus"])
+        #expect(node.handOn(question, response: response(8)) == ["1/7 no-answer"])
+        #expect(node.handOn(question, response: .pong(sequence: 7, nowMilliseconds: 1)) == ["1/7 no-answer"])
+        #expect(node.handOn(question, response: response(7), unasked: [response(9), .credit(0)]).count == 1)
         #expect(node.gateway.counters.forwardsMisanswered == 4)
     }
 
     @Test func byeIsAnsweredAfterEverythingBeforeIt() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
-        let answers = node.take(together: [try event(2), .bye(sequence: 3), .bye(sequence: 4)])
-        #expect(answers.count == 3 && answers.first == "1/4 overloaded" && answers.last == "1/3 bye", "\(answers)")
+        let responses = node.take(together: [try event(2), .bye(sequence: 3), .bye(sequence: 4)])
+        #expect(
+            responses.count == 3 && responses.first == "1/4 overloaded" && responses.last == "1/3 bye", "\(responses)")
         #expect(node.gateway.sessionCount == 0)
     }
 

@@ -22,7 +22,7 @@ final class LoneNode {
     /// Whether APNs answers when it is asked for a channel.
     var makesChannels = true
     /// What APNs has not answered.
-    private var lateAnswers: [NodeInput] = []
+    private var lateResponses: [NodeInput] = []
     /// Whether the gateway sees a second member in the cluster.
     var hasPeer = false
     private let other = Member(
@@ -75,8 +75,8 @@ final class LoneNode {
 
     /// APNs makes the channels that it was asked for while `makesChannels` was false.
     func makeChannelsLate() {
-        for answer in lateAnswers { core.handle(answer, now: now) }
-        lateAnswers = []
+        for response in lateResponses { core.handle(response, now: now) }
+        lateResponses = []
         carryOut()
     }
 
@@ -94,14 +94,14 @@ final class LoneNode {
         gateway.take(
             ProducerMessage.decode(message.frames()), from: Connection(number: connection), core, now: now
         ) { visitor }
-        return answers()
+        return responses()
     }
 
     /// Hands in a message that has waited in its door.
     func take(_ message: ProducerMessage, afterMilliseconds age: Int64) -> [String] {
         let since = now.bootMilliseconds - age
         withPeer { gateway.take(.success(message), from: Connection(number: 1), core, since: since, now: now) { nil } }
-        return answers()
+        return responses()
     }
 
     /// Hands in several messages in one turn.
@@ -109,20 +109,20 @@ final class LoneNode {
         for message in messages {
             gateway.take(.success(message), from: Connection(number: 1), core, now: now) { nil }
         }
-        return answers()
+        return responses()
     }
 
     /// Hands in a batch as it was read, with items that no encoder writes.
     func take(decoded batch: Batch) -> [String] {
         let message: Result<ProducerMessage, WireFault> = .success(.batch(batch))
         gateway.take(message, from: Connection(number: 1), core, now: now) { nil }
-        return answers()
+        return responses()
     }
 
     /// Another door tells who asks with each request.
     func greet(_ visitor: Visitor) -> [String] {
         _ = gateway.greet(visitor, on: Connection(number: 1), client: "test", sequence: 0, now: now)
-        return answers()
+        return responses()
     }
 
     /// A node of the cluster hands on what a caller of its own wants.
@@ -136,11 +136,11 @@ final class LoneNode {
         let forward = Forward(
             request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
         gateway.take(forward, header, core, now: now)
-        _ = answers()
+        _ = responses()
     }
 
     /// Hands a caller's question on to another node, which answers with these frames, and says others unasked.
-    func handOn(_ question: ProducerMessage, answer: GatewayMessage, unasked: [GatewayMessage] = []) -> [String] {
+    func handOn(_ question: ProducerMessage, response: GatewayMessage, unasked: [GatewayMessage] = []) -> [String] {
         guard let record = core.identity, let charter = core.charter else { return [] }
         let header = MeshHeader(
             cluster: charter.cluster, sender: other.id, generation: 1, target: record.id,
@@ -152,13 +152,14 @@ final class LoneNode {
         var wanted: [GatewayEffect] = []
         gateway.takeEffects(into: &wanted)
         for case .send(.forward(let forward), _) in wanted {
-            for (message, isAnswer) in unasked.map({ ($0, false) }) + [(answer, true)] {
+            for (message, isResponse) in unasked.map({ ($0, false) }) + [(response, true)] {
                 let back = Forwarded(
-                    request: forward.request, session: forward.session, isAnswer: isAnswer, frames: message.frames())
+                    request: forward.request, session: forward.session, isResponse: isResponse, frames: message.frames()
+                )
                 gateway.take(back, header, core, now: now)
             }
         }
-        return answers()
+        return responses()
     }
 
     /// Sends an event on a detour. The core does not know the relay, so the next turn gives the event up.
@@ -172,7 +173,7 @@ final class LoneNode {
     }
 
     /// What all connections hear within a moment.
-    func answers() -> [String] {
+    func responses() -> [String] {
         obey()
         for _ in 0..<3 { turn() }
         defer { heard = [] }
@@ -204,9 +205,9 @@ final class LoneNode {
             case .store(let batch, _, _) where stores: core.handle(.stored(batch: batch), now: now)
             case .reply(let origin, let reply): gateway.reply(origin, reply)
             case .manage(let intent, _, .create):
-                let answer = ChannelAnswer.created(channelID: Array("id-\(intent)".utf8))
-                let input = NodeInput.channel(.answered(intent: intent, answer: answer))
-                if makesChannels { core.handle(input, now: now) } else { lateAnswers.append(input) }
+                let response = ChannelAnswer.created(channelID: Array("id-\(intent)".utf8))
+                let input = NodeInput.channel(.answered(intent: intent, response: response))
+                if makesChannels { core.handle(input, now: now) } else { lateResponses.append(input) }
             case .receipt(let receipt): gateway.tell(receipt, now: now)
             default: break
             }
@@ -220,7 +221,7 @@ final class LoneNode {
         gateway.takeEffects(into: &wanted)
         for effect in wanted {
             switch effect {
-            case .answer(let response, let connection):
+            case .response(let response, let connection):
                 heard.append("\(connection.number)/\(response.message.sequence ?? 0) \(response.message.word)")
             case .receipt(let response, _):
                 if case .receipt(let report) = response.message { receipts.append(report) }

@@ -44,7 +44,7 @@ import Testing
         var options = ServerOptions()
         options.maxBodyBytes = 5_120
         let loop = try Loopback(options: options)
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         #expect(loop.client.submit(makeRequest(0, body: [UInt8](repeating: 1, count: 5_120)), tag: 0))
         #expect(loop.client.submit(makeRequest(1, body: [UInt8](repeating: 1, count: 200_000)), tag: 1))
@@ -59,7 +59,7 @@ import Testing
         var options = ServerOptions()
         options.maxHeaderBytes = 500
         let loop = try Loopback(options: options)
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         var large = makeRequest(0)
         large[0] = [UInt8](repeating: 48, count: 1_000)

@@ -51,7 +51,7 @@ import Testing
                     server.goAway(lastStreamID: max(0, request.stream - 2))
                 } else if processed < round % 10 {
                     processed += 1
-                    answerOK(server, event)
+                    respondOK(server, event)
                 }
             }
             try #require(try loop.connect())

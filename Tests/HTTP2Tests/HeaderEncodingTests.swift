@@ -36,7 +36,7 @@ import Testing
     @Test(arguments: [4_096, 0, 64, 8_192])
     func randomBlocksAreDecoded(laterTableSize: Int) throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         var random = SplitMix64(seed: 11)
         let templates = (0..<50).map { template($0, &random) }
@@ -71,7 +71,7 @@ import Testing
 
     @Test func tooLongValuesAreReportedAtOnce() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         let template = makeTemplate()
         let longest = ClientRequest(template: template, path: [UInt8](repeating: 47, count: 8_192))

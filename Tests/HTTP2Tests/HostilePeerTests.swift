@@ -30,7 +30,7 @@ extension SplitMix64 {
 
     @Test func garbageOnTheServerPortEndsOnlyThatConnection() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         var random = SplitMix64(seed: 1)
         for round in 0..<20 {
@@ -75,7 +75,7 @@ extension SplitMix64 {
         for round in 0..<60 {
             let toServer = round % 2 == 0
             let loop = try Loopback()
-            loop.serve = answerOK
+            loop.serve = respondOK
             try #require(try loop.connect())
             for tag in 0..<3 { _ = loop.client.submit(makeRequest(tag), tag: UInt64(tag)) }
             let channel = toServer ? loop.client.channel : loop.servers[0].channel

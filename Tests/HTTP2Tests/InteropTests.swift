@@ -162,7 +162,7 @@ import Testing
         defer { files.remove() }
         try files.write([UInt8](repeating: 120, count: 3_000), files.directory + "/body")
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         let load = try ChildProcess(
             program: try #require(Self.h2load),
             arguments: [

@@ -90,7 +90,7 @@ import Testing
         // Submitted in the same turn in which the lower limit arrives: nghttp2 holds them back.
         for tag in 0..<10 { #expect(loop.client.submit(makeRequest(tag), tag: UInt64(tag))) }
         #expect(loop.run { loop.limits.last == 0 })
-        loop.serve = answerOK
+        loop.serve = respondOK
         #expect(loop.run { loop.client.openStreams + loop.reportedTags.count == 10 })
         for tag in 0..<10 { loop.client.cancel(tag: UInt64(tag)) }
         #expect(loop.run { loop.reportedTags.count == 10 })
@@ -102,7 +102,7 @@ import Testing
 
     @Test func streamIdentifiersRunOut() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         var options = ClientOptions()
         options.maxStreamID = 7
         try #require(try loop.connect(options: options))

@@ -174,7 +174,7 @@ final class Loopback {
 }
 
 /// Answers every request with 200, an `apns-id` and no body.
-func answerOK(_ server: ServerConnection, _ event: ServerEvent) {
+func respondOK(_ server: ServerConnection, _ event: ServerEvent) {
     guard case .request(let request) = event else { return }
     var headers = HeaderBlock()
     headers.append("apns-id", "8D4B1B31-3A58-4C3F-9C5B-1F2A3B4C5D6E")

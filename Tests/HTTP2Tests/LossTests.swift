@@ -64,7 +64,7 @@ import Testing
 
     @Test func anAbandonedConnectionLetsNothingMoreLeave() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         #expect(!loop.client.hasUnsentRequests)
         for tag in 0..<2 { #expect(loop.client.submit(makeRequest(tag), tag: UInt64(tag))) }
@@ -123,10 +123,10 @@ import Testing
         #expect(loop.failures[1] == .unprocessed)
     }
 
-    @Test func anAnswerThatArrivedWholeIsReportedDespiteTheLoss() throws {
+    @Test func aResponseThatArrivedWholeIsReportedDespiteTheLoss() throws {
         let loop = try Loopback()
         loop.serve = { server, event in
-            answerOK(server, event)
+            respondOK(server, event)
             var events: [ServerEvent] = []
             if case .request = event {
                 server.flush(into: &events)

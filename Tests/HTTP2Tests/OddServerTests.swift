@@ -20,7 +20,7 @@ import Testing
         try loop.servers[0].channel.flush()
     }
 
-    @Test func informationalResponsesAndTrailersAreNotTheAnswer() throws {
+    @Test func informationalResponsesAndTrailersAreNotTheFinalResponse() throws {
         let loop = try Loopback()
         try #require(try loop.connect())
         #expect(loop.client.submit(makeRequest(), tag: 1))
@@ -37,7 +37,7 @@ import Testing
         #expect(response.body == Array("hello".utf8))
     }
 
-    @Test func aCompleteAnswerCountsEvenIfTheStreamIsResetAfterwards() throws {
+    @Test func aCompleteResponseCountsEvenIfTheStreamIsResetAfterwards() throws {
         let loop = try Loopback()
         try #require(try loop.connect())
         #expect(loop.client.submit(makeRequest(), tag: 1))
@@ -59,7 +59,7 @@ import Testing
 
     @Test func pongsThatNobodyAskedForAreIgnored() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         try send(frame(6, 1, 0, [1, 2, 3, 4, 5, 6, 7, 8]), loop)
         #expect(loop.client.submit(makeRequest(), tag: 1))
@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test(arguments: ["HTTP/1.1 400 Bad Request\r\n\r\n", "", "\u{15}\u{3}\u{3}\u{0}\u{2}\u{2}\u{28}"])
-    func serversWithoutTLSAreAHandshakeFault(answer: String) throws {
+    func serversWithoutTLSAreAHandshakeFault(response: String) throws {
         let listener = try Listener(host: "127.0.0.1", port: 0)
         let client = try ClientConnection(
             context: TLSClientContext(TLSClientSettings()), serverName: "localhost", address: listener.address)
@@ -80,7 +80,7 @@ import Testing
         while !client.isClosed, Clock.bootMilliseconds() < deadline {
             poller.wait(milliseconds: 50) { readiness in
                 if readiness.tag == 0, let accepted = try? listener.accept() {
-                    let bytes = Array(answer.utf8)
+                    let bytes = Array(response.utf8)
                     _ = CLinux.send(accepted, bytes, bytes.count, Int32(MSG_NOSIGNAL))
                     close(accepted)
                 } else if readiness.tag == 1 {

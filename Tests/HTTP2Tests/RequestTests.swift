@@ -64,7 +64,7 @@ import Testing
 
     @Test func requestWithoutBodyEndsWithItsHeaders() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         let template = RequestTemplate(method: "GET", authority: "localhost", fields: [])
         #expect(loop.client.submit(ClientRequest(template: template, path: Array("/1/apps".utf8)), tag: 1))
@@ -75,7 +75,7 @@ import Testing
 
     @Test func templatesAreReusedForDifferentValues() throws {
         let loop = try Loopback()
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         let template = makeTemplate()
         #expect(template.slot("apns-id") == 1)
@@ -99,7 +99,7 @@ import Testing
         options.maxBodyBytes = 1 << 20
         options.connectionWindow = 65_535
         let loop = try Loopback(options: options)
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         let body = (0..<300_000).map { UInt8(truncatingIfNeeded: $0 &* 7) }
         for tag in 0..<3 { #expect(loop.client.submit(makeRequest(tag, body: body), tag: UInt64(tag))) }
@@ -143,7 +143,7 @@ import Testing
             if case .streamClosed(_, let code) = event { code == .cancel } else { false }
         }
         #expect(loop.run { loop.serverEvents[0].contains(where: cancelled) })
-        loop.serve = answerOK
+        loop.serve = respondOK
         #expect(loop.client.submit(makeRequest(), tag: 7))
         #expect(loop.run { loop.responses.count == 1 })
         #expect(loop.reportedTags == [5, 7])

@@ -38,7 +38,7 @@ import Testing
 
     @Test func aRequestForAClientCertificateIsNoObstacle() throws {
         let loop = try Loopback(requestsClientCertificate: true)
-        loop.serve = answerOK
+        loop.serve = respondOK
         try #require(try loop.connect())
         #expect(loop.client.submit(makeRequest(), tag: 1))
         #expect(loop.run { loop.responses.count == 1 })

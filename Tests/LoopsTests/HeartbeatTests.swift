@@ -2,7 +2,7 @@ import Loops
 import Testing
 
 @Suite struct HeartbeatTests {
-    @Test func onlyAQuestionWithoutAnAnswerCounts() {
+    @Test func onlyAQuestionWithoutAResponseCounts() {
         let heartbeat = Heartbeat(Wakeup())
         #expect(heartbeat.isHeard(nowMilliseconds: 0))
         #expect(heartbeat.isHeard(nowMilliseconds: Heartbeat.patienceMilliseconds))

@@ -11,7 +11,7 @@ import Testing
     }
 
     /// Answers the next attempts, and returns their times in seconds.
-    private func answer(_ queue: inout WebhookQueue<Int>, _ statuses: [Int], retryAfter: Int = 0) -> [Int64] {
+    private func respond(_ queue: inout WebhookQueue<Int>, _ statuses: [Int], retryAfter: Int = 0) -> [Int64] {
         statuses.compactMap { status in
             guard let now = queue.nextAttempt, let entry = queue.take(now: now) else { return nil }
             _ = queue.finish(entry, status: status, retryAfterSeconds: retryAfter, now: now)
@@ -21,14 +21,14 @@ import Testing
 
     @Test func backsOffUntilTheMessageExpires() {
         var queue = queue(messages: 1)
-        let times: [Int64] = answer(&queue, Array(repeating: 500, count: 20))
+        let times: [Int64] = respond(&queue, Array(repeating: 500, count: 20))
         #expect(times == [0, 1, 6, 36, 156, 756, 1356])
         #expect(queue.counters.expired == 1 && queue.counters.queued == 0)
     }
 
     @Test func probesAReceiverThatIsDownAndResumesWhenItRecovers() {
         var queue = queue(messages: 50)
-        let times: [Int64] = answer(&queue, Array(repeating: 0, count: 18) + [204])
+        let times: [Int64] = respond(&queue, Array(repeating: 0, count: 18) + [204])
         #expect(Array(times.suffix(4)) == [0, 1, 2, 3])
         var ready: Int = 0
         while queue.take(now: 3_000) != nil { ready += 1 }
@@ -37,7 +37,7 @@ import Testing
 
     @Test func aMessageThatIsRefusedWith410IsNotRetried() {
         var queue = queue(messages: 2)
-        #expect(answer(&queue, [410, 200, 200]).count == 2)
+        #expect(respond(&queue, [410, 200, 200]).count == 2)
         #expect(queue.counters.gone == 1 && queue.counters.sent == 1 && queue.counters.queued == 0)
     }
 
@@ -54,7 +54,7 @@ import Testing
 
     @Test func retryAfterPausesAllMessagesForAtMostTenMinutes() {
         var queue = queue(messages: 2)
-        let times: [Int64] = answer(&queue, [429, 200], retryAfter: .max)
+        let times: [Int64] = respond(&queue, [429, 200], retryAfter: .max)
         #expect(times == [0, 600])
     }
 }

@@ -17,17 +17,17 @@ import Wire
     private static let start: JSONValue = ["name": ride, "start": ["state": "joined", "user": "ann", "device": "d"]]
 
     private func why(_ document: JSONValue) -> (isWell: Bool, text: String, json: JSONValue) {
-        PlainAnswer.why("ann", [NodeAnswer(name: "n1", result: .success(document))])
+        PlainAnswer.why("ann", [NodeResponse(name: "n1", result: .success(document))])
     }
 
     /// What n1 knows while n2 is down.
     private func known(_ subject: DocumentQuery.Subject, _ document: JSONValue) -> Knowledge {
         let nodes = [
-            NodeAnswer(name: "n1", result: .success(["node": "n1"])),
-            NodeAnswer(name: "n2", result: .failure(Fault(.noAnswer))),
+            NodeResponse(name: "n1", result: .success(["node": "n1"])),
+            NodeResponse(name: "n2", result: .failure(Fault(.noAnswer))),
         ]
         return Knowledge(
-            own: "n1", nodes: nodes, answers: [Question(subject, of: "n1"): .success(document)], earlier: [:], now: 0)
+            own: "n1", nodes: nodes, responses: [Question(subject, of: "n1"): .success(document)], earlier: [:], now: 0)
     }
 
     @Test func acceptanceIsNotCalledDelivery() {
@@ -93,7 +93,7 @@ import Wire
     @Test func startWithoutTokenIsNamedAsTheCause() {
         let start: JSONValue = ["name": "r", "event": "start", "outcome": "failed", "reason": "no-start-token"]
         let update: JSONValue = ["name": "r", "event": "update", "is_tokenless": true, "start_counts": [:]]
-        let nodes = [NodeAnswer(name: "n1", result: .success(["names": [update]]))]
+        let nodes = [NodeResponse(name: "n1", result: .success(["names": [update]]))]
         func afterUpdate(instance: JSONValue) -> String {
             let document: JSONValue = ["events": [["instance": instance, "reason": "no-start-token"]]]
             return PlainAnswer.why("r", nodes) { _, _, _ in document }.text
@@ -157,11 +157,11 @@ import Wire
 
     @Test func busyNodeIsReportedAndErrorPageRecovers() {
         let known = Knowledge(
-            own: "n1", nodes: [NodeAnswer(name: "n1", result: .success(["node": "n1"]))],
-            answers: [Question(.names(holding: "", after: 0), of: "n1"): .failure(Fault(.overloaded))], earlier: [:],
+            own: "n1", nodes: [NodeResponse(name: "n1", result: .success(["node": "n1"]))],
+            responses: [Question(.names(holding: "", after: 0), of: "n1"): .failure(Fault(.overloaded))], earlier: [:],
             now: 0)
         #expect(KeyListPage(known, text: "").body.text.contains("n1 is too busy"))
-        #expect(String(decoding: HTTPAnswer(page: Fault(.overloaded)).body, as: UTF8.self).contains("data-live"))
+        #expect(String(decoding: HTTPResponse(page: Fault(.overloaded)).body, as: UTF8.self).contains("data-live"))
     }
 
     @Test func backticksBecomeCode() {

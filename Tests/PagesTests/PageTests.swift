@@ -36,12 +36,12 @@ import Wire
     }
 
     /// Writes a page as the node n1 would that knows these answers.
-    private func page(_ target: String, _ answers: [Question: JSONValue] = [:]) throws -> String {
+    private func page(_ target: String, _ responses: [Question: JSONValue] = [:]) throws -> String {
         let page = try #require(Page(target))
         let known = Knowledge(
-            own: "n1", nodes: [NodeAnswer(name: "n1", result: .success(Self.status("n1")))],
-            answers: answers.mapValues { .success($0) }, earlier: [:], now: 1_700_000_000_000)
-        return String(decoding: page.answer(known).body, as: UTF8.self)
+            own: "n1", nodes: [NodeResponse(name: "n1", result: .success(Self.status("n1")))],
+            responses: responses.mapValues { .success($0) }, earlier: [:], now: 1_700_000_000_000)
+        return String(decoding: page.response(known).body, as: UTF8.self)
     }
 
     private func name(_ name: String) throws -> Target {
@@ -134,14 +134,14 @@ import Wire
     @Test(arguments: [0, 4097] as [Int64])
     func aKeyIsUnknownOnlyIfEveryShardWasSearched(active: Int64) {
         let document: JSONValue = ["is_whole": true, "shards": ["total": 4097, "active": .integer(active)]]
-        let why = PlainAnswer.why("match/7", [NodeAnswer(name: "n1", result: .success(document))])
+        let why = PlainAnswer.why("match/7", [NodeResponse(name: "n1", result: .success(document))])
         #expect(why.text.contains("No match was found.") == (active == 4097))
         #expect(why.text.contains("carillon shards") == (active == 0))
     }
 
     @Test func anUnknownUserMayLackAStartToken() {
         let document: JSONValue = ["found": [], "is_whole": true]
-        let why = PlainAnswer.why("carl", [NodeAnswer(name: "n1", result: .success(document))])
+        let why = PlainAnswer.why("carl", [NodeResponse(name: "n1", result: .success(document))])
         #expect(why.text.contains("pushToStartTokenUpdates") && why.text.contains("search for the activity's name"))
     }
 
@@ -193,16 +193,16 @@ import Wire
 
     @Test func nothingFromElsewhereMayBeLoaded() throws {
         let page = try #require(Page("/"))
-        let known = Knowledge(own: "n1", nodes: [], answers: [:], earlier: [:], now: 0)
-        for answer in [
-            page.answer(known), HTTPAnswer(page: Fault(.tokenMissing)),
-            try #require(Asset.answer("/console/console.css")),
+        let known = Knowledge(own: "n1", nodes: [], responses: [:], earlier: [:], now: 0)
+        for response in [
+            page.response(known), HTTPResponse(page: Fault(.tokenMissing)),
+            try #require(Asset.response("/console/console.css")),
         ] {
-            let policy = answer.header.first { $0.name == "Content-Security-Policy" }?.value ?? ""
+            let policy = response.header.first { $0.name == "Content-Security-Policy" }?.value ?? ""
             #expect(policy.hasPrefix("default-src 'none'") && !policy.contains("unsafe") && !policy.contains("http"))
         }
         #expect(
-            HTTPAnswer(page: Fault(.tokenMissing)).header.contains {
+            HTTPResponse(page: Fault(.tokenMissing)).header.contains {
                 $0.name == "WWW-Authenticate" && $0.value.hasPrefix("Basic")
             })
     }
@@ -288,8 +288,8 @@ import Wire
 
     @Test func theMatrixShowsRoundTrips() {
         let document: JSONValue = ["members": [["name": "n2", "state": "alive", "round_trip_ms": 0]]]
-        let nodes = ["n1", "n2"].map { NodeAnswer(name: $0, result: .success(document)) }
-        let known = Knowledge(own: "n1", nodes: nodes, answers: [:], earlier: [:], now: 0)
+        let nodes = ["n1", "n2"].map { NodeResponse(name: $0, result: .success(document)) }
+        let known = Knowledge(own: "n1", nodes: nodes, responses: [:], earlier: [:], now: 0)
         #expect(ClusterPage(known).body.text.contains(">&lt; 1 ms</span>"))
     }
 
@@ -319,7 +319,7 @@ import Wire
 
     @Test func theTerminalGetsTheSameWords() {
         let document: JSONValue = ["names": [Self.refused], "is_whole": true]
-        let why = PlainAnswer.why("a", [NodeAnswer(name: "n1", result: .success(document))])
+        let why = PlainAnswer.why("a", [NodeResponse(name: "n1", result: .success(document))])
         #expect(
             !why.isWell && why.text.hasPrefix("The latest update of a was not delivered: it was rejected (BadTopic)."))
         #expect(PlainAnswer.cells(ofName: Self.names[0])[2] == "match/<script>alert(1)</script>")

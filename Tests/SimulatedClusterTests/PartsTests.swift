@@ -124,7 +124,7 @@ import Wire
         }
     }
 
-    @Test func nothingFollowsAStartBeforeItsAnswer() throws {
+    @Test func nothingFollowsAStartBeforeItsResponse() throws {
         var dice = Dice(seed: 1)
         let key = try #require(Key(app: "shop", kind: .activity, name: "a"))
         let producer = Producer(
@@ -141,7 +141,7 @@ import Wire
         let other = Producer(
             index: 3, key: key, periodMilliseconds: 1, stopsAt: 1, endsPerMille: 0, startsByPush: true)
         _ = other.next(&dice)
-        other.loseAnswers(at: 0)
+        other.loseResponses(at: 0)
         #expect(other.isDone && other.unanswered.isEmpty)
     }
 

@@ -26,7 +26,7 @@ import Wire
             publish(client)
             let event = try world.message().message
             world.say(ack(event.sequence))
-            _ = try client.answer()
+            _ = try client.response()
             return event
         }
     }
@@ -41,7 +41,7 @@ import Wire
         world.say(moves(number))
         #expect(try world.message().message.sequence == number)
         world.say(ack(number))
-        let response = try client.answer()
+        let response = try client.response()
         #expect(response.status == 202 && response.header.contains("Connection: close"))
         #expect(throws: (any Error).self) { try world.client() }
     }

@@ -7,7 +7,7 @@ final class RawHTTP {
     private let descriptor: Int32
     private var received: [UInt8] = []
 
-    struct Answer {
+    struct Response {
         let status: Int
         let header: String
         let body: String
@@ -74,7 +74,7 @@ final class RawHTTP {
     }
 
     /// The next answer, whose length its header must say.
-    func answer() throws -> Answer {
+    func response() throws -> Response {
         var end: Range<String.Index>?
         guard
             read(until: { text in
@@ -90,7 +90,7 @@ final class RawHTTP {
         guard read(until: { _ in received.count >= start + count }) else { throw Fault(.connectionLost) }
         let body = String(decoding: received[start..<start + count], as: UTF8.self)
         received.removeFirst(start + count)
-        return Answer(status: Int(lines.first?.split(separator: " ")[1] ?? "") ?? 0, header: header, body: body)
+        return Response(status: Int(lines.first?.split(separator: " ")[1] ?? "") ?? 0, header: header, body: body)
     }
 
     /// Forgets what has come so far.

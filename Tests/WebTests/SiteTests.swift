@@ -14,8 +14,8 @@ import Wire
         defer { world.end() }
         let client = try world.client()
         client.send("GET \(path) HTTP/1.1\r\nHost: evil.example:7781\r\n\r\n")
-        let answer = try client.answer()
-        #expect(answer.body.contains("refuses requests for the host evil.example"))
+        let response = try client.response()
+        #expect(response.body.contains("refuses requests for the host evil.example"))
     }
 
     @Test func aFollowerWithoutAStreamIsToldToComeLater() throws {
@@ -25,8 +25,8 @@ import Wire
         client.request("GET", "/v1/apps/cricket/channels/a/changes")
         let number = try world.message().message.sequence
         world.say(.nack(Nack(.overloaded, sequence: number, retryMilliseconds: 100)))
-        let answer = try client.answer()
-        #expect(answer.status == 503 && answer.header.contains("Retry-After: 1"))
+        let response = try client.response()
+        #expect(response.status == 503 && response.header.contains("Retry-After: 1"))
     }
 
     @Test func aPageShowsTheRefusalOfANewerNode() throws {
@@ -37,8 +37,8 @@ import Wire
         var nack = Nack(.badField, sequence: try world.message().message.sequence, retryMilliseconds: 100)
         (nack.code, nack.slug) = ("CRL-P999", "something-new")
         world.say(.nack(nack))
-        let answer = try client.answer()
-        #expect(answer.status == 503 && answer.body.contains("CRL-P999 something-new"))
+        let response = try client.response()
+        #expect(response.status == 503 && response.body.contains("CRL-P999 something-new"))
     }
 
     @Test func aLoopThatHangsFailsLivenessAlone() throws {
@@ -48,8 +48,8 @@ import Wire
             let client = try world.client(probes: true)
             client.request("GET", path)
             guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
-            world.service.answers.post(.pulse(number: number, isReady: true, isLive: false))
-            #expect(try client.answer().status == status)
+            world.service.responses.post(.pulse(number: number, isReady: true, isLive: false))
+            #expect(try client.response().status == status)
         }
     }
 
@@ -57,10 +57,10 @@ import Wire
         let world = try WebServiceTests.World()
         defer { world.end() }
         let client = try world.client()
-        func ask(_ state: String, _ rest: String = "") throws -> RawHTTP.Answer {
+        func ask(_ state: String, _ rest: String = "") throws -> RawHTTP.Response {
             let source = "struct A: ActivityAttributes {\nstruct ContentState {\n\(state)\n}\n}\n\(rest)"
             client.request("POST", "/v1/schema", [], source)
-            return try client.answer()
+            return try client.response()
         }
         let good = try ask("var home: Int")
         #expect(good.status == 200 && good.body.contains("contentState"))
@@ -85,12 +85,12 @@ import Wire
         let open = try (0..<BatchLoad.nameLinesMax / APIRequest.linesMax).map { _ in
             (client: try post(batch), number: try world.message().message.sequence)
         }
-        #expect(try post("x").answer().status == 429)
+        #expect(try post("x").response().status == 429)
         #expect(world.refused.withLock { $0 } == ["batch"])
         world.say(.nack(Nack(.unknownChannel, sequence: open[0].number)))
-        _ = try open[0].client.answer()
+        _ = try open[0].client.response()
         open[0].client.request("POST", "/v1/apps/cricket/events", [], "x")
-        #expect(try open[0].client.answer().status == 400)
+        #expect(try open[0].client.response().status == 400)
     }
 
     @Test(arguments: [0, 30]) func aBurstOfReceiptsDoesNotCutAPromptReader(stalled: Int) throws {
@@ -103,8 +103,8 @@ import Wire
         }
         let key = try #require(Key(app: "cricket", kind: .channel, name: "a"))
         let report = EventReport(key: key, id: try #require(EventID("goal")), outcome: .apnsAccepted)
-        let receipt = DoorAnswer.frames(GatewayMessage.receipt(report).frames(), to: "")
-        world.service.answers.post(Array(repeating: receipt, count: 8000))
+        let receipt = ListenerResponse.frames(GatewayMessage.receipt(report).frames(), to: "")
+        world.service.responses.post(Array(repeating: receipt, count: 8000))
         #expect(clients[0].read { $0.utf8.count > 8000 * 100 })
         withExtendedLifetime(clients) {}
     }

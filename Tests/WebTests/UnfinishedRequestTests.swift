@@ -23,7 +23,7 @@ import Testing
         while status != wanted, Clock.bootMilliseconds() < deadline {
             let client = try world.client()
             client.request("POST", "/v1/lint", [field])
-            status = try client.answer().status
+            status = try client.response().status
             if status != wanted { poll(nil, 0, 5) }
         }
         #expect(status == wanted)
@@ -47,8 +47,8 @@ import Testing
         unlink(world.directory + "/scores.token")
         try lintNothing(world, field, until: 401)
         client.send("0\r\n\r\n")
-        let answer = try client.answer()
-        #expect(answer.status == 401 && answer.header.contains("Connection: close"))
+        let response = try client.response()
+        #expect(response.status == 401 && response.header.contains("Connection: close"))
     }
 
     @Test func requestsThatCountAgainstNoLimitKeepNobodyOut() throws {

@@ -74,7 +74,7 @@ import Wire
         }
 
         func say(_ message: GatewayMessage, to name: String = "") {
-            service.answers.post(.frames(message.frames(), to: name))
+            service.responses.post(.frames(message.frames(), to: name))
         }
 
         func end() {
@@ -99,8 +99,8 @@ import Wire
             #expect(asked.caller.address == "127.0.0.1")
             #expect((1...Clock.bootMilliseconds()).contains(try #require(asked.caller.sinceMilliseconds)))
             world.say(.ack(Ack(sequence: publish.sequence, instance: 1, epoch: 1, version: 4, copies: 2)))
-            let answer = try client.answer()
-            #expect(answer.status == 202 && answer.body == #"{"instance":1,"epoch":1,"version":4,"copies":2}"#)
+            let response = try client.response()
+            #expect(response.status == 202 && response.body == #"{"instance":1,"epoch":1,"version":4,"copies":2}"#)
         }
     }
 
@@ -112,10 +112,10 @@ import Wire
         guard case .nodeStatus(let query) = try world.message().message else { throw Fault(.internalTrouble) }
         let document = #"{"node":"n1","cluster":{"name":"eleven","coordinator":"n1"}}"#
         world.say(.nodeStatus(sequence: query.sequence, document: Array(document.utf8)))
-        let answer = try client.answer()
-        #expect(answer.status == 200 && answer.header.contains("default-src 'none'"))
-        #expect(answer.body.contains("eleven, from n1"))
-        #expect(!answer.header.contains("Connection: close"), "a browser that is let in is no stranger")
+        let response = try client.response()
+        #expect(response.status == 200 && response.header.contains("default-src 'none'"))
+        #expect(response.body.contains("eleven, from n1"))
+        #expect(!response.header.contains("Connection: close"), "a browser that is let in is no stranger")
     }
 
     /// Without tokens a page in somebody's browser must not be able to publish.
@@ -124,7 +124,7 @@ import Wire
         defer { world.end() }
         let client = try world.client()
         client.request("POST", "/v1/apps/cricket/events", ["Origin: http://evil.example"], "{}")
-        #expect(try client.answer().status == 403)
+        #expect(try client.response().status == 403)
     }
 
     /// An attacker can point a domain at this machine, and a page of that domain could then read the node's answers.
@@ -143,9 +143,9 @@ import Wire
         func status(_ fields: [String]) throws -> Int {
             let client = try world.client()
             client.request("DELETE", "/v1/apps/cricket/channels/a", fields)
-            let answer = try client.answer()
-            #expect(answer.header.contains("WWW-Authenticate: Bearer"))
-            return answer.status
+            let response = try client.response()
+            #expect(response.header.contains("WWW-Authenticate: Bearer"))
+            return response.status
         }
         #expect(try status([]) == 401 && status(["Authorization: Bearer crl_1"]) == 401)
         #expect(world.refused.withLock { $0 } == ["token-missing", "token-unknown"])
@@ -180,8 +180,8 @@ import Wire
         for fields in [none, none, two] {
             let client = try world.client()
             client.send("POST /v1/lint HTTP/1.1\r\nHost: node\r\n" + fields)
-            let answer = try client.answer()
-            #expect(answer.status == 400 && answer.header.contains("Connection: close"))
+            let response = try client.response()
+            #expect(response.status == 400 && response.header.contains("Connection: close"))
         }
     }
 
@@ -201,7 +201,7 @@ import Wire
         defer { world.end() }
         let refused = try world.client()
         refused.request("GET", "/v1/apps/cricket/channels")
-        #expect(try refused.answer().status == 401)
+        #expect(try refused.response().status == 401)
         #expect(refused.isEnded)
         let token = try AccessToken.make(name: "scores", directory: world.directory, expiresAtMilliseconds: .max)
         let silent = try (0..<12).map { _ in try world.client() }
@@ -212,7 +212,7 @@ import Wire
         while status == 401, Clock.bootMilliseconds() < deadline {
             let client = try world.client()
             client.request("POST", "/v1/lint", ["Authorization: Bearer \(token.text)"])
-            status = try client.answer().status
+            status = try client.response().status
         }
         #expect(status == 400, "it is let in; the body is missing")
     }
@@ -236,7 +236,7 @@ import Wire
         link(world.directory + "/scores.token", world.directory + "/reader/scores.token")
         unlink(world.directory + "/scores.token")
         #expect(client.read { $0.hasSuffix("\r\n0\r\n\r\n") })
-        #expect(try follow().answer().status == 403, "a reader has published nothing")
+        #expect(try follow().response().status == 403, "a reader has published nothing")
     }
 
     /// The backlog kept for a returning reader is larger than the queue allowed for a slow one.
@@ -267,22 +267,22 @@ import Wire
         defer { world.end() }
         let client = try world.client()
         client.request("POST", Self.events, ["Idempotency-Key: a"], String(repeating: " ", count: 40_000))
-        #expect(try client.answer().status == 413)
+        #expect(try client.response().status == 413)
         client.request("GET", "/v1/nothing")
-        #expect(try client.answer().status == 404)
+        #expect(try client.response().status == 404)
         client.request("GET", "/v1/apps/cricket/channels")
         _ = try world.next()
         let second = try world.client()
         second.request("GET", "/v1/apps/cricket/channels")
-        let answer = try second.answer()
-        #expect(answer.status == 429 && answer.body.contains(#""field":"connections""#))
-        #expect(answer.header.contains("Retry-After: 1"))
+        let response = try second.response()
+        #expect(response.status == 429 && response.body.contains(#""field":"connections""#))
+        #expect(response.header.contains("Retry-After: 1"))
         let third = try world.client()
         third.send("GET / HTTP/1.1\r\nX: " + String(repeating: "x", count: 40_000))
         #expect(third.read { $0.hasPrefix("HTTP/1.1 4") } || third.text.isEmpty)
     }
 
-    @Test func manyEventsGetAnAnswerEach() throws {
+    @Test func manyEventsGetAResponseEach() throws {
         let world = try World()
         defer { world.end() }
         let client = try world.client()
@@ -298,7 +298,7 @@ import Wire
         }
         world.say(.nack(Nack(.unknownChannel, sequence: numbers[1])))
         world.say(.ack(Ack(sequence: numbers[0], instance: 1, epoch: 1, version: 1, copies: 1)))
-        let lines = try client.answer().body.split(separator: "\n")
+        let lines = try client.response().body.split(separator: "\n")
         #expect(lines.count == 3)
         #expect(lines[0].hasPrefix(#"{"id":"1","status":202,"answer":{"instance":1"#))
         #expect(lines[1].hasPrefix(#"{"status":400"#) && lines[2].hasPrefix(#"{"id":"3","status":404"#))
@@ -313,8 +313,8 @@ import Wire
             client.request(
                 "POST", "/v1/apps/ride/activities/\(name)/lint", [],
                 #"{"aps":{"event":"update","content-state":{"minutes":\#(minutes)}}}"#)
-            let answer = try client.answer()
-            #expect(answer.body.contains(verdict), "\(answer.body)")
+            let response = try client.response()
+            #expect(response.body.contains(verdict), "\(response.body)")
         }
     }
 
@@ -355,7 +355,7 @@ import Wire
         let client = try world.client()
         client.request("GET", "/v1/apps/cricket/channels/a/changes")
         world.say(.nack(Nack(.notAllowed, sequence: try world.message().message.sequence)))
-        #expect(try client.answer().status == 403)
+        #expect(try client.response().status == 403)
     }
 
     @Test func receiptsComeAsAStream() throws {
@@ -390,20 +390,20 @@ import Wire
             let client = try world.client(probes: true)
             client.request("GET", path)
             guard case .pulse(let number) = try world.next() else { throw Fault(.internalTrouble) }
-            world.service.answers.post(.pulse(number: number, isReady: isReady, isLive: true))
-            let answer = try client.answer()
-            #expect(answer.status == status && answer.header.contains("Connection: close"))
+            world.service.responses.post(.pulse(number: number, isReady: isReady, isLive: true))
+            let response = try client.response()
+            #expect(response.status == status && response.header.contains("Connection: close"))
         }
         let client = try world.client(probes: true)
         client.request("GET", "/metrics")
         guard case .status(let number) = try world.next() else { throw Fault(.internalTrouble) }
-        world.service.answers.post(.status(number: number, document: Array("{}".utf8)))
-        #expect(try client.answer().body == "carillon_keys 1\n")
+        world.service.responses.post(.status(number: number, document: Array("{}".utf8)))
+        #expect(try client.response().body == "carillon_keys 1\n")
         // The same status is good for who asks at once.
         for (path, status) in [("/health", 200), ("/v1/status", 404)] {
             let client = try world.client(probes: true)
             client.request("GET", path)
-            #expect(try client.answer().status == status)
+            #expect(try client.response().status == status)
         }
     }
 }

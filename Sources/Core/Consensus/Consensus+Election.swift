@@ -110,7 +110,7 @@ extension Consensus {
         return ballot.vote == candidate || (ballot.vote == nil && leader == nil)
     }
 
-    func answer(_ request: VoteRequest, _ from: NodeID, _ now: Int64) {
+    func respond(_ request: VoteRequest, _ from: NodeID, _ now: Int64) {
         guard request.lastIndex <= Self.indexMax, request.lastTerm <= request.term else {
             counters.illegal += 1
             return
@@ -120,7 +120,7 @@ extension Consensus {
             guard request.isTrial else { return }
             return sendInTerm(.vote(term: ballot.term, isGranted: false, isTrial: true), to: from)
         }
-        if request.isTrial { return answerTrial(request, from) }
+        if request.isTrial { return respondToTrial(request, from) }
         if request.term > ballot.term { follow(term: request.term, leader: nil, now) }
         let isGranted = request.term == ballot.term && !isDamaged && isFree(for: from) && isFresh(request)
         if isGranted, ballot.vote != from {
@@ -138,7 +138,7 @@ extension Consensus {
     }
 
     /// Answers a trial vote request, without changing this node's term or vote.
-    private func answerTrial(_ request: VoteRequest, _ from: NodeID) {
+    private func respondToTrial(_ request: VoteRequest, _ from: NodeID) {
         let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
         let isGranted = isFree && !isDamaged && isFresh(request)
         let term = isGranted ? request.term : ballot.term

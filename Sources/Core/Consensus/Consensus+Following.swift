@@ -41,9 +41,9 @@ extension Consensus {
     func hear(term: UInt64, _ from: NodeID, round: UInt64, _ now: Int64) -> Bool {
         guard term >= ballot.term else {
             counters.outdated += 1
-            let answer = ConsensusMessage.appended(
+            let response = ConsensusMessage.appended(
                 term: ballot.term, matched: 0, isRejected: true, hint: 0, round: round)
-            sendInTerm(answer, to: from)
+            sendInTerm(response, to: from)
             return false
         }
         guard term > ballot.term || (role != .leader && (leader == nil || leader == from)) else {
@@ -78,9 +78,9 @@ extension Consensus {
         let hint =
             append.previousIndex > log.lastIndex
             ? log.lastIndex : log.firstIndex(ofTermAt: append.previousIndex, floor: committed + 1) - 1
-        let answer = ConsensusMessage.appended(
+        let response = ConsensusMessage.appended(
             term: ballot.term, matched: 0, isRejected: true, hint: hint, round: append.round)
-        sendInTerm(answer, to: from)
+        sendInTerm(response, to: from)
     }
 
     /// Stores the new entries. Stops and returns false at one that lowers the term.
@@ -104,15 +104,15 @@ extension Consensus {
         commit(to: min(append.committed, matched))
         flush()
         let isHeartbeat = append.entries.isEmpty && settings.mutant != .ackBeforeSave
-        let answer = ConsensusMessage.appended(
+        let response = ConsensusMessage.appended(
             term: ballot.term, matched: isHeartbeat ? min(matched, durable) : matched, isRejected: false, hint: 0,
             round: append.round)
         if isHeartbeat {
-            sendInTerm(answer, to: from)
+            sendInTerm(response, to: from)
         } else if settings.mutant == .ackBeforeSave {
-            effects.append(.send(answer, to: from, isAfterSave: false))
+            effects.append(.send(response, to: from, isAfterSave: false))
         } else {
-            sendSaved(answer, to: from)
+            sendSaved(response, to: from)
         }
     }
 

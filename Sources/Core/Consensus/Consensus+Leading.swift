@@ -164,25 +164,26 @@ extension Consensus {
 
     // MARK: Answers
 
-    func take(_ answer: Appended, _ from: NodeID, _ now: Int64) {
+    func take(_ response: Appended, _ from: NodeID, _ now: Int64) {
         guard var peer = peers[from] else {
             counters.fromStrangers += 1
             return
         }
-        if answer.term > ballot.term { return follow(term: answer.term, leader: nil, now) }
-        guard role == .leader, answer.term == ballot.term else { return outdated() }
-        guard answer.round <= UInt64(max(0, now)), answer.matched <= log.lastIndex, answer.hint <= Self.indexMax else {
+        if response.term > ballot.term { return follow(term: response.term, leader: nil, now) }
+        guard role == .leader, response.term == ballot.term else { return outdated() }
+        guard response.round <= UInt64(max(0, now)), response.matched <= log.lastIndex, response.hint <= Self.indexMax
+        else {
             counters.illegal += 1
             return
         }
-        peer.heard(Int64(answer.round))
-        if answer.isRejected {
-            peer.rejected(hint: answer.hint, round: Int64(answer.round))
+        peer.heard(Int64(response.round))
+        if response.isRejected {
+            peer.rejected(hint: response.hint, round: Int64(response.round))
         } else {
-            peer.agreed(upTo: answer.matched)
+            peer.agreed(upTo: response.matched)
         }
         peers[from] = peer
-        if !answer.isRejected { advanceCommit(now) }
+        if !response.isRejected { advanceCommit(now) }
         guard role == .leader else { return }
         replicate(to: from, now)
         askTarget()

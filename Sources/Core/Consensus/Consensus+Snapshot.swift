@@ -145,9 +145,9 @@ extension Consensus {
 
     private func acknowledgeSnapshot(_ piece: Piece, _ from: NodeID) {
         flush()
-        let answer = ConsensusMessage.appended(
+        let response = ConsensusMessage.appended(
             term: ballot.term, matched: piece.index, isRejected: false, hint: 0, round: 0)
-        sendSaved(answer, to: from)
+        sendSaved(response, to: from)
     }
 
     /// Replaces the log up to the snapshot's index. Later entries are kept only if the log has the snapshot's last

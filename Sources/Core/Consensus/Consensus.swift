@@ -182,7 +182,7 @@ package final class Consensus {
         case .voteRequest(let term, let lastIndex, let lastTerm, let isTrial, let isTransfer):
             let request = VoteRequest(
                 term: term, lastIndex: lastIndex, lastTerm: lastTerm, isTrial: isTrial, isTransfer: isTransfer)
-            answer(request, from, now)
+            respond(request, from, now)
         case .vote(let term, let isGranted, let isTrial):
             take(Vote(term: term, isGranted: isGranted, isTrial: isTrial), from, now)
         case .append(let term, let previousIndex, let previousTerm, let entries, let committed, let round):
@@ -191,8 +191,8 @@ package final class Consensus {
                 committed: committed, round: round)
             take(append, from, now)
         case .appended(let term, let matched, let isRejected, let hint, let round):
-            let answer = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
-            take(answer, from, now)
+            let response = Appended(term: term, matched: matched, isRejected: isRejected, hint: hint, round: round)
+            take(response, from, now)
         case .snapshot(let term, let index, let lastTerm, let voters, let offset, let bytes, let isLast):
             let piece = Piece(
                 term: term, index: index, lastTerm: lastTerm, voters: voters, offset: Int(offset), bytes: bytes,

@@ -79,8 +79,8 @@ extension Coordinator {
         var ability: Situation.Ability = []
         let holdsLease = leases[node].map { $0.until > now } ?? false
         let asks = isAsking(node, now)
-        let answers = node == me || seen == .alive || seen == .suspect
-        if answers || holdsLease { ability.insert(.alive) }
+        let responses = node == me || seen == .alive || seen == .suspect
+        if responses || holdsLease { ability.insert(.alive) }
         if self.asks[node]?.isRefused == true { ability.insert(.barred) }
         if !member.isRemoved {
             ability.insert(.present)
@@ -95,7 +95,7 @@ extension Coordinator {
         }
         let isOver = isPastWait && !holdsLease
         if isOver && !(asks && !member.isRemoved) { ability.insert(.lapsed) }
-        if settings.mutant == .reassignWithoutLeaseEnd, !answers || seen == .suspect {
+        if settings.mutant == .reassignWithoutLeaseEnd, !responses || seen == .suspect {
             ability.insert(.lapsed)
             ability.remove(.mayAct)
         }

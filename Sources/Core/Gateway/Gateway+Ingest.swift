@@ -24,18 +24,18 @@ extension Gateway {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, session.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, session.user, connection)
         case .success(let request) where session.bye != nil:
-            answer(
+            respond(
                 .nack(Nack(.overloaded, sequence: request.sequence, detail: "The session is closing after `bye`")),
                 to: connection)
         case .success(.hello): meet(message, connection, isCounted: true, now: now, who: who)
         case .success(let request) where mayBeOutdated(session, now: now) && request.dependsOnOrder:
-            answer(.nack(refusal(ofOutdated: request.sequence, session)), to: connection)
+            respond(.nack(refusal(ofOutdated: request.sequence, session)), to: connection)
         case .success(let request):
             guard confirmRole(session, now: now) else {
-                return answer(.nack(Nack(.notAllowed, sequence: request.sequence)), to: connection)
+                return respond(.nack(Nack(.notAllowed, sequence: request.sequence)), to: connection)
             }
             if let nack = refusal(ofWaiting: request, since: arrivedAt, core, now: now) {
-                return answer(.nack(nack), to: connection)
+                return respond(.nack(nack), to: connection)
             }
             take(request, from: session, core, now: now)
         }
@@ -62,7 +62,7 @@ extension Gateway {
         case .failure(let fault): refuse(undecodable: fault, isWithinRate, visitor.user, connection)
         case .success(let request) where !isWithinRate: refuseForRate(request.sequence, visitor.user, connection)
         case .success(.hello(let hello)): open(hello, connection, visitor, now: now)
-        case .success(let request): answer(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
+        case .success(let request): respond(.nack(Nack(.helloRequired, sequence: request.sequence)), to: connection)
         }
     }
 
@@ -82,7 +82,7 @@ extension Gateway {
         session.isGreetedByDoor = true
         let isOpen = sessions.open(session, now: now.bootMilliseconds)
         effects.append(.session(session.who, client: client, refusal: isOpen ? nil : .overloaded))
-        if !isOpen { answer(.nack(noPlace(sequence)), to: connection) }
+        if !isOpen { respond(.nack(noPlace(sequence)), to: connection) }
         return isOpen
     }
 
@@ -98,7 +98,7 @@ extension Gateway {
         undecodable fault: WireFault, _ isWithinRate: Bool, _ user: String, _ connection: Connection
     ) {
         counters.undecodable += 1
-        guard !isWithinRate else { return answer(.nack(Nack(fault)), to: connection) }
+        guard !isWithinRate else { return respond(.nack(Nack(fault)), to: connection) }
         if let sequence = fault.sequence { refuseForRate(sequence, user, connection) }
     }
 
@@ -107,7 +107,7 @@ extension Gateway {
         let detail = CallerLimit.requestsPerSecond.reached(by: user, value: settings.limits(of: user).requestsPerSecond)
         let nack = Nack(
             .producerLimit, sequence: sequence, detail: detail, field: "requests_per_second", retryMilliseconds: 1000)
-        answer(.nack(nack), to: connection)
+        respond(.nack(nack), to: connection)
     }
 
     /// Reports that a user has given more commands than the audit log takes, and returns the refusal.
@@ -119,7 +119,7 @@ extension Gateway {
 
     private mutating func open(_ hello: Hello, _ connection: Connection, _ visitor: Visitor, now: Moment) {
         guard let role = visitor.role, role.has(.speak) else {
-            return answer(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
+            return respond(.nack(Nack(.notAllowed, sequence: hello.sequence)), to: connection)
         }
         // A repeated `hello` keeps the session, so that its unanswered requests still count against its credit.
         if let former = sessions.session(of: connection.number), former.credential == visitor.credential {
@@ -137,18 +137,18 @@ extension Gateway {
                 .producerLimit, sequence: hello.sequence,
                 detail: CallerLimit.connections.reached(by: session.user, value: most),
                 field: "connections", retryMilliseconds: 5000)
-            return answer(.nack(nack), to: connection)
+            return respond(.nack(nack), to: connection)
         }
         guard sessions.open(session, now: now.bootMilliseconds) else {
             effects.append(.session(session.who, client: hello.client, refusal: .overloaded))
-            return answer(.nack(noPlace(hello.sequence)), to: connection)
+            return respond(.nack(noPlace(hello.sequence)), to: connection)
         }
         welcome(session, hello, role)
     }
 
     private mutating func welcome(_ session: Session, _ hello: Hello, _ role: Role) {
         effects.append(.session(session.who, client: hello.client, refusal: nil))
-        answer(
+        respond(
             .ready(
                 Ready(
                     sequence: hello.sequence, node: settings.node, software: settings.software,
@@ -178,7 +178,7 @@ extension Gateway {
                 request.isExport && session.role == .reader
                 ? "\(session.user) may not export: set `export = true` in [reader.\(session.user)]"
                 : "\(session.user) has the role \(session.role?.rawValue ?? ""), which does not allow this request"
-            return answer(
+            return respond(
                 .nack(Nack(.notAllowed, sequence: request.sequence, detail: detail, field: "role")),
                 to: session.connection)
         }
@@ -188,13 +188,13 @@ extension Gateway {
         else { return refuseForRate(request.sequence, session.user, session.connection) }
         if request.isAudited(ofAdmin: role == .admin), !session.allowance.takeCommand(now: now.bootMilliseconds) {
             let nack = noteTooManyCommands(request.sequence, session.user)
-            return answer(.nack(nack), to: session.connection)
+            return respond(.nack(nack), to: session.connection)
         }
         switch request {
         case .publish(let publish): self.publish(publish, session, core, now: now)
         case .batch(let batch): takeItems(of: batch, from: session, core, now: now)
         case .ping(let sequence):
-            answer(.pong(sequence: sequence, nowMilliseconds: now.wallMilliseconds), to: session.connection)
+            respond(.pong(sequence: sequence, nowMilliseconds: now.wallMilliseconds), to: session.connection)
         case .bye(let sequence):
             session.bye = sequence
             closeIfDone(session)
@@ -231,12 +231,12 @@ extension Gateway {
             let detail = "Credit exceeded: too many events await a response (`limits.credit` = \(settings.credit))"
             let nack = Nack(
                 .overloaded, sequence: publish.sequence, detail: detail, retryMilliseconds: 100)
-            return answer(.nack(nack), to: session.connection)
+            return respond(.nack(nack), to: session.connection)
         }
         if let nack = inspect(publish, session, core, now: now) {
             counters.refused += 1
-            session.credit.answerPublish()
-            return answer(.nack(nack), to: session.connection)
+            session.credit.notePublishResponse()
+            return respond(.nack(nack), to: session.connection)
         }
     }
 

@@ -23,9 +23,9 @@ extension Gateway {
     }
 
     /// Turns a final answer into the event's receipt. After a refusal for good, nobody can tell the outcome any more.
-    mutating func hearStatus(_ answer: GatewayMessage, ofMoved number: UInt64) {
+    mutating func hearStatus(_ response: GatewayMessage, ofMoved number: UInt64) {
         var said: (outcome: Outcome, reason: String, counts: EventReport.Counts) =
-            switch answer {
+            switch response {
             case .outcome(_, let report): (report.outcome, report.reason, report.counts)
             case .nack(let nack) where nack.retryMilliseconds == nil: (.unknown, EventReport.movedReason, .init())
             default: (.accepted, "", .init())
@@ -42,7 +42,7 @@ extension Gateway {
         var report = EventReport(
             key: event.key, id: event.id, outcome: said.outcome, reason: said.reason,
             atMilliseconds: event.askedAtMilliseconds, counts: said.counts)
-        if case .outcome(_, let status) = answer { report.isDemoted = status.isDemoted }
+        if case .outcome(_, let status) = response { report.isDemoted = status.isDemoted }
         effects.append(.receipt(.message(.receipt(report)), to: session.connection))
     }
 }

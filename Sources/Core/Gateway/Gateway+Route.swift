@@ -112,13 +112,13 @@ extension Gateway {
                 .overloaded, sequence: request.sequence,
                 detail: "The session has reached the fixed limit of \(ProducerProtocol.unansweredRequestsMax) requests",
                 retryMilliseconds: 100)
-            return answer(.nack(nack), to: session.connection)
+            return respond(.nack(nack), to: session.connection)
         }
         let audited = session.audited(request)
         if let nack = refusal(of: request, session) {
             if let audited { effects.append(.command(audited, refusal: nack.slug)) }
-            session.credit.answerRequest()
-            return answer(.nack(nack), to: session.connection)
+            session.credit.noteRequestResponse()
+            return respond(.nack(nack), to: session.connection)
         }
         let call = Call(caller: .session(session.serial), user: session.userBytes, audited: audited)
         carry(request, call, core, now: now)

@@ -124,7 +124,7 @@ package struct Gateway {
             guard let session = sessions[serial], !session.isGreetedByDoor,
                 session.credit.change(to: backpressure.credit)
             else { continue }
-            answer(.credit(backpressure.credit), to: session.connection)
+            respond(.credit(backpressure.credit), to: session.connection)
         }
     }
 

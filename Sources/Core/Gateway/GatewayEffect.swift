@@ -5,7 +5,7 @@ package import Wire
 /// What the gateway wants done. Large cases are indirect, because copying any case costs as much as the largest.
 package enum GatewayEffect: Sendable {
     /// Send to a connection; dropped if the connection is gone.
-    indirect case answer(Response, to: Connection)
+    indirect case response(Response, to: Connection)
     /// The same for a receipt, which is dropped when the connection's queue is full.
     indirect case receipt(Response, to: Connection)
     /// Give this to the node's own core, before the turn ends.

@@ -11,7 +11,7 @@ extension Membership {
         let time = now.bootMilliseconds
         guard time >= probe?.deadline ?? probeDue else { return }
         if let current = probe {
-            if current.isAnswered {
+            if current.hasResponse {
                 if time >= current.end { probe = nil }
             } else if let ask = current.askDeadline {
                 if time >= ask { askOthers(now: now) }
@@ -117,8 +117,8 @@ extension Membership {
             if ping != nil { counters.staleAcks += 1 }
             return
         }
-        guard !current.isAnswered else { return }
-        current.isAnswered = true
+        guard !current.hasResponse else { return }
+        current.hasResponse = true
         probe = current
         counters.acks += 1
         changeHealth(by: -1)

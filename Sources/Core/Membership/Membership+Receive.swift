@@ -103,10 +103,10 @@ extension Membership {
         guard isForThisRun else { return wronglyAddressed(.membership(message), header) }
         guard let index = table.index(of: header.sender) else { return counters.unknownSenders += 1 }
         table[index].knowsUs = true
-        answer(message, index, hasRefuted: hasRefuted, now: now)
+        respond(message, index, hasRefuted: hasRefuted, now: now)
     }
 
-    private func answer(_ message: MembershipMessage, _ index: Int, hasRefuted: Bool, now: Moment) {
+    private func respond(_ message: MembershipMessage, _ index: Int, hasRefuted: Bool, now: Moment) {
         let sender = table[index].member
         switch message {
         case .ping(let sequence, _):

@@ -7,7 +7,7 @@ package import Wire
 // is therefore accepted only when the earlier run no longer answers.
 extension Membership {
     /// How long the member has to answer before its later run is accepted, in milliseconds.
-    private static var answerMilliseconds: Int64 { 500 }
+    private static var responseMilliseconds: Int64 { 500 }
     /// The intervals between pings to the member, and between refusals sent to a twin.
     private static var askMilliseconds: Int64 { 150 }
     private static var tellMilliseconds: Int64 { 500 }
@@ -33,7 +33,7 @@ extension Membership {
         let time = now.bootMilliseconds
         twins[place].heardAt = time
         guard !twins[place].isProven else { return isKeptOut(member, index, now: now) }
-        return known.state == .alive && time < twins[place].since + Self.answerMilliseconds
+        return known.state == .alive && time < twins[place].since + Self.responseMilliseconds
     }
 
     /// Whether `member` is a proven twin of a member that is present or has only recently gone.
@@ -129,7 +129,7 @@ extension Membership {
             twins[place].due = time + Self.askMilliseconds
             let bearer = index ?? table.named(twin.member.name).flatMap { table.index(of: $0.id) }
             let isLater = index.map { table[$0].member.incarnation < twin.member.incarnation } ?? false
-            if time < twin.since + Self.answerMilliseconds || index != nil && !isLater {
+            if time < twin.since + Self.responseMilliseconds || index != nil && !isLater {
                 if let bearer { sendPing(to: bearer, now: now) }
             } else if let index {
                 twins.remove(at: place)

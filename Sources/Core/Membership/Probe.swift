@@ -14,10 +14,10 @@ struct Probe: Hashable, Sendable {
     var relays: [NodeID] = []
     /// The relays that sent a nack: they are reachable but got no answer from the target.
     var nacks: [NodeID] = []
-    var isAnswered = false
+    var hasResponse = false
 
     /// When its next step is due.
-    var deadline: Int64 { isAnswered ? end : askDeadline ?? end }
+    var deadline: Int64 { hasResponse ? end : askDeadline ?? end }
 }
 
 /// A ping sent on behalf of another member.

@@ -44,10 +44,10 @@ final class ShardMember {
     /// Whether a take-over may fetch rows from the member.
     var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
 
-    func notePromise(_ answer: PromiseAnswer) {
+    func notePromise(_ response: PromiseResponse) {
         hasPromised = true
-        watermark = answer.watermark
-        isValid = answer.isValid
+        watermark = response.watermark
+        isValid = response.isValid
         state = .answered
     }
 

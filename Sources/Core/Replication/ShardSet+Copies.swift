@@ -18,9 +18,9 @@ extension ShardSet {
             copied(stream, refused, from: peer, now: now)
         case .promise(let requests):
             promise(requests, from: peer)
-        case .promised(let answers):
+        case .promised(let responses):
             peer.askDelay = settings.promiseRetryMilliseconds
-            promised(answers, from: peer)
+            promised(responses, from: peer)
         case .rows(let piece):
             rows(piece, from: peer, now: now)
         case .rowsTaken(let number, let epoch, let piece, let to):
@@ -93,7 +93,7 @@ extension ShardSet {
     }
 
     /// Acknowledges what came from a peer in this turn.
-    func flushAnswers(_ peer: ShardPeer) {
+    func flushResponses(_ peer: ShardPeer) {
         let node = peer.node
         if peer.isAcknowledgementDue {
             peer.isAcknowledgementDue = false

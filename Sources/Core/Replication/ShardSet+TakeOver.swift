@@ -50,8 +50,8 @@ extension ShardSet {
     /// Answers an owner's promise requests with this node's watermarks, once the promises are durable.
     func promise(_ requests: [PromiseRequest], from peer: ShardPeer) {
         var writes: [StoreWrite] = []
-        var answers: [PromiseAnswer] = []
-        answers.reserveCapacity(requests.count)
+        var responses: [PromiseResponse] = []
+        responses.reserveCapacity(requests.count)
         for request in requests {
             guard request.shard <= Shard.registry else {
                 counters.unknownShards += 1
@@ -75,32 +75,32 @@ extension ShardSet {
                 shard.promised = epoch
                 writes.append(stateRow(shard))
             }
-            answers.append(
-                PromiseAnswer(
+            responses.append(
+                PromiseResponse(
                     shard: request.shard, epoch: max(shard.promised, epoch),
                     watermark: shard.table.watermark, isValid: shard.table.isValid))
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
-        if !answers.isEmpty { effects.append(.sendAfterStored(.promised(answers), to: peer.node)) }
+        if !responses.isEmpty { effects.append(.sendAfterStored(.promised(responses), to: peer.node)) }
     }
 
     // MARK: On the new owner
 
     /// Records a member's promises and watermarks, and closes shards for which it knows a higher epoch.
-    func promised(_ answers: [PromiseAnswer], from peer: ShardPeer) {
-        for answer in answers {
-            guard answer.shard <= Shard.registry else {
+    func promised(_ responses: [PromiseResponse], from peer: ShardPeer) {
+        for response in responses {
+            guard response.shard <= Shard.registry else {
                 counters.unknownShards += 1
                 continue
             }
-            let shard = shards[Int(answer.shard)]
+            let shard = shards[Int(response.shard)]
             guard shard.isLeading, let member = shard.member(peer) else { continue }
-            if answer.epoch > shard.epoch {
+            if response.epoch > shard.epoch {
                 fence(shard)
                 continue
             }
-            guard answer.epoch == shard.epoch, member.state == .unknown else { continue }
-            member.notePromise(answer)
+            guard response.epoch == shard.epoch, member.state == .unknown else { continue }
+            member.notePromise(response)
             if shard.isOpen { bringInStep(shard, member) } else { evaluate(shard) }
         }
     }

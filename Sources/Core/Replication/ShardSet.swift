@@ -170,7 +170,7 @@ package final class ShardSet {
         checkAll()
         for peer in peers {
             if peer.mustSendSections(now: now) || now >= ownDiskIsLateAt { flushCopies(peer, now: now) }
-            flushAnswers(peer)
+            flushResponses(peer)
             flushQuestions(peer, now: now)
             pump(peer, now: now)
         }

@@ -149,9 +149,9 @@ public final class APNsService: Sendable {
         guard phase.withLock({ $0 }) == .running else { throw Fault(.apnsStopped) }
         let watch = Int(app) < contexts.count ? contexts[Int(app)].management : nil
         do throws(Fault) {
-            let answer = try await management.perform(operation, app: app)
+            let response = try await management.perform(operation, app: app)
             watch?.succeeded()
-            return answer
+            return response
         } catch {
             watch?.failed(operation, error, bootMilliseconds: Clock.bootMilliseconds())
             throw error
@@ -229,7 +229,7 @@ public final class APNsService: Sendable {
         app.accepted = figures.accepted
         app.refused = figures.refusals
         app.unprocessed = figures.unprocessed
-        app.answersLost = figures.answersLost
+        app.responsesLost = figures.responsesLost
         app.timeouts = figures.timeouts
         app.heldBack = figures.heldBack
         app.latencyNanosecondsP50 = figures.latency.percentile(0.5)

@@ -32,7 +32,7 @@ public struct DoorCaller: Sendable, Hashable {
 }
 
 /// What the core sends to the web loop.
-public enum DoorAnswer: Sendable {
+public enum ListenerResponse: Sendable {
     /// The frames of a message for a caller: an answer, or an unsolicited message such as a receipt.
     case frames([[UInt8]], to: String)
     /// The core loop is running. `isLive` says whether the APNs loops are running too.

@@ -32,7 +32,7 @@ actor WebLoop {
     nonisolated let thread: LoopThread
     nonisolated var unownedExecutor: UnownedSerialExecutor { thread.asUnownedSerialExecutor() }
     /// Closed when the loop is to end.
-    nonisolated let answers: Mailbox<DoorAnswer>
+    nonisolated let responses: Mailbox<ListenerResponse>
     nonisolated let stage: Lock<Stage> = Lock(.serving)
     /// Signalled when the stage is `finishing` and no request is left.
     nonisolated let finished: Wakeup = Wakeup()
@@ -50,7 +50,7 @@ actor WebLoop {
     private let phones: PhoneSite?
     private let apiServer: HTTPServer?
     private let probeServer: HTTPServer?
-    private var batch: [DoorAnswer] = []
+    private var batch: [ListenerResponse] = []
     private var lookAt: Int64 = 0
     private var stopCheckAt: Int64 = .max
     /// Turns in a row in which a server wanted to go on although no descriptor was ready.
@@ -71,8 +71,8 @@ actor WebLoop {
         self.phones = phoneSite
         self.settings = settings
         self.node = node
-        // The answers to all that `BatchLoad` lets in must fit, with room to spare for receipts.
-        answers = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
+        // The responses to all that `BatchLoad` lets in must fit, with room to spare for receipts.
+        responses = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
         if let place = settings.api {
             let wakeup: Wakeup = thread.wakeup
@@ -114,10 +114,10 @@ actor WebLoop {
         apiServer?.whenRefused = node.refused
         probeServer?.whenRefused = node.refused
         var isBusy = false
-        while !answers.isClosed { isBusy = turn(isBusy: isBusy) }
+        while !responses.isClosed { isBusy = turn(isBusy: isBusy) }
         api?.outcomes.stop()
         // Deliver the core's last answers before closing the connections.
-        takeAnswers()
+        takeResponses()
         apiServer?.drain()
         probeServer?.drain()
         let end = Clock.bootMilliseconds() + Self.endMilliseconds
@@ -140,7 +140,7 @@ actor WebLoop {
         defer { api?.arrivals.endTurn(now: Clock.bootMilliseconds()) }
         restlessTurns = isBusy && ready.isEmpty ? restlessTurns + 1 : 0
         if ready.contains(Tag.woken.rawValue) { thread.wakeup.clear() }
-        takeAnswers()
+        takeResponses()
         let now = Clock.bootMilliseconds()
         if now >= lookAt { look(now: now) }
         api?.releaseHeld(now: now)
@@ -174,11 +174,11 @@ actor WebLoop {
         if Wakeup.ifPossible() == nil { thread.wakeup.wait(milliseconds: 5) } else { turnsUnchecked = 0 }
     }
 
-    private func takeAnswers() {
+    private func takeResponses() {
         api?.schemas.finish()
-        answers.take(into: &batch)
-        for answer in batch {
-            switch answer {
+        responses.take(into: &batch)
+        for response in batch {
+            switch response {
             case .frames(let frames, let name):
                 // An undecodable answer from another node is dropped, and the request times out.
                 guard case .success(let message) = GatewayMessage.decode(frames) else { continue }

@@ -28,7 +28,7 @@ public final class WebService: Sendable {
     private var loops: [WebLoop] { [loop, phoneLoop].compactMap { $0 } }
 
     /// The mailbox for the core's responses to phones.
-    package var phoneAnswers: Mailbox<DoorAnswer>? { phoneLoop?.answers }
+    package var phoneResponses: Mailbox<ListenerResponse>? { phoneLoop?.responses }
     package var phoneCertificate: CertificateState? { phoneLoop?.phoneCertificate.withLock { $0 } }
 
     /// Nil if the node does not have that listener.
@@ -64,8 +64,8 @@ public final class WebService: Sendable {
         return (try? HTTPServer.Identity(certificateFile: files.certificate, keyFile: files.key))?.readValidity()
     }
 
-    /// The mailbox for the core's answers to callers and probes.
-    public var answers: Mailbox<DoorAnswer> { loop.answers }
+    /// The mailbox for the core's responses to callers and probes.
+    public var responses: Mailbox<ListenerResponse> { loop.responses }
     /// Where callers connect; nil: nowhere.
     public var apiPort: UInt16? { loop.apiPort }
     /// Where probes connect; nil: nowhere.
@@ -94,7 +94,7 @@ public final class WebService: Sendable {
     /// Sends the pending answers and closes every connection.
     public func stop() {
         for loop in loops {
-            loop.answers.close()
+            loop.responses.close()
             loop.thread.wakeup.signal()
             loop.thread.join()
         }

@@ -19,7 +19,7 @@ final class OfflineImport {
     private var now: Moment
     private var reply: Reply?
     /// Stands in for APNs while a channel is adopted.
-    private var channelAnswer: ChannelAnswer = .missing
+    private var channelResponse: ChannelAnswer = .missing
 
     init(_ settings: NodeCoreSettings, _ node: NodeDescription, wallMilliseconds: Int64) throws(Fault) {
         var settings = settings
@@ -34,7 +34,7 @@ final class OfflineImport {
     }
 
     func add(_ channel: TransferRecord.Channel, app: UInt16) throws(Fault) {
-        channelAnswer = .policy(channel.storage)
+        channelResponse = .policy(channel.storage)
         let input = ChannelInput.adopt(origin: 1, app: app, key: channel.key, channelID: channel.channelID, policy: nil)
         _ = try ask(.channel(input))
     }
@@ -89,9 +89,9 @@ final class OfflineImport {
         case .store(let batch, let rows, _):
             writes += rows
             core.handle(.stored(batch: batch), now: now)
-        case .reply(1, let answer): reply = answer
+        case .reply(1, let response): reply = response
         case .manage(let intent, _, .read):
-            core.handle(.channel(.answered(intent: intent, answer: channelAnswer)), now: now)
+            core.handle(.channel(.answered(intent: intent, response: channelResponse)), now: now)
         default: break
         }
     }

@@ -27,7 +27,7 @@ extension CoreLoop {
         if poll.dataWaits { takeData(now: now) }  // Route and Replicate: what other nodes hand on, and their copies
         store.takeCommits { core.handle($0, now: now) }  // Replicate: what is durable may be acknowledged and released
         takeReports(now: now)  // Settle: what lanes report becomes outcomes
-        dispatcher.takeChannelAnswers { core.handle($0, now: now) }
+        dispatcher.takeChannelResponses { core.handle($0, now: now) }
         dispatcher.watchReach { core.handle($0, now: now) }
         gateway.watch(core, now: now)
         for (request, peer) in readiness.check(core, now: now) { mesh.send(.forward(request), to: peer, now: now) }
@@ -82,9 +82,9 @@ extension CoreLoop {
                     case .replication(let replication):
                         core.handle(.replication(replication, header), now: now)
                     case .forward(let forward): gateway.take(forward, header, core, now: now)
-                    case .forwarded(let answer) where answer.request == Readiness.request:
-                        readiness.take(answer, from: header.sender, generation: core.generation)
-                    case .forwarded(let answer): gateway.take(answer, header, core, now: now)
+                    case .forwarded(let response) where response.request == Readiness.request:
+                        readiness.take(response, from: header.sender, generation: core.generation)
+                    case .forwarded(let response): gateway.take(response, header, core, now: now)
                     }
                 }
                 carryOutGateway(now: now)
@@ -173,13 +173,13 @@ extension CoreLoop {
 
     private func carryOut(_ effect: GatewayEffect, now: Moment) {
         switch effect {
-        case .answer(let response, let connection): producers.send(response.frames, to: connection.route)
+        case .response(let response, let connection): producers.send(response.frames, to: connection.route)
         case .receipt(let response, let connection): producers.sendReceipt(response.frames, to: connection.route)
         case .input(let input): core.handle(input, now: now)
         case .send(let message, let member): mesh.send(message, to: member, now: now)
-        case .tell(let answer, let call):
+        case .tell(let response, let call):
             guard let member = core.member(of: call) else { return }
-            mesh.send(.forwarded(answer), to: member, now: now)
+            mesh.send(.forwarded(response), to: member, now: now)
         case .served(let taken): history.noteServed(since: taken)
         case .step(let eventID, let key, let step): history.note(eventID, key, step, now: now)
         case .session(let who, let client, let refusal): audit.session(who, client: client, refusal: refusal)
@@ -187,7 +187,7 @@ extension CoreLoop {
         case .overLimit(let user, let limit): producers.noteOverLimit(user, limit)
         case .document(let query, let connection):
             let document = documents.document(query.subject, gateway, asker: connection.number, now: now)
-            producers.send(DocumentShelf.answer(query, with: document).frames(), to: connection.route)
+            producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)
         case .look(let subject, let origin, let showsPayloads):
             if let document = documents.document(subject, gateway, asker: 0, showsPayloads: showsPayloads, now: now) {
                 gateway.finish(origin, document: document)

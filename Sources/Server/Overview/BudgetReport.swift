@@ -9,20 +9,20 @@ package enum BudgetReport {
     private static let highest: [String] = ["cluster_per_second", "priority_10_hour_max"]
 
     /// An object with `apps`, each with its totals and `nodes`, and the `missing` nodes with the reason.
-    package static func document(_ answers: [NodeAnswer]) -> JSONValue {
+    package static func document(_ responses: [NodeResponse]) -> JSONValue {
         var rows: [String: [JSONValue]] = [:]
         var missing: [JSONValue] = []
-        for answer in answers.sorted(by: { $0.name < $1.name }) {
-            let status = answer.document ?? answer.relayed
+        for response in responses.sorted(by: { $0.name < $1.name }) {
+            let status = response.document ?? response.relayed
             guard let budgets = status?["budgets"]?.array else {
                 var reason = "its release does not report budgets"
-                if status == nil, case .failure(let fault) = answer.result { reason = fault.description }
-                missing.append(["node": .string(answer.name), "reason": .string(reason)])
+                if status == nil, case .failure(let fault) = response.result { reason = fault.description }
+                missing.append(["node": .string(response.name), "reason": .string(reason)])
                 continue
             }
             for budget in budgets {
                 guard case .object(let fields) = budget, let app = budget["app"]?.string else { continue }
-                let node = JSONValue.Member("node", .string(answer.name))
+                let node = JSONValue.Member("node", .string(response.name))
                 rows[app, default: []].append(.object([node] + fields.filter { $0.name != "app" }))
             }
         }

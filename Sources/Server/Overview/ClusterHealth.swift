@@ -35,42 +35,42 @@ public struct ClusterHealth: Sendable {
     private static let beforeShards: [Code] = [.clusterUnmade, .nodeDoubled, .namesUnknown]
 
     /// Judges the nodes' status documents.
-    public init(_ answers: [NodeAnswer]) {
-        stops = SafeStops(answers)
-        rebalance = RebalanceState(answers.compactMap(\.document))
+    public init(_ responses: [NodeResponse]) {
+        stops = SafeStops(responses)
+        rebalance = RebalanceState(responses.compactMap(\.document))
         let spare = rebalance.spare
-        let answers = answers.filter { !spare.contains($0.name) || $0.document?["phase"]?.string == "running" }
-        if answers.isEmpty { add(Trouble(.nodeSilent, about: "", "no node has been queried yet")) }
-        let silent = answers.compactMap { answer -> String? in
-            guard case .failure(let fault) = answer.result else { return nil }
-            add(Self.silence(of: answer.name, fault, among: answers))
+        let responses = responses.filter { !spare.contains($0.name) || $0.document?["phase"]?.string == "running" }
+        if responses.isEmpty { add(Trouble(.nodeSilent, about: "", "no node has been queried yet")) }
+        let silent = responses.compactMap { response -> String? in
+            guard case .failure(let fault) = response.result else { return nil }
+            add(Self.silence(of: response.name, fault, among: responses))
             // Of what the node tells through another, only this explains why it takes no connection.
-            let told = answer.relayed.map(Self.troubles(toldBy:)) ?? []
+            let told = response.relayed.map(Self.troubles(toldBy:)) ?? []
             for trouble in told where trouble.code == .descriptorsRunOut { add(trouble) }
-            return answer.name
+            return response.name
         }
-        for answer in answers {
-            if let document = answer.document { check(document, answer.name, among: answers) }
+        for response in responses {
+            if let document = response.document { check(document, response.name, among: responses) }
         }
-        attributeCounts(answers)
-        checkAgreement(answers)
-        checkConfigurations(answers)
+        attributeCounts(responses)
+        checkAgreement(responses)
+        checkConfigurations(responses)
         leaveOutConsequences(silent)
-        checkShards(answers, silent)
+        checkShards(responses, silent)
         leaveOutWaits()
-        checkNextLoss(answers)
+        checkNextLoss(responses)
     }
 
     /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
-    private static func silence(of name: String, _ fault: Fault, among answers: [NodeAnswer]) -> Trouble {
+    private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> Trouble {
         let text = "\(name) is not responding (\(fault.code.slug))"
-        let enrolled = answers.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
+        let enrolled = responses.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
         if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
             return Trouble(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
-        let rows = answers.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
-        let isMissed = answers.contains { answer in
-            answer.document.map(troubles(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
+        let rows = responses.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
+        let isMissed = responses.contains { response in
+            response.document.map(troubles(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
         }
         let isHeard = !isMissed && rows.contains { $0["state"]?.string == "alive" }
         guard isHeard || fault.code != .noAnswer else { return Trouble(.nodeSilent, about: name, text) }
@@ -83,31 +83,32 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    private mutating func check(_ document: JSONValue, _ name: String, among answers: [NodeAnswer]) {
+    private mutating func check(_ document: JSONValue, _ name: String, among responses: [NodeResponse]) {
         if let phase = document["phase"]?.string, phase != "running" {
             add(Trouble(.nodeStopping, about: name, "\(name) is \(phase)"))
         }
         guard case .object? = document["cluster"] else {
-            if answers.count > 1 { add(Trouble(.clusterUnmade, about: name, "\(name) does not belong to a cluster")) }
+            if responses.count > 1 { add(Trouble(.clusterUnmade, about: name, "\(name) does not belong to a cluster")) }
             return
         }
         for found in Self.troubles(toldBy: document) {
             let (code, about, text) = (found.code, found.about, found.text)
-            if code == .nodeSilent, !answers.contains(where: { $0.name == about }) {
+            if code == .nodeSilent, !responses.contains(where: { $0.name == about }) {
                 add(Trouble(.nodeForgotten, about: about, "\(about) is not responding and is not in cluster.toml"))
-            } else if code == .nodeSilent, answers.contains(where: { $0.name == about && $0.document != nil }) {
+            } else if code == .nodeSilent, responses.contains(where: { $0.name == about && $0.document != nil }) {
                 add(Trouble(.nodeUnheard, about: about, "\(about) is running, but \(name) cannot reach it"))
-            } else if code == .coordinatorMissing, let other = Self.coordinator(in: answers) {
+            } else if code == .coordinatorMissing, let other = Self.coordinator(in: responses) {
                 // The cluster has a coordinator; only this node cannot reach it.
                 add(Trouble(.leaseMissing, about: name, "\(name) cannot reach the coordinator, \(other)"))
-            } else if code == .shardsStuck, !about.isEmpty, Self.ends(of: found).allSatisfy({ Self.runs($0, answers) })
+            } else if code == .shardsStuck, !about.isEmpty,
+                Self.ends(of: found).allSatisfy({ Self.runs($0, responses) })
             {
                 // These nodes have just answered, so do not advise the operator to accept the loss of their copies.
                 let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
                 add(Trouble(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
                 // Every peer reports this, but only the affected node knows the cause.
-                let own = answers.first { $0.name == about }?.document.map(Self.troubles(toldBy:))
+                let own = responses.first { $0.name == about }?.document.map(Self.troubles(toldBy:))
                 add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
                 add(Trouble(code, about: about, text))
@@ -115,15 +116,17 @@ public struct ClusterHealth: Sendable {
         }
     }
 
-    private static func runs(_ name: String, _ answers: [NodeAnswer]) -> Bool {
-        answers.contains { $0.name == name && $0.document != nil }
+    private static func runs(_ name: String, _ responses: [NodeResponse]) -> Bool {
+        responses.contains { $0.name == name && $0.document != nil }
     }
 
     /// Adds node names to an APNs trouble that only some nodes report. Each node has its own network path and key file,
     /// so the cause is probably on those nodes.
     /// Where a trouble counts names or tokens, says whose count it is.
-    private mutating func attributeCounts(_ answers: [NodeAnswer]) {
-        let told = answers.compactMap { answer in answer.document.map { (answer.name, Self.troubles(toldBy: $0)) } }
+    private mutating func attributeCounts(_ responses: [NodeResponse]) {
+        let told = responses.compactMap { response in
+            response.document.map { (response.name, Self.troubles(toldBy: $0)) }
+        }
         for (index, trouble) in troubles.enumerated() {
             let names = told.filter { $0.1.contains { $0.code == trouble.code && $0.about == trouble.about } }.map(\.0)
             let place: String
@@ -153,39 +156,39 @@ public struct ClusterHealth: Sendable {
     }
 
     /// The node that reports itself as coordinator.
-    private static func coordinator(in answers: [NodeAnswer]) -> String? {
-        answers.first { $0.document?["cluster"]?["coordinator"]?.string == $0.name }?.name
+    private static func coordinator(in responses: [NodeResponse]) -> String? {
+        responses.first { $0.document?["cluster"]?["coordinator"]?.string == $0.name }?.name
     }
 
     /// Checks that all nodes name the same cluster and the same coordinator.
-    private mutating func checkAgreement(_ answers: [NodeAnswer]) {
-        let coordinators = Set(answers.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
+    private mutating func checkAgreement(_ responses: [NodeResponse]) {
+        let coordinators = Set(responses.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
         if coordinators.count > 1 {
             let names = coordinators.joined(separator: ", ")
             add(Trouble(.coordinatorsDiffer, about: "", "the nodes report different coordinators: \(names)"))
         }
-        let clusters = MetCluster.all(answers)
+        let clusters = MetCluster.all(responses)
         if clusters.count > 1 { add(Trouble(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
     }
 
     /// Checks that the nodes' configurations agree. Any node may come to own any name, and then checks that name's
     /// events against its own file.
-    private mutating func checkConfigurations(_ answers: [NodeAnswer]) {
-        let sections = Self.configurations("sections", answers)
+    private mutating func checkConfigurations(_ responses: [NodeResponse]) {
+        let sections = Self.configurations("sections", responses)
         var differences = Set(sections.flatMap(\.marks.keys)).sorted().compactMap { section in
             Self.difference(in: "[\(section)]", sections.map { ($0.name, $0.marks[section] ?? "") })
         }
         // A node of another version may not report a value, so each is compared among those that do.
-        let values = Self.configurations("values", answers)
+        let values = Self.configurations("values", responses)
         differences += Set(values.flatMap(\.marks.keys)).sorted().compactMap { key in
             Self.difference(in: key, values.compactMap { node in node.marks[key].map { (node.name, $0) } })
         }
         guard let first = differences.first else { return }
         let more = differences.count > 1 ? " (and \(differences.count - 1) more)" : ""
         // A recent difference is only a warning, because a rolling change waits for a healthy cluster between nodes.
-        let isNew = answers.contains { answer in
-            guard let since = answer.document?["configuration"]?["since_ms"]?.integer,
-                let now = answer.document?["time_ms"]?.integer
+        let isNew = responses.contains { response in
+            guard let since = response.document?["configuration"]?["since_ms"]?.integer,
+                let now = response.document?["time_ms"]?.integer
             else { return false }
             return now - since < Self.changeMilliseconds
         }
@@ -193,12 +196,12 @@ public struct ClusterHealth: Sendable {
     }
 
     /// The object `member` of the configuration of each node that reports it.
-    private static func configurations(_ member: String, _ answers: [NodeAnswer])
+    private static func configurations(_ member: String, _ responses: [NodeResponse])
         -> [(name: String, marks: [String: String])]
     {
-        answers.compactMap { answer in
-            guard let marks = answer.document?["configuration"]?[member]?.object else { return nil }
-            return (answer.name, Dictionary(marks.map { ($0.name, $0.value.string ?? "") }) { first, _ in first })
+        responses.compactMap { response in
+            guard let marks = response.document?["configuration"]?[member]?.object else { return nil }
+            return (response.name, Dictionary(marks.map { ($0.name, $0.value.string ?? "") }) { first, _ in first })
         }
     }
 
@@ -244,12 +247,12 @@ public struct ClusterHealth: Sendable {
 
     /// Checks that every shard is served and has all its copies. Gaps that a silent node explains are not reported
     /// again.
-    private mutating func checkShards(_ answers: [NodeAnswer], _ silent: [String]) {
+    private mutating func checkShards(_ responses: [NodeResponse], _ silent: [String]) {
         var (owned, total, short, wanted): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
         var explained: Int64 = 0
         let links = troubles.filter { Self.betweenTwo.contains($0.code) }.map { Set(Self.ends(of: $0)) }
         let stranded = troubles.filter { $0.code == .nodeStranded }.map(\.about)
-        for (name, document) in answers.compactMap({ answer in answer.document.map { (answer.name, $0) } }) {
+        for (name, document) in responses.compactMap({ response in response.document.map { (response.name, $0) } }) {
             owned += document["shards"]?["owned"]?.integer ?? 0
             total = max(total, document["shards"]?["total"]?.integer ?? 0)
             let copies = document["copies"]
@@ -265,7 +268,7 @@ public struct ClusterHealth: Sendable {
                 }
             }
         }
-        let unlisted = Self.unlisted(answers).filter { !rebalance.spare.contains($0) }
+        let unlisted = Self.unlisted(responses).filter { !rebalance.spare.contains($0) }
         for name in unlisted {
             let text = "\(name) is a cluster member, but was not queried because it is not in your cluster.toml"
             add(Trouble(.nodeUnlisted, about: name, text))
@@ -283,18 +286,18 @@ public struct ClusterHealth: Sendable {
     }
 
     /// Living members that the configuration does not name.
-    private static func unlisted(_ answers: [NodeAnswer]) -> [String] {
-        let members = answers.flatMap { $0.document?["members"]?.array ?? [] }
+    private static func unlisted(_ responses: [NodeResponse]) -> [String] {
+        let members = responses.flatMap { $0.document?["members"]?.array ?? [] }
         let living = Set(members.filter { $0["state"]?.string == "alive" }.compactMap { $0["name"]?.string })
-        return living.subtracting(answers.map(\.name)).sorted()
+        return living.subtracting(responses.map(\.name)).sorted()
     }
 
     /// Checks that a cluster of three or more nodes survives the loss of any one. A single voter is taken to be a
     /// choice; two tolerate no loss either, and mostly come from a third that was not added.
-    private mutating func checkNextLoss(_ answers: [NodeAnswer]) {
-        guard isHealthy, answers.count > 2 else { return }
+    private mutating func checkNextLoss(_ responses: [NodeResponse]) {
+        guard isHealthy, responses.count > 2 else { return }
         // Nodes of 0.1 do not report their replicas.
-        guard let wanted = answers.compactMap({ $0.document?["copies"]?["wanted"]?.integer }).max() else { return }
+        guard let wanted = responses.compactMap({ $0.document?["copies"]?["wanted"]?.integer }).max() else { return }
         if wanted < 3 {
             let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"
             add(Trouble(.copiesFew, about: "", "each shard has \(text)"))

@@ -10,16 +10,16 @@ struct MetCluster {
     /// The length of the coordinator's log. It grows every minute, so it indicates the cluster's age.
     var entries: Int64 = 0
 
-    /// The clusters named in the answers, those with the most rows first.
-    static func all(_ answers: [NodeAnswer]) -> [MetCluster] {
+    /// The clusters named in the responses, those with the most rows first.
+    static func all(_ responses: [NodeResponse]) -> [MetCluster] {
         var found: [MetCluster] = []
-        for answer in answers {
-            guard let document = answer.document, let identity = document["cluster"]?["identity"]?.string,
+        for response in responses {
+            guard let document = response.document, let identity = document["cluster"]?["identity"]?.string,
                 !identity.isEmpty
             else { continue }
             let place = found.firstIndex { $0.identity == identity } ?? found.count
             if place == found.count { found.append(MetCluster(identity: identity)) }
-            found[place].nodes.append(answer.name)
+            found[place].nodes.append(response.name)
             found[place].rows = max(found[place].rows, document["shards"]?["rows"]?.integer ?? 0)
             found[place].entries = max(found[place].entries, document["cluster"]?["state_index"]?.integer ?? 0)
         }

@@ -36,9 +36,9 @@ public struct SafeStops: Sendable {
     public private(set) var notSafeZones: [String: Why] = [:]
 
     /// Judges the nodes' status documents.
-    public init(_ answers: [NodeAnswer]) {
-        let documents = answers.compactMap(\.document)
-        let names = answers.filter { $0.document != nil }.map(\.name)
+    public init(_ responses: [NodeResponse]) {
+        let documents = responses.compactMap(\.document)
+        let names = responses.filter { $0.document != nil }.map(\.name)
         guard let leader = documents.first(where: { $0["cluster"]?["coordinator"]?.string != nil })?["cluster"],
             leader["is_single"]?.bool != true
         else {
@@ -70,7 +70,7 @@ public struct SafeStops: Sendable {
         }
         let needs = documents.compactMap { $0["copies"]?["needed_zones"]?.array }
         guard needs.count == documents.count else { return }
-        let zones = Dictionary(grouping: answers) { $0.document?["cluster"]?["node"]?["zone"]?.string ?? "" }
+        let zones = Dictionary(grouping: responses) { $0.document?["cluster"]?["node"]?["zone"]?.string ?? "" }
         for (zone, nodes) in zones where !zone.isEmpty {
             let shards = needs.joined().filter { $0["zone"]?.string == zone }.compactMap { $0["shards"]?.integer }
             let count = shards.reduce(0) { $0 + Int64(UInt16(clamping: $1)) }

@@ -28,10 +28,10 @@ public struct TraceStep: Equatable, Sendable {
     }
 
     /// The steps of all nodes, sorted by time and then by stage. Each time is from that node's own clock.
-    public static func all(_ answers: [NodeAnswer]) -> [TraceStep] {
-        let steps = answers.flatMap { answer -> [TraceStep] in
-            let node = answer.document?["node"]?.string ?? answer.name
-            return (answer.document?["stages"]?.array ?? []).map { step in
+    public static func all(_ responses: [NodeResponse]) -> [TraceStep] {
+        let steps = responses.flatMap { response -> [TraceStep] in
+            let node = response.document?["node"]?.string ?? response.name
+            return (response.document?["stages"]?.array ?? []).map { step in
                 var found = TraceStep(
                     stage: step["stage"]?.string ?? "", node: node, atMilliseconds: step["at_ms"]?.integer ?? 0,
                     text: step["text"]?.string ?? "")
@@ -47,8 +47,8 @@ public struct TraceStep: Equatable, Sendable {
     }
 
     /// One trace for each key that used the event ID, oldest first; only that of `key` if it is not empty.
-    public static func byKey(_ answers: [NodeAnswer], key: String = "") -> [[TraceStep]] {
-        let steps = all(answers)
+    public static func byKey(_ responses: [NodeResponse], key: String = "") -> [[TraceStep]] {
+        let steps = all(responses)
         var groups: [String: [TraceStep]] = Dictionary(grouping: steps, by: \.keyHash)
         return steps.compactMap { step in
             guard var group = groups.removeValue(forKey: step.keyHash) else { return nil }
@@ -59,8 +59,8 @@ public struct TraceStep: Equatable, Sendable {
     }
 
     /// A warning if a node left out keys because too many share the event ID.
-    public static func omission(_ answers: [NodeAnswer]) -> String? {
-        guard answers.contains(where: { ($0.document?["omitted_keys"]?.integer ?? 0) > 0 }) else { return nil }
+    public static func omission(_ responses: [NodeResponse]) -> String? {
+        guard responses.contains(where: { ($0.document?["omitted_keys"]?.integer ?? 0) > 0 }) else { return nil }
         return "Too many keys share this event ID, so only the most recent are traced. Use unique event IDs."
     }
 

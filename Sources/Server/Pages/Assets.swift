@@ -3,7 +3,7 @@ public import API
 /// The console's static files, which are embedded in the executable.
 public enum Asset {
     /// A file by its address; nil when there is none of that name.
-    public static func answer(_ target: String) -> HTTPAnswer? {
+    public static func response(_ target: String) -> HTTPResponse? {
         let path = target.prefix { $0 != "?" }
         guard path.hasPrefix(Page.root) else { return nil }
         switch path.dropFirst(Page.root.count) {
@@ -14,8 +14,8 @@ public enum Asset {
         }
     }
 
-    private static func file(_ bytes: [UInt8], _ type: String) -> HTTPAnswer {
+    private static func file(_ bytes: [UInt8], _ type: String) -> HTTPResponse {
         // Cache only briefly: an upgraded node serves different files under the same names.
-        HTTPAnswer(200, bytes, contentType: type, header: Frame.protection + [.init("Cache-Control", "max-age=60")])
+        HTTPResponse(200, bytes, contentType: type, header: Frame.protection + [.init("Cache-Control", "max-age=60")])
     }
 }

@@ -38,7 +38,7 @@ struct Frame {
     }
 
     /// The whole page.
-    func answer(_ body: HTML, status: Int = 200) -> HTTPAnswer {
+    func response(_ body: HTML, status: Int = 200) -> HTTPResponse {
         let page: HTML = """
             <!doctype html>
             <html lang="en"\(isLive ? " data-live" : "" as HTML)>
@@ -63,7 +63,7 @@ struct Frame {
             </html>
 
             """
-        return HTTPAnswer(
+        return HTTPResponse(
             status, Array(page.text.utf8), contentType: "text/html; charset=utf-8",
             header: Self.protection + [.init("Cache-Control", "no-store")])
     }
@@ -91,7 +91,7 @@ struct Frame {
 
     /// Security headers: load only the console's own files, and forbid framing and cross-origin reads. Browsers attach
     /// the reader's token even to requests that other sites trigger.
-    static let protection: [HTTPAnswer.Field] = [
+    static let protection: [HTTPResponse.Field] = [
         .init(
             "Content-Security-Policy",
             "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -101,7 +101,7 @@ struct Frame {
     ]
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     /// An error page for the fault.
     public init(page fault: Fault) {
         let status = fault.code.httpStatus
@@ -117,7 +117,7 @@ extension HTTPAnswer {
         // After an overload or a failover, the page recovers without a reload.
         let isLive: Bool = status == 429 || status >= 500
         self = Frame(nil, nil, title: "Error", command: "carillon errors \(fault.code.slug)", isLive: isLive)
-            .answer(body, status: status)
+            .response(body, status: status)
         // This makes the browser ask for a name and a password; the token is the password.
         if status == 401 { header.append(.init("WWW-Authenticate", "Basic realm=\"Carillon\", charset=\"UTF-8\"")) }
     }

@@ -91,34 +91,35 @@ public struct Page: Sendable {
     }
 
     /// Renders the page.
-    public func answer(_ known: Knowledge) -> HTTPAnswer {
+    public func response(_ known: Knowledge) -> HTTPResponse {
         switch view {
         case .now:
             // The answer is in the title, so that a tab in the background says it too.
             let page = NowPage(known)
-            return Frame(known, .now, title: page.verdict.word, command: "carillon status").answer(page.body)
+            return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
         case .names(let text, _):
             let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.argument(text))"
             return Frame(known, .names, title: "Names", command: command)
-                .answer(KeyListPage(known, text: text).body)
+                .response(KeyListPage(known, text: text).body)
         case .name(let target, let time, let text, let after):
-            return KeyPage(known, target, at: time, text: text, after: after).answer
+            return KeyPage(known, target, at: time, text: text, after: after).response
         case .why(let text):
             let page = WhyPage(known, text: text)
-            return Frame(known, .why, title: "Why is a phone not updating?", command: page.command).answer(page.body)
+            return Frame(known, .why, title: "Why is a phone not updating?", command: page.command).response(page.body)
         case .event(let id, let key):
             return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
-                .answer(EventPage(known, id, key: key).body)
+                .response(EventPage(known, id, key: key).body)
         case .apns:
-            return Frame(known, .apns, title: "APNs", command: "carillon status -o json").answer(APNsPage(known).body)
+            return Frame(known, .apns, title: "APNs", command: "carillon status -o json").response(APNsPage(known).body)
         case .cluster:
-            return Frame(known, .cluster, title: "Cluster", command: "carillon members").answer(ClusterPage(known).body)
+            return Frame(known, .cluster, title: "Cluster", command: "carillon members").response(
+                ClusterPage(known).body)
         case .publish:
             return Frame(
                 known, .publish, title: "Publish", command: "carillon publish --app APP --channel NAME FILE",
                 isLive: false
             )
-            .answer(PublishPage(known).body)
+            .response(PublishPage(known).body)
         }
     }
 }

@@ -22,7 +22,7 @@ import Testing
     @Test(arguments: Case.all) func provoked(_ example: Case) throws {
         let provoker = try Provoker(example.operation)
         let reason = example.provocation.reason
-        guard let response = try provoker.answer(to: example.provocation) else {
+        guard let response = try provoker.response(to: example.provocation) else {
             let client = try provoker.client()
             try client.wait("GOAWAY") { client.goAway != nil }
             #expect(client.goAway?.debugData == "{\"reason\":\"\(reason.rawValue)\"}")

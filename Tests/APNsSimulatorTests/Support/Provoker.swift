@@ -36,9 +36,9 @@ final class Provoker {
     }
 
     /// Takes the steps and sends the request that they lead to; nil when a GOAWAY is what is expected.
-    func answer(to provocation: Provocation) throws -> ClientResponse? {
+    func response(to provocation: Provocation) throws -> ClientResponse? {
         let draft = try draft(after: provocation.steps)
-        guard provocation.arrival == .answer else {
+        guard provocation.arrival == .response else {
             _ = try client()
             return nil
         }

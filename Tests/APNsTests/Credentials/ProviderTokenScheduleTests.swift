@@ -104,7 +104,7 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
         #expect(tries < 250)
     }
 
-    @Test func refusalsHoldAndEndWithAGoodAnswer() {
+    @Test func refusalsHoldAndEndWithAGoodResponse() {
         var schedule = signedSchedule()
         var waits: [Int64] = []
         var now = boot

@@ -130,7 +130,7 @@ private struct Bench {
         bench.stop()
     }
 
-    @Test func lostAnswersAreAskedAgainExceptForCreate() async throws {
+    @Test func lostResponsesAreAskedAgainExceptForCreate() async throws {
         let count = Lock(0)
         let bench = try Bench { turn in
             for request in turn.requests {
@@ -281,7 +281,7 @@ private struct Bench {
         bench.stop()
     }
 
-    @Test func manyAtOnceAllGetTheirAnswer() async throws {
+    @Test func manyAtOnceAllGetTheirResponse() async throws {
         let open = Lock((now: 0, beforeFirst: 0, answered: false))
         let bench = try Bench { turn in
             for request in turn.requests {
@@ -291,16 +291,16 @@ private struct Bench {
             }
         }
         let loop = bench.loop
-        let answers = await withTaskGroup(of: Bool.self) { group in
+        let responses = await withTaskGroup(of: Bool.self) { group in
             for number in 0..<200 {
                 group.addTask {
-                    let answer = try? await loop.perform(.read(channelID: Array("A\(number)".utf8)), app: 0)
-                    return answer == .policy(StoragePolicy.none)
+                    let response = try? await loop.perform(.read(channelID: Array("A\(number)".utf8)), app: 0)
+                    return response == .policy(StoragePolicy.none)
                 }
             }
             return await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }
         }
-        #expect(answers == 200)
+        #expect(responses == 200)
         #expect(open.withLock { $0.beforeFirst } == 1)
         bench.stop()
     }

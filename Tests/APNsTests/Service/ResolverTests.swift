@@ -9,9 +9,9 @@ import Testing
     private let first = APNsEndpoint(host: "first.test", port: 443)
     private let second = APNsEndpoint(host: "second.test", port: 443)
 
-    /// Answers of a resolver in which the first look-up of `first.test` waits for `mayAnswer`.
+    /// Answers of a resolver in which the first look-up of `first.test` waits for `mayRespond`.
     private final class Bench: Sendable {
-        let mayAnswer = Wakeup()
+        let mayRespond = Wakeup()
         let asked = Lock<[String]>([])
         let names = AsyncStream<String>.makeStream()
         private let resolver = Lock<Resolver?>(nil)
@@ -27,7 +27,7 @@ import Testing
             }
             if isFirst, endpoint.host == "first.test" {
                 let poller = Poller()
-                poller.add(mayAnswer.descriptor, tag: 0)
+                poller.add(mayRespond.descriptor, tag: 0)
                 poller.wait(milliseconds: 10_000) { _ in }
             }
             return Resolver.ask(APNsEndpoint(host: "127.0.0.1", port: endpoint.port))
@@ -51,11 +51,11 @@ import Testing
     }
 
     /// A look-up that takes longer than anybody waits must not be followed by another one for each who has given up.
-    @Test func anAnswerGoesToAllWhoWaitForIt() async {
+    @Test func aResponseGoesToAllWhoWaitForIt() async {
         let bench = Bench()
         let areAsked = ["one", "two", "three"].map { bench.ask(first, $0) }
         #expect(areAsked == [true, true, true])
-        bench.mayAnswer.signal()
+        bench.mayRespond.signal()
         #expect(await bench.next(3) == ["one", "two", "three"])
         #expect(bench.asked.withLock { $0 } == ["first.test"])
         bench.stop()
@@ -67,7 +67,7 @@ import Testing
         let areAsked = [bench.ask(first, "first"), bench.ask(second, "second")]
         #expect(areAsked == [true, true])
         #expect(await bench.next(1) == ["second"])
-        bench.mayAnswer.signal()
+        bench.mayRespond.signal()
         #expect(await bench.next(1) == ["first"])
         #expect(Set(bench.asked.withLock { $0 }) == ["first.test", "second.test"])
         bench.stop()

@@ -77,7 +77,7 @@ import Testing
         bench.stop()
     }
 
-    @Test func firstStreamIsAloneUntilItsAnswer() throws {
+    @Test func firstStreamIsAloneUntilItsResponse() throws {
         let held = Lock<[ServerRequest]>([])
         let arrived = Lock(0)
         let bench = try ServiceBench(change: Self.isPatient) { turn in
@@ -114,7 +114,7 @@ import Testing
                 held.withLock { $0.append(request) }
             }
         }
-        let answerAll: ScriptedServer.Script = { turn in
+        let respondToAll: ScriptedServer.Script = { turn in
             for request in held.withLock({ waiting in
                 defer { waiting = [] }
                 return waiting
@@ -125,21 +125,21 @@ import Testing
         }
         bench.offer(0..<1300)
         expectSoon("10 go one by one") {
-            bench.server.each(answerAll)
+            bench.server.each(respondToAll)
             return bench.acceptedCount >= 10
         }
         #expect(state.withLock { $0.most } == 1)
         bench.server.each { $0.limit(1000) }
         expectSoon("1000 are under way at once") {
             if state.withLock({ $0.open }) < 1000 {
-                bench.server.each { turn in if state.withLock({ $0.most }) == 1 { answerAll(&turn) } }
+                bench.server.each { turn in if state.withLock({ $0.most }) == 1 { respondToAll(&turn) } }
             }
             return state.withLock { $0.open } == 1000
         }
         bench.server.each { $0.limit(1) }
-        bench.server.each(answerAll)
+        bench.server.each(respondToAll)
         expectSoon("all go out under the limit of 1 in the end") {
-            bench.server.each(answerAll)
+            bench.server.each(respondToAll)
             return bench.acceptedCount == 1300
         }
         #expect(state.withLock { $0.most } == 1000)
@@ -152,7 +152,7 @@ import Testing
         let bench = try ServiceBench(change: Self.isPatient) { turn in
             for request in turn.requests { held.withLock { $0.append(request) } }
         }
-        let answerAll: ScriptedServer.Script = { turn in
+        let respondToAll: ScriptedServer.Script = { turn in
             let requests = held.withLock { waiting in
                 defer { waiting = [] }
                 return waiting
@@ -163,12 +163,12 @@ import Testing
         expectSoon("the first arrives") { held.withLock { !$0.isEmpty } }
         bench.server.each { turn in
             turn.limit(0)
-            answerAll(&turn)
+            respondToAll(&turn)
         }
         expectSoon("one is accepted") { bench.acceptedCount == 1 }
         bench.server.each { $0.limit(1000) }
         expectSoon("all are") {
-            bench.server.each(answerAll)
+            bench.server.each(respondToAll)
             return bench.acceptedCount == 50
         }
         bench.stop()
@@ -193,7 +193,7 @@ import Testing
         expectSoon("all are accepted in the end") { bench.acceptedCount == 200 }
         expectSoon("the figures are published") { bench.service.statistics().apps[0].timeouts == 20 }
         let app = bench.service.statistics().apps[0]
-        #expect(app.answersLost == 20)
+        #expect(app.responsesLost == 20)
         #expect(silenced.withLock { $0.count } == 20)
         expectSoon("no slot is kept") { bench.service.inFlight == 0 }
         bench.stop()
@@ -265,7 +265,7 @@ import Testing
         bench.stop()
     }
 
-    @Test func lostAnswerIsRepeatedQuietly() throws {
+    @Test func lostResponseIsRepeatedQuietly() throws {
         let bodies = Lock<[String]>([])
         let bench = try ServiceBench { turn in
             for request in turn.requests {

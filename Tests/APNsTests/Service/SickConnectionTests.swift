@@ -9,17 +9,17 @@ import Testing
 
 /// The ways in which a connection can be useless although it is open and answers every PING.
 private enum Illness: String, CaseIterable {
-    case answers500
-    case answers503
+    case responds500
+    case responds503
     case refusesStreams
     case resetsEverySecondStream
-    case answersNothing
-    case answersOnePerSecond
+    case neverResponds
+    case respondsOncePerSecond
     case allowsNoStream
-    case answersWithGarbage
+    case respondsWithGarbage
 
     /// Where only time can tell, a request has to wait for it.
-    var secondsMax: Int64 { self == .answersNothing || self == .answersOnePerSecond ? 13 : 5 }
+    var secondsMax: Int64 { self == .neverResponds || self == .respondsOncePerSecond ? 13 : 5 }
 }
 
 /// The first connections of a server are sick from some request on; all others are well.
@@ -41,13 +41,13 @@ private struct Ward {
 
     private mutating func fail(_ request: ServerRequest, _ turn: inout ScriptedServer.Turn) {
         switch illness {
-        case .answers500: turn.respond(request, 500, body: #"{"reason":"InternalServerError"}"#)
-        case .answers503: turn.respond(request, 503, body: #"{"reason":"ServiceUnavailable"}"#)
+        case .responds500: turn.respond(request, 500, body: #"{"reason":"InternalServerError"}"#)
+        case .responds503: turn.respond(request, 503, body: #"{"reason":"ServiceUnavailable"}"#)
         case .refusesStreams: turn.reset(request, .refusedStream)
         case .resetsEverySecondStream:
             if request.stream % 4 == 1 { turn.reset(request, .refusedStream) } else { turn.respond(request) }
-        case .answersNothing: break
-        case .answersOnePerSecond:
+        case .neverResponds: break
+        case .respondsOncePerSecond:
             let now = Clock.bootMilliseconds()
             guard now - answeredAt >= 1000 else { return }
             answeredAt = now
@@ -55,7 +55,7 @@ private struct Ward {
         case .allowsNoStream:
             turn.respond(request)
             turn.limit(0)
-        case .answersWithGarbage: turn.respond(request, 599, body: "<html>\u{0}")
+        case .respondsWithGarbage: turn.respond(request, 599, body: "<html>\u{0}")
         }
     }
 }

@@ -26,7 +26,7 @@ import Testing
         bench.offer(1..<2)
         expectSoon("the next one goes through another connection") { bench.acceptedCount == 2 }
         expectSoon("the figures are published") { bench.service.statistics().apps[0].accepted == 2 }
-        #expect(bench.service.statistics().apps[0].answersLost == 0, "so that it may still ring")
+        #expect(bench.service.statistics().apps[0].responsesLost == 0, "so that it may still ring")
         bench.stop()
     }
 

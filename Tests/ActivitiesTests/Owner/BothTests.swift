@@ -23,7 +23,7 @@ import Wire
         }
     }
 
-    @Test func bothTakeItAndOneAnswerNamesBoth() {
+    @Test func bothTakeItAndOneResponseNamesBoth() {
         var driver = CoreDriver()
         driver.makeChannel()
         driver.register("t1")

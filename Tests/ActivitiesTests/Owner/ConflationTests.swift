@@ -179,7 +179,7 @@ import Wire
         #expect(driver.core.counters.overloaded == 1)
     }
 
-    @Test func tooManyAnswersThatWaitForTheDiskRefuse() {
+    @Test func tooManyResponsesThatWaitForTheDiskRefuse() {
         var settings = OwnerSettings(apps: ["shop"])
         settings.pendingRepliesMax = 3
         var driver = CoreDriver(settings: settings)

@@ -230,8 +230,8 @@ struct HandOverWorld {
         switch isKind ? 0 : dice.below(isRough ? 20 : 17) {
         case 0..<13:
             arrive(flight)
-            answer(flight, 200, nil)
-        case 13..<16: answer(flight, 503, "ServiceUnavailable")
+            respond(flight, 200, nil)
+        case 13..<16: respond(flight, 503, "ServiceUnavailable")
         case 16: lanes.failed(flight.id, .unprocessed, now: driver.now)
         default:
             if dice.chance(percent: 60) { arrive(flight) }
@@ -240,8 +240,9 @@ struct HandOverWorld {
         }
     }
 
-    private func answer(_ flight: Flight, _ status: UInt16, _ reason: String?) {
-        let verdict = AnswerClassifier.classify(.device, Answer(status: status, reason: reason.map { Reason($0) }))
+    private func respond(_ flight: Flight, _ status: UInt16, _ reason: String?) {
+        let verdict = ResponseClassifier.classify(
+            .device, APNsResponse(status: status, reason: reason.map { Reason($0) }))
         lanes.answered(flight.id, verdict, now: driver.now)
     }
 
@@ -263,8 +264,8 @@ struct HandOverWorld {
 
     private mutating func take(_ effects: [OwnerEffect]) {
         guard !effects.isEmpty else { return }
-        for answer in effects.acknowledgements {
-            acknowledged = max(acknowledged, Int(String(decoding: answer.eventID, as: UTF8.self))!)
+        for response in effects.acknowledgements {
+            acknowledged = max(acknowledged, Int(String(decoding: response.eventID, as: UTF8.self))!)
         }
         for (item, destinations) in effects.offers {
             let what = item.isRecall ? "recall" : "offer \(item.offer.number) of \(item.eventName), quiet \(item.quiet)"

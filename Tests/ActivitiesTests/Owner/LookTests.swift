@@ -71,8 +71,8 @@ import Wire
         for _ in 0..<30 {
             for (item, destinations) in driver.wait(milliseconds: 1_000).offers {
                 trials += 1
-                let answer = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
-                driver.report(item, destinations[0], answer)
+                let response = LaneReport.Outcome.gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil)
+                driver.report(item, destinations[0], response)
             }
         }
         #expect(trials > 0)

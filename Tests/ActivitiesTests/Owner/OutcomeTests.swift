@@ -12,7 +12,7 @@ import Wire
 
 /// Receipts and `status` tell what has really become of an event.
 @Suite struct OutcomeTests {
-    @Test func statusAnswersForTheInstanceThatIsNamed() {
+    @Test func statusRespondsForTheInstanceThatIsNamed() {
         var driver = CoreDriver()
         driver.publishDurably(CoreDriver.event("a"))
         driver.publishDurably(CoreDriver.event("e", .end))
@@ -76,9 +76,9 @@ import Wire
         let (item, places) = try #require(driver.publishDurably(CoreDriver.event("a")).offers.first)
         driver.report(item, places[0], .accepted)
         let receipts = driver.report(item, places[1], .failed(status: 400, reason: "PayloadEmpty")).receipts
-        let answer = driver.status(of: "a")
-        #expect(answer?.outcome == .apnsAccepted && answer?.tally.failed == 1)
-        #expect(answer?.tally == receipts.first?.tally)
+        let response = driver.status(of: "a")
+        #expect(response?.outcome == .apnsAccepted && response?.tally.failed == 1)
+        #expect(response?.tally == receipts.first?.tally)
     }
 
     @Test(arguments: [false, true]) func aRefusedReplayIsUnknownUnlessTheChannelIsLost(isChannel: Bool) throws {
@@ -105,7 +105,7 @@ import Wire
         #expect(driver.core.status.missedCount == 0)
     }
 
-    @Test func aLostAnswerDoesNotHideAWrongEnvironment() throws {
+    @Test func aLostResponseDoesNotHideAWrongEnvironment() throws {
         var driver = CoreDriver()
         driver.register("t")
         let (item, places) = try #require(driver.publishDurably(CoreDriver.event("e")).offers.first)
@@ -116,9 +116,10 @@ import Wire
 }
 
 extension CoreDriver {
-    fileprivate mutating func status(of id: String, _ key: Key = activity(), instance: UInt32? = nil) -> StatusAnswer? {
+    fileprivate mutating func status(of id: String, _ key: Key = activity(), instance: UInt32? = nil) -> StatusResponse?
+    {
         let out = send(.status(origin: origin(), eventID: Array(id.utf8), key: key, instance: instance)) + commit()
-        guard case .status(let answer)? = out.replies.first else { return nil }
-        return answer
+        guard case .status(let response)? = out.replies.first else { return nil }
+        return response
     }
 }

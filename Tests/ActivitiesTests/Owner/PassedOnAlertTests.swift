@@ -60,7 +60,7 @@ import Testing
         #expect(alertingAtNextOwner(&driver) == ["early", "late"])
     }
 
-    @Test func theAnswerToAnOlderEventLeavesTheRow() throws {
+    @Test func theResponseToAnOlderEventLeavesTheRow() throws {
         var driver = CoreDriver()
         driver.register("phone")
         let older = try #require(driver.publishDurably(CoreDriver.event("older")).offers.first).item

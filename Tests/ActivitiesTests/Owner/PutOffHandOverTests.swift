@@ -69,7 +69,7 @@ import Testing
         #expect(sentByNextOwner(&driver) == ["goal"])
     }
 
-    @Test func aRecalledEventWhoseAnswerIsLostIsReplayedQuietly() throws {
+    @Test func aRecalledEventWhoseResponseIsLostIsReplayedQuietly() throws {
         var driver = CoreDriver()
         let goal = try offerGoal(&driver)
         driver.report(goal, phone, putOff)

@@ -153,10 +153,10 @@ import Wire
         for _ in 0..<3 { out += driver.wait(milliseconds: 1_000) }
         #expect(out.offers.map(\.item.eventName) == ["ball"])
         guard
-            case .status(let answer)? =
+            case .status(let response)? =
                 driver.send(.status(origin: 1, eventID: Array("goal".utf8), key: CoreDriver.activity())).replies.first
         else { return #expect(Bool(false)) }
-        #expect(answer.outcome == .unknown)
+        #expect(response.outcome == .unknown)
     }
 
     @Test func startIsSentAtMostOnce() {

@@ -33,8 +33,8 @@ import Wire
                     #expect(writes.allSatisfy { driver.core.owns($0.shard) })
                 case .reply(let origin, let reply):
                     #expect(answered.insert(origin).inserted, "answered twice")
-                    guard case .acknowledged(let answer) = reply, let key = origins[origin] else { continue }
-                    acknowledged[key] = max(acknowledged[key] ?? 0, answer.version.sequence)
+                    guard case .acknowledged(let response) = reply, let key = origins[origin] else { continue }
+                    acknowledged[key] = max(acknowledged[key] ?? 0, response.version.sequence)
                 case .offer(let item, let destinations): offers.append((item, destinations))
                 default: break
                 }

@@ -119,10 +119,10 @@ import Wire
         driver.now = driver.now.advanced(byMilliseconds: 20_000)
         driver.adopt([driver.shard(one)], epoch: 5)
         driver.commitAll()
-        guard case .state(let answer)? = driver.send(.get(origin: 1, key: one, instance: nil)).replies.first else {
+        guard case .state(let response)? = driver.send(.get(origin: 1, key: one, instance: nil)).replies.first else {
             return #expect(Bool(false))
         }
-        #expect(answer.record.version == Version(epoch: 5, sequence: 2))
+        #expect(response.record.version == Version(epoch: 5, sequence: 2))
     }
 
     // MARK: Commits
@@ -256,7 +256,7 @@ import Wire
         effects.replies.count { if case .acknowledgedBoth = $0 { true } else { false } }
     }
 
-    @Test(arguments: [false, true]) func answerForBothWaitsForBoth(isReversed: Bool) {
+    @Test(arguments: [false, true]) func responseForBothWaitsForBoth(isReversed: Bool) {
         var (driver, first, second) = both()
         if isReversed { swap(&first, &second) }
         #expect(halves(driver.commit(first)) == 0)
@@ -264,7 +264,7 @@ import Wire
         #expect(driver.core.heldBackCount == 0)
     }
 
-    @Test func answerForBothIsRefusedWhenEitherGoes() {
+    @Test func responseForBothIsRefusedWhenEitherGoes() {
         for goesFirst in [true, false] {
             var (driver, first, second) = both()
             let out = driver.relinquish([goesFirst ? first : second]) + driver.commitAll()

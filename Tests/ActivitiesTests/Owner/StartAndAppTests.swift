@@ -71,7 +71,7 @@ import Wire
         #expect(driver.core.status.missedCount == 0 && !isUnsent(driver))
     }
 
-    @Test func aTokenThatBeatsTheAnswerLeavesTheReceiptTrue() throws {
+    @Test func aTokenThatBeatsTheResponseLeavesTheReceiptTrue() throws {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let start = try #require(driver.publishDurably(CoreDriver.start("s")).offers.first).item

@@ -80,11 +80,11 @@ import Wire
             driver.unregister("t", device: "d2", end: .dismissed)
             return []
         case 8: return driver.wait(milliseconds: Int64(random.next() % 400_000))
-        default: return answer(&driver, &ledger, &random)
+        default: return respond(&driver, &ledger, &random)
         }
     }
 
-    private func answer(
+    private func respond(
         _ driver: inout CoreDriver, _ ledger: inout Ledger, _ random: inout Dice
     ) -> [OwnerEffect] {
         guard let start = ledger.open.popLast() else { return [] }

@@ -8,7 +8,7 @@ import Testing
         Moment(wallMilliseconds: 0, bootMilliseconds: Int64(hours * 3_600_000))
     }
 
-    @Test func aTypeWithoutAnswersIsSilentUntilItIsOver() {
+    @Test func aTypeWithoutResponsesIsSilentUntilItIsOver() {
         var tally = StartTally()
         tally.sent(30, app: 0, [1], now: moment(5.1))
         tally.sent(30, app: 0, [2], now: moment(5.1))

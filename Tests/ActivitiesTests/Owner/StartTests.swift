@@ -103,7 +103,7 @@ import Wire
         #expect((state.first?.item.timestampSeconds ?? 0) > (again.first?.item.timestampSeconds ?? 0))
     }
 
-    @Test func lostAnswerIsFinalAndStillWaitsForTheToken() {
+    @Test func lostResponseIsFinalAndStillWaitsForTheToken() {
         var driver = CoreDriver()
         let phone = driver.registerStart("phone", "s1")
         let offer = driver.publishDurably(CoreDriver.start("s")).offers[0]

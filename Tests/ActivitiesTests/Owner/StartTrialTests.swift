@@ -39,7 +39,7 @@ import Wire
     }
 
     /// Answers everything that leaves within some seconds alike. Returns how many tokens were sent to.
-    private func answer(
+    private func respond(
         _ first: [Offer], _ driver: inout CoreDriver, seconds: Int, _ outcome: Outcome
     ) -> Int {
         var (count, offers) = (0, first)
@@ -59,34 +59,34 @@ import Wire
     func refusedTokensAreTriedWithTheNextStart(outcome: Outcome, users: Int) {
         var driver = drivers(users)
         let first = ride("first", &driver, users: users)
-        #expect(answer(first, &driver, seconds: 8, outcome) == users)
+        #expect(respond(first, &driver, seconds: 8, outcome) == users)
         #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
         driver.wait(milliseconds: 37_000)
         let next = ride("next", &driver, users: users)
         #expect(next.count <= 3, "scouts go first")
-        #expect(answer(next, &driver, seconds: 8, .accepted) == 2 * users, "the first rides are started too")
+        #expect(respond(next, &driver, seconds: 8, .accepted) == 2 * users, "the first rides are started too")
         #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == 0)
-        #expect(answer(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
+        #expect(respond(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
     }
 
     /// Rides are ordered again while the fault lasts.
     @Test(arguments: StartTrialTests.refusals) func refusalsOfOneFaultCountOnce(outcome: Outcome) {
         var driver = drivers(4)
         for name in ["a", "b", "c"] {
-            _ = answer(ride(name, &driver, users: 4), &driver, seconds: 3, outcome)
+            _ = respond(ride(name, &driver, users: 4), &driver, seconds: 3, outcome)
         }
         driver.wait(milliseconds: 60_000)
         driver.wait(milliseconds: 60_000)
         #expect(driver.core.status.deviceTokenCount == 4)
-        #expect(answer(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4 * 4)
+        #expect(respond(ride("next", &driver, users: 4), &driver, seconds: 8, .accepted) == 4 * 4)
     }
 
     @Test func tokensThatStayDeadAreHardlyTriedAndThenForgotten() {
         var driver = drivers(100)
-        _ = answer(ride("first", &driver, users: 100), &driver, seconds: 5, Self.dead)
+        _ = respond(ride("first", &driver, users: 100), &driver, seconds: 5, Self.dead)
         var count = 0
         for hour in 0..<3 {
-            count += answer(ride("h\(hour)", &driver, users: 100), &driver, seconds: 20, Self.dead)
+            count += respond(ride("h\(hour)", &driver, users: 100), &driver, seconds: 20, Self.dead)
             driver.wait(milliseconds: 3_600_000)
         }
         #expect((3...30).contains(count), "\(count)")
@@ -107,7 +107,7 @@ import Wire
 
     @Test func aDeadTokenInDoubtIsShownAsDead() {
         var driver = drivers(1)
-        _ = answer(ride("first", &driver, users: 1), &driver, seconds: 3, Self.dead)
+        _ = respond(ride("first", &driver, users: 1), &driver, seconds: 3, Self.dead)
         driver.wait(milliseconds: 120_000)
         #expect(driver.core.lookup.phones("phone", now: driver.now).rows.compactMap { $0.token?.fault } == [.dead])
     }
@@ -119,7 +119,7 @@ import Wire
             driver.report(offer.item, offer.destinations[0], Self.dead)
         }
         driver.restart()
-        #expect(answer(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2 * 2)
+        #expect(respond(ride("next", &driver, users: 2), &driver, seconds: 3, .accepted) == 2 * 2)
         #expect(driver.core.status.deviceTokenCount == 2)
     }
 }

@@ -99,12 +99,12 @@ struct SubscriberWorld {
             let fate = isKind ? 0 : time < outageUntil ? 17 : dice.below(20)
             if fate < 16 { arrive(flight.item, at: flight.destination) }
             switch fate {
-            case 0..<14: answer(flight.id, 200, nil, &out)
+            case 0..<14: respond(flight.id, 200, nil, &out)
             case 14..<17:
                 lanes.failed(flight.id, .unknown, now: driver.now)
                 out += lanes.takeEffects()
-            case 17: answer(flight.id, 503, "ServiceUnavailable", &out)
-            case 18: answer(flight.id, 400, "SomethingNew", &out)
+            case 17: respond(flight.id, 503, "ServiceUnavailable", &out)
+            case 18: respond(flight.id, 400, "SomethingNew", &out)
             default:
                 lanes.failed(flight.id, .unprocessed, now: driver.now)
                 out += lanes.takeEffects()
@@ -115,8 +115,9 @@ struct SubscriberWorld {
         take(out, isKind: isKind)
     }
 
-    private mutating func answer(_ id: SendID, _ status: UInt16, _ reason: String?, _ out: inout [LaneEffect]) {
-        let verdict = AnswerClassifier.classify(.device, Answer(status: status, reason: reason.map { Reason($0) }))
+    private mutating func respond(_ id: SendID, _ status: UInt16, _ reason: String?, _ out: inout [LaneEffect]) {
+        let verdict = ResponseClassifier.classify(
+            .device, APNsResponse(status: status, reason: reason.map { Reason($0) }))
         lanes.answered(id, verdict, now: driver.now)
         out += lanes.takeEffects()
     }

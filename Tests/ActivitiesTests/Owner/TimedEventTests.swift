@@ -112,8 +112,8 @@ import Wire
         driver.publishDurably(timed("b", driver))
         func current(_ driver: inout CoreDriver) -> String {
             let out = driver.send(.get(origin: 1, key: CoreDriver.activity(), instance: nil)) + driver.commit()
-            guard case .state(let answer)? = out.replies.first else { return "" }
-            return String(decoding: answer.record.eventID, as: UTF8.self)
+            guard case .state(let response)? = out.replies.first else { return "" }
+            return String(decoding: response.record.eventID, as: UTF8.self)
         }
         #expect(current(&driver) == "a")
         driver.wait(milliseconds: Self.hour)

@@ -23,7 +23,7 @@ import Wire
         #expect(hello.client == "tests" && node.log.publishes.count == 1)
     }
 
-    @Test func aCancelledRequestEndsWithoutItsAnswer() async throws {
+    @Test func aCancelledRequestEndsWithoutItsResponse() async throws {
         let (arrivals, arrived) = AsyncStream.makeStream(of: Void.self)
         let node = try FakeNode { message in
             guard case .forget = message else { return FakeNode.willing(message) }
@@ -80,7 +80,7 @@ import Wire
         node.stop()
     }
 
-    @Test func aRestartedNodeGetsWhatTheFirstDidNotAnswerUnderTheSameID() async throws {
+    @Test func aRestartedNodeGetsWhatTheFirstLeftUnansweredUnderTheSameID() async throws {
         let deaf = try FakeNode { message in
             if case .publish = message { [] } else { FakeNode.willing(message) }
         }

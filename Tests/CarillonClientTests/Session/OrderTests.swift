@@ -37,17 +37,17 @@ import Wire
         driver.open(credit: 100)
         let last = 2 + dice.below(20)
         var submitted: Int64 = 0
-        var (requests, answers): ([Int64], [GatewayMessage]) = ([], [])
+        var (requests, responses): ([Int64], [GatewayMessage]) = ([], [])
         for _ in 0..<2000 where submitted < last || !driver.session.isIdle {
             requests += driver.sent()
             switch dice.below(20) {
             case 0..<5 where submitted < last:
                 submitted += 1
                 driver.submit(try event(Int(submitted)), tag: UInt64(submitted))
-            case 5..<11 where !requests.isEmpty: answers.append(answer(requests.removeFirst(), &owner, &dice))
-            case 11..<16 where !answers.isEmpty: driver.receive(answers.removeFirst())
+            case 5..<11 where !requests.isEmpty: responses.append(response(requests.removeFirst(), &owner, &dice))
+            case 11..<16 where !responses.isEmpty: driver.receive(responses.removeFirst())
             case 19:
-                (requests, answers) = ([], [])
+                (requests, responses) = ([], [])
                 driver.session.disconnected(now: driver.now)
                 driver.open(credit: 100)
             default: driver.pass(dice.below(30))
@@ -56,7 +56,7 @@ import Wire
         return driver.results().contains("\(last)") ? (last, owner.recent.last?.event) : nil
     }
 
-    private func answer(_ event: Int64, _ owner: inout Owner, _ dice: inout SplitMix64) -> GatewayMessage {
+    private func response(_ event: Int64, _ owner: inout Owner, _ dice: inout SplitMix64) -> GatewayMessage {
         let fate = dice.below(8)
         guard fate > 0 else { return .nack(Nack(.shardMoves, sequence: event, retryMilliseconds: 100)) }
         let ack = fate == 1 ? nil : owner.take(event)

@@ -98,7 +98,7 @@ import Wire
     @Test func aCallerMayAskToHearSoonThatNothingListens() throws {
         var driver = SessionDriver(absentMilliseconds: 500)
         driver.submit(try event(1), tag: 1)
-        driver.session.noteDial(isAnswered: false, now: driver.now)
+        driver.session.noteDial(hasResponse: false, now: driver.now)
         driver.pass(400)
         #expect(driver.results().isEmpty)
         driver.pass(100)
@@ -115,7 +115,7 @@ import Wire
         #expect(driver.results().isEmpty)
     }
 
-    @Test func aNodeThatIsFullOrDoesNotAnswerHelloIsLeft() throws {
+    @Test func aNodeThatIsFullOrDoesNotRespondToHelloIsLeft() throws {
         var driver = SessionDriver(nodes: 3)
         driver.submit(try event(1), tag: 1)
         driver.session.connected(now: driver.now)
@@ -256,7 +256,7 @@ import Wire
                     try event(submitted, name: "m\(dice.below(6))", revision: Int64(submitted)), tag: UInt64(submitted))
             }
             out += driver.sent()
-            if !out.isEmpty { answer(out[Int(dice.below(Int64(out.count)))], &driver, &dice) }
+            if !out.isEmpty { respond(out[Int(dice.below(Int64(out.count)))], &driver, &dice) }
             if dice.below(40) == 0 {
                 driver.session.disconnected(now: driver.now)
                 out = []
@@ -273,7 +273,7 @@ import Wire
         #expect(driver.session.isIdle)
     }
 
-    private func answer(_ sequence: Int64, _ driver: inout SessionDriver, _ dice: inout SplitMix64) {
+    private func respond(_ sequence: Int64, _ driver: inout SessionDriver, _ dice: inout SplitMix64) {
         switch dice.below(8) {
         case 0: driver.nack(.shardMoves, sequence, retry: dice.below(300))
         case 1: driver.nack(.shardMoves, sequence)

@@ -87,9 +87,9 @@ import Wire
     @Test func aRequestThatIsPutOffIsAskedAgainWhenItsTimeAllows() {
         var driver = SessionDriver()
         driver.open()
-        func answers() -> [String] {
+        func responses() -> [String] {
             driver.effects.compactMap { effect in
-                guard case .answer(_, .failure(let refusal)) = effect else { return nil }
+                guard case .response(_, .failure(let refusal)) = effect else { return nil }
                 return refusal.fault.code.slug
             }
         }
@@ -102,15 +102,15 @@ import Wire
         #expect(driver.commands().filter { $0 == "ping" }.count == 1)
         driver.nack(.overloaded, number, retry: 300)
         driver.pass(299)
-        #expect(driver.commands() == [] && answers() == [])
+        #expect(driver.commands() == [] && responses() == [])
         driver.pass(1)
         #expect(driver.commands() == ["ping"])
         driver.nack(.overloaded, number, retry: 300)
         driver.pass(100)
         driver.nack(.overloaded, number, retry: 800)
-        #expect(answers() == ["overloaded"], "no time is left for that")
+        #expect(responses() == ["overloaded"], "no time is left for that")
         driver.nack(.overloaded, number, retry: 1)
-        #expect(answers() == ["overloaded"])
+        #expect(responses() == ["overloaded"])
     }
 
     @Test func silenceIsBrokenOnceAndEndsAtTheDeadline() throws {
@@ -142,7 +142,7 @@ import Wire
         #expect(driver.sent() == [1, 2])
     }
 
-    @Test func answersToNothingAreCountedAndChangeNothing() throws {
+    @Test func responsesToNothingAreCountedAndChangeNothing() throws {
         var driver = SessionDriver()
         driver.open(credit: 1)
         driver.ack(77)
@@ -201,7 +201,7 @@ import Wire
         #expect(driver.commands() == ["change"] && driver.session.statistics.silences == 1)
     }
 
-    @Test func aSlowNodeThatAnswersPingsIsKept() throws {
+    @Test func aSlowNodeThatRespondsToPingsIsKept() throws {
         var driver = SessionDriver(nodes: 2)
         driver.open()
         driver.submit(try event(0), tag: 0)
@@ -217,7 +217,7 @@ import Wire
         #expect(driver.session.statistics.silences == 0 && driver.session.statistics.unexpected == 0)
     }
 
-    @Test func aNodeThatAnswersButAcceptsNothingIsLeft() throws {
+    @Test func aNodeThatRespondsButAcceptsNothingIsLeft() throws {
         var driver = SessionDriver(nodes: 2)
         driver.open()
         driver.submit(try event(0), tag: 0)

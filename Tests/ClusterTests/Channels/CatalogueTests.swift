@@ -23,7 +23,7 @@ import Wire
 
     private func refusals(_ effects: [ChannelCatalogue.Effect]) -> [(origin: UInt64, retry: Int64?)] {
         effects.compactMap {
-            if case .answer(let origin, .refused(_, let retry)) = $0 { (origin, retry) } else { nil }
+            if case .response(let origin, .refused(_, let retry)) = $0 { (origin, retry) } else { nil }
         }
     }
 
@@ -37,7 +37,7 @@ import Wire
         #expect(refusals(out).map(\.origin) == [1, 2] && refusals(out).allSatisfy { $0.retry != nil })
         #expect(catalogue.entries.isEmpty && catalogue.nextDeadline == nil)
         // APNs' answer to the old leader's request finds nothing.
-        #expect(handle(catalogue, .answered(intent: 1, answer: .created(channelID: [1]))).isEmpty)
+        #expect(handle(catalogue, .answered(intent: 1, response: .created(channelID: [1]))).isEmpty)
         out = []
         catalogue.reset()
         out += catalogue.takeEffects()
@@ -132,7 +132,7 @@ import Wire
         settings.endedChannelMilliseconds = [0: 5_000]
         let catalogue = ChannelCatalogue(settings: settings)
         _ = handle(catalogue, .create(origin: 1, app: 0, key: key, policy: .none))
-        _ = handle(catalogue, .answered(intent: 1, answer: .created(channelID: [65])))
+        _ = handle(catalogue, .answered(intent: 1, response: .created(channelID: [65])))
         catalogue.wallMilliseconds = 5_000
         _ = handle(catalogue, .over(key))
         #expect(catalogue.entries[key]?.state == .deleting)
@@ -165,15 +165,15 @@ import Wire
             return desk.takeWanted()
         }
         _ = take(.compare(origin: 1, app: 0, isNext: false))
-        let compared = take(.answered(intent: 1, answer: .listed([[1], [2], [3]])))
-        guard case .answer(_, .compared(let comparison))? = compared.first else { throw Fault(.internalTrouble) }
+        let compared = take(.answered(intent: 1, response: .listed([[1], [2], [3]])))
+        guard case .response(_, .compared(let comparison))? = compared.first else { throw Fault(.internalTrouble) }
         #expect(comparison.differences.map(\.channelID) == [[3]])
         for id: UInt8 in [1, 2] { #expect(refusals(take(.discard(origin: 2, app: 0, channelID: [id]))).count == 1) }
         // The answer to a create is lost, and the only channel that APNs lists is not the one that it made.
         _ = take(.create(origin: 3, app: 0, key: key, policy: .none))
-        #expect(take(.answered(intent: 2, answer: .lost(reason: "time-out"))) == [.manage(intent: 3, app: 0, .list)])
-        #expect(take(.answered(intent: 3, answer: .listed([[1]]))) == [.manage(intent: 4, app: 0, .create(.none))])
-        _ = take(.answered(intent: 4, answer: .created(channelID: [4])))
+        #expect(take(.answered(intent: 2, response: .lost(reason: "time-out"))) == [.manage(intent: 3, app: 0, .list)])
+        #expect(take(.answered(intent: 3, response: .listed([[1]]))) == [.manage(intent: 4, app: 0, .create(.none))])
+        _ = take(.answered(intent: 4, response: .created(channelID: [4])))
         #expect(refusals(take(.restore(origin: 4, app: 0, key: key, channelID: [1]))).count == 1)
     }
 
@@ -189,9 +189,9 @@ import Wire
         var out = handle(catalogue, .delete(origin: 1, app: 0, key: key))
         for (intent, id): (UInt64, UInt8) in [(1, 4), (2, 1), (3, 2), (4, 3)] {
             #expect(out.contains(.manage(intent: intent, app: 0, .delete(channelID: [id]))))
-            out = handle(catalogue, .answered(intent: intent, answer: .refused(reason: "FeatureNotEnabled")))
+            out = handle(catalogue, .answered(intent: intent, response: .refused(reason: "FeatureNotEnabled")))
         }
-        #expect(out.contains(.answer(origin: 1, .channelDeleted(wasKnown: true))))
+        #expect(out.contains(.response(origin: 1, .channelDeleted(wasKnown: true))))
     }
 
     @Test func onlyTheChannelsAskedForAreDescribed() {
@@ -201,7 +201,7 @@ import Wire
         }
         catalogue.forget(CoreDriver.channel("c"))
         func names(_ input: ChannelInput) -> [String]? {
-            guard case .answer(_, .channels(let found))? = handle(catalogue, input).last else { return nil }
+            guard case .response(_, .channels(let found))? = handle(catalogue, input).last else { return nil }
             return found.map(\.name)
         }
         for (after, page) in [("", ["aa", "b"]), ("b", ["d", "e"]), ("c", ["d", "e"]), ("d", ["e"]), ("e", [])] {
@@ -219,6 +219,6 @@ import Wire
         #expect(handle(catalogue, .lost(key)).isEmpty)
         #expect(
             handle(catalogue, .delete(origin: 1, app: 0, key: key))
-                == [.answer(origin: 1, .channelDeleted(wasKnown: false))])
+                == [.response(origin: 1, .channelDeleted(wasKnown: false))])
     }
 }

@@ -18,8 +18,8 @@ import Wire
 @Suite struct ChannelDifferenceTests {
     private let key = CoreDriver.channel()
 
-    private func answer(_ driver: inout NodeDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
-        driver.manage(.answered(intent: intent, answer: answer)) + driver.commit()
+    private func respond(_ driver: inout NodeDriver, _ intent: UInt64, _ response: ChannelAnswer) -> [NodeEffect] {
+        driver.manage(.answered(intent: intent, response: response)) + driver.commit()
     }
 
     private func place(_ id: String) -> [Destination] {
@@ -42,7 +42,7 @@ import Wire
         for _ in 1...2 {
             // One answer could be wrong, and devices follow the channel.
             #expect(operations.map(\.operation) == [.read(channelID: Array("CH1".utf8))])
-            let next = answer(&driver, operations[0].intent, .missing)
+            let next = respond(&driver, operations[0].intent, .missing)
             guard next.operations.isEmpty else { return next }
             operations = driver.wait(milliseconds: 10_000).operations
         }
@@ -103,7 +103,7 @@ import Wire
         #expect(making.notices.contains(.channelLost(app: 0)))
         #expect(making.operations.map(\.operation) == [.create(.mostRecent)])
         #expect(driver.publishDurably(CoreDriver.event("b", key)).refusals.isEmpty)
-        let made = answer(&driver, making.operations[0].intent, .created(channelID: Array("CH2".utf8)))
+        let made = respond(&driver, making.operations[0].intent, .created(channelID: Array("CH2".utf8)))
         #expect(made.notices.contains(.channelReplaced(key)))
         let offers = made.offers + driver.wait(milliseconds: 5_000).offers
         #expect(offers.map(\.destinations) == [place("CH2")] && offers[0].item.eventName == "b")
@@ -120,9 +120,9 @@ import Wire
         func work(_ out: [NodeEffect], _ created: ChannelAnswer) -> [NodeEffect] {
             var all = out
             for operation in out.operations {
-                var answer = created
-                if case .read = operation.operation { answer = .missing }
-                let first = driver.manage(.answered(intent: operation.intent, answer: answer))
+                var response = created
+                if case .read = operation.operation { response = .missing }
+                let first = driver.manage(.answered(intent: operation.intent, response: response))
                 all += work(first + driver.commit(), created)
             }
             return all
@@ -151,7 +151,7 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let out = refused(&driver, "a")
-        _ = answer(&driver, out.operations[0].intent, .unavailable(reason: "no way"))
+        _ = respond(&driver, out.operations[0].intent, .unavailable(reason: "no way"))
         guard case .channels(let all)? = driver.manage(.list(origin: 1, app: 0)).replies.first else {
             Issue.record("no list")
             return
@@ -159,11 +159,11 @@ import Wire
         #expect(all.map(\.isDoubted) == [true])
     }
 
-    @Test func oneWrongAnswerDoesNotPartDevicesFromTheirChannel() {
+    @Test func oneWrongResponseDoesNotPartDevicesFromTheirChannel() {
         var driver = NodeDriver()
         driver.makeChannel(key)
         let out = refused(&driver, "a")
-        let there = answer(&driver, out.operations[0].intent, .policy(.mostRecent))
+        let there = respond(&driver, out.operations[0].intent, .policy(.mostRecent))
         let offers = there.offers + driver.wait(milliseconds: 5_000).offers
         #expect(offers.map(\.destinations) == [place("CH1")] && offers[0].item.eventName == "a")
         // Again at once: it waits a little before it asks APNs again.
@@ -179,9 +179,9 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let first = refused(&driver, "a").operations
-        #expect(answer(&driver, first[0].intent, .missing).operations.isEmpty)
+        #expect(respond(&driver, first[0].intent, .missing).operations.isEmpty)
         let second = driver.wait(milliseconds: 10_000).operations
-        let there = answer(&driver, second[0].intent, .policy(.mostRecent))
+        let there = respond(&driver, second[0].intent, .policy(.mostRecent))
         let offers = there.offers + driver.wait(milliseconds: 5_000).offers
         #expect(offers.map(\.destinations) == [place("CH1")] && offers[0].item.eventName == "a")
     }
@@ -190,13 +190,13 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
-        #expect(answer(&driver, making[0].intent, .refused(reason: "CannotCreateChannelConfig")).operations.isEmpty)
+        #expect(respond(&driver, making[0].intent, .refused(reason: "CannotCreateChannelConfig")).operations.isEmpty)
         #expect(driver.publishDurably(CoreDriver.event("b", key)).refusals.isEmpty)
         var again = driver.wait(milliseconds: 60_000).operations
         // Meanwhile the former channel is looked for.
-        for case (let intent, .read) in again { again = answer(&driver, intent, .missing).operations }
+        for case (let intent, .read) in again { again = respond(&driver, intent, .missing).operations }
         #expect(again.map(\.operation) == [.create(.mostRecent)])
-        let made = answer(&driver, again[0].intent, .created(channelID: Array("CH2".utf8)))
+        let made = respond(&driver, again[0].intent, .created(channelID: Array("CH2".utf8)))
         let offers = made.offers + driver.wait(milliseconds: 5_000).offers
         #expect(offers.map(\.destinations) == [place("CH2")] && offers[0].item.eventName == "b")
     }
@@ -206,11 +206,11 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
-        _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
+        _ = respond(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
         // APNs may have the lost channel after all.
         let asked = (driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()).operations
         #expect(asked.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
-        let out = answer(&driver, try #require(asked.first).intent, deleted)
+        let out = respond(&driver, try #require(asked.first).intent, deleted)
         #expect(out.replies == [.channelDeleted(wasKnown: true)])
         // A new channel of the name does not get the old one's state.
         driver.makeChannel(key, id: "CH2")
@@ -221,13 +221,13 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
-        _ = answer(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
+        _ = respond(&driver, making[0].intent, .refused(reason: "FeatureNotEnabled"))
         driver.manage(.delete(origin: 5, app: 0, key: key))
         driver.commit()
         driver.restart()
         let asked = driver.effects.operations + driver.commit().operations
         #expect(asked.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
-        _ = answer(&driver, try #require(asked.first).intent, .refused(reason: "FeatureNotEnabled"))
+        _ = respond(&driver, try #require(asked.first).intent, .refused(reason: "FeatureNotEnabled"))
         #expect(driver.core.state.channels.isEmpty)
     }
 
@@ -236,7 +236,7 @@ import Wire
         var driver = NodeDriver()
         driver.makeChannel(key)
         let making = lost(&driver, "a").operations
-        _ = answer(&driver, making[0].intent, .created(channelID: Array("CH2".utf8)))
+        _ = respond(&driver, making[0].intent, .created(channelID: Array("CH2".utf8)))
         driver.wait(milliseconds: 5_000)
         return driver
     }
@@ -252,7 +252,7 @@ import Wire
                 out = []
                 for case (let intent, .read(let id)) in asked {
                     let isThere = there.contains(String(decoding: id, as: UTF8.self))
-                    out += answer(&driver, intent, isThere ? .policy(.mostRecent) : .missing)
+                    out += respond(&driver, intent, isThere ? .policy(.mostRecent) : .missing)
                 }
             }
         }
@@ -268,7 +268,7 @@ import Wire
                 // Settings may have changed, so it is looked for at once.
                 let asked = driver.effects.operations
                 #expect(asked.map(\.operation) == [.read(channelID: Array("CH1".utf8))])
-                for (intent, _) in asked { _ = answer(&driver, intent, .policy(.mostRecent)) }
+                for (intent, _) in asked { _ = respond(&driver, intent, .policy(.mostRecent)) }
                 // The state is sent again first.
                 driver.wait(milliseconds: 3_000)
             }
@@ -276,7 +276,7 @@ import Wire
             #expect(next.map { Set($0.destinations) } == [Set(place("CH1") + place("CH2"))])
             let asked = driver.manage(.compare(origin: 7, app: 0, isNext: false)).operations
             let ids = ["CH1", "CH2"].map { Array($0.utf8) }
-            let listed = answer(&driver, try #require(asked.first).intent, .listed(ids))
+            let listed = respond(&driver, try #require(asked.first).intent, .listed(ids))
             guard case .compared(let found)? = listed.replies.first else { return #expect(Bool(false)) }
             #expect(found.differences.map(\.formerlyOf) == [key.name])
             #expect(driver.manage(.discard(origin: 1, app: 0, channelID: ids[0])).refusals == ["bad-field"])
@@ -288,9 +288,9 @@ import Wire
         var driver = replaced()
         // The name has been doubted before, so the look waits a little.
         let looking = refused(&driver, "b").operations + driver.wait(milliseconds: 4_000).operations
-        let searching = answer(&driver, try #require(looking.first).intent, .missing).operations
+        let searching = respond(&driver, try #require(looking.first).intent, .missing).operations
         #expect(searching.map(\.operation) == [.read(channelID: Array("CH1".utf8))])
-        let there = answer(&driver, try #require(searching.first).intent, .policy(.mostRecent))
+        let there = respond(&driver, try #require(searching.first).intent, .policy(.mostRecent))
         #expect(there.notices.contains(.channelRestored(key)))
         let offers = there.offers + driver.wait(milliseconds: 5_000).offers
         // One answer could be wrong, so the second channel is served until a search misses it too.
@@ -319,7 +319,7 @@ import Wire
                 for (intent, operation) in asked {
                     let isNew = operation == .create(.mostRecent)
                     if isNew { made.append(second) }
-                    out += answer(&driver, intent, isNew ? .created(channelID: Array("N\(second)".utf8)) : .missing)
+                    out += respond(&driver, intent, isNew ? .created(channelID: Array("N\(second)".utf8)) : .missing)
                 }
             }
             out = driver.wait(milliseconds: 1_000)
@@ -332,26 +332,26 @@ import Wire
     @Test func anOperatorGivesAKeyItsChannelBack() throws {
         var driver = replaced()
         let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
-        let out = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
+        let out = respond(&driver, try #require(wish.first).intent, .policy(.mostRecent))
         guard case .channel(let summary, _)? = out.replies.first else { return #expect(Bool(false)) }
         #expect(summary.channelID == Array("CH1".utf8) && summary.replacements == 0)
         let next = driver.publishDurably(CoreDriver.event("b", key)).offers + driver.wait(milliseconds: 5_000).offers
         #expect(next.last.map { Set($0.destinations) } == Set(place("CH1") + place("CH2")))
         let gone = driver.manage(.restore(origin: 5, app: 0, key: key, channelID: Array("CH9".utf8))).operations
-        #expect(answer(&driver, try #require(gone.first).intent, .missing).refusals == ["bad-field"])
+        #expect(respond(&driver, try #require(gone.first).intent, .missing).refusals == ["bad-field"])
     }
 
     @Test func formerChannelsGoWithTheirKey() throws {
         var driver = replaced()
         let own = (driver.manage(.delete(origin: 5, app: 0, key: key)) + driver.commit()).operations
         #expect(own.map(\.operation) == [.delete(channelID: Array("CH2".utf8))])
-        let former = answer(&driver, try #require(own.first).intent, .deleted) + driver.wait(milliseconds: 1_000)
+        let former = respond(&driver, try #require(own.first).intent, .deleted) + driver.wait(milliseconds: 1_000)
         #expect(former.operations.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
-        let busy = answer(&driver, try #require(former.operations.first).intent, .unavailable(reason: "busy"))
+        let busy = respond(&driver, try #require(former.operations.first).intent, .unavailable(reason: "busy"))
         let again = (busy + driver.wait(milliseconds: 5_000)).operations
         #expect(again.map(\.operation) == [.delete(channelID: Array("CH1".utf8))])
         // One that APNs will never delete does not keep the name.
-        _ = answer(&driver, try #require(again.first).intent, .refused(reason: "BadChannelId"))
+        _ = respond(&driver, try #require(again.first).intent, .refused(reason: "BadChannelId"))
         #expect(driver.manage(.list(origin: 6, app: 0)).replies == [.channels([])])
     }
 
@@ -360,7 +360,7 @@ import Wire
         var driver = replaced()
         let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
         let before = try #require(driver.core.consensus?.lastIndex)
-        _ = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
+        _ = respond(&driver, try #require(wish.first).intent, .policy(.mostRecent))
         #expect(driver.core.consensus?.lastIndex == before + 1)
     }
 
@@ -369,7 +369,7 @@ import Wire
         // The third search is followed by a pause of eight minutes.
         _ = live(&driver, seconds: 200, ["CH2"])
         let wish = driver.manage(.restore(origin: 4, app: 0, key: key, channelID: Array("CH1".utf8))).operations
-        _ = answer(&driver, try #require(wish.first).intent, .policy(.mostRecent))
+        _ = respond(&driver, try #require(wish.first).intent, .policy(.mostRecent))
         #expect(driver.wait(milliseconds: 30_000).operations.map(\.operation) == [.read(channelID: Array("CH2".utf8))])
     }
 
@@ -379,7 +379,7 @@ import Wire
         let asked = driver.manage(.compare(origin: 7, app: 0, isNext: false)).operations
         #expect(asked.map(\.operation) == [.list])
         let ids = ["OTHER", "CH2", "CH0"].map { Array($0.utf8) }
-        guard case .compared(let found)? = answer(&driver, asked[0].intent, .listed(ids)).replies.first else {
+        guard case .compared(let found)? = respond(&driver, asked[0].intent, .listed(ids)).replies.first else {
             return #expect(Bool(false))
         }
         #expect(found.differences.map(\.channelID) == [Array("CH1".utf8), Array("OTHER".utf8)])
@@ -398,10 +398,10 @@ import Wire
         let making = driver.manage(.create(origin: 2, app: 0, key: CoreDriver.channel("b"), policy: .none))
         let intent = (making + driver.commit()).operations[0].intent
         driver.manage(.discard(origin: 3, app: 0, channelID: Array("CH2".utf8)))
-        let made = answer(&driver, intent, .created(channelID: Array("CH2".utf8)))
+        let made = respond(&driver, intent, .created(channelID: Array("CH2".utf8)))
         #expect(made.refusals == ["bad-field"] && made.operations.isEmpty)
         let other = driver.manage(.discard(origin: 4, app: 0, channelID: Array("OTHER".utf8))).operations
         #expect(other.map(\.operation) == [.delete(channelID: Array("OTHER".utf8))])
-        #expect(answer(&driver, other[0].intent, .deleted).replies == [.channelDeleted(wasKnown: true)])
+        #expect(respond(&driver, other[0].intent, .deleted).replies == [.channelDeleted(wasKnown: true)])
     }
 }

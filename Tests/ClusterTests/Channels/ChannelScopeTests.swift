@@ -31,10 +31,10 @@ import Wire
     }
 
     private func respond(
-        _ driver: inout NodeDriver, to effects: [NodeEffect], _ answer: ChannelAnswer
+        _ driver: inout NodeDriver, to effects: [NodeEffect], _ response: ChannelAnswer
     ) throws -> [NodeEffect] {
         let intent = try #require(effects.operations.first).intent
-        return driver.manage(.answered(intent: intent, answer: answer)) + driver.commit()
+        return driver.manage(.answered(intent: intent, response: response)) + driver.commit()
     }
 
     /// The ID in each channel of the responses; "-" where there is none.
@@ -81,9 +81,9 @@ import Wire
     }
 
     @Test(arguments: [ChannelAnswer.listed([Array("CH1".utf8)]), .unavailable(reason: "timeout")])
-    func anUpgradeKeepsTheID(answer: ChannelAnswer) throws {
+    func anUpgradeKeepsTheID(response: ChannelAnswer) throws {
         var driver = moved(from: nil, to: "production")
-        #expect(try respond(&driver, to: driver.effects, answer).operations.isEmpty)
+        #expect(try respond(&driver, to: driver.effects, response).operations.isEmpty)
         #expect(ids(driver.manage(create)) == ["CH1"])
     }
 

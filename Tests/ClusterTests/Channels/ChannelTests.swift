@@ -21,8 +21,8 @@ import Wire
         return first + driver.commit()
     }
 
-    private func answer(_ driver: inout NodeDriver, _ intent: UInt64, _ answer: ChannelAnswer) -> [NodeEffect] {
-        driver.manage(.answered(intent: intent, answer: answer)) + driver.commit()
+    private func respond(_ driver: inout NodeDriver, _ intent: UInt64, _ response: ChannelAnswer) -> [NodeEffect] {
+        driver.manage(.answered(intent: intent, response: response)) + driver.commit()
     }
 
     private func summary(_ effects: [NodeEffect]) -> [String] {
@@ -35,14 +35,14 @@ import Wire
         }
     }
 
-    @Test func intentIsDurableBeforeThePOSTAndTheAnswerBeforeTheCallerHears() {
+    @Test func intentIsDurableBeforeThePOSTAndTheResponseBeforeTheCallerHears() {
         var driver = NodeDriver()
         driver.commit()
         #expect(
             driver.manage(.create(origin: 1, app: 0, key: CoreDriver.channel(), policy: .none)).operations.isEmpty)
         let asked = driver.commit().operations
         #expect(asked.map(\.operation) == [.create(.none)])
-        #expect(driver.manage(.answered(intent: asked[0].intent, answer: .created(channelID: id))).replies.isEmpty)
+        #expect(driver.manage(.answered(intent: asked[0].intent, response: .created(channelID: id))).replies.isEmpty)
         #expect(summary(driver.commit()) == ["match CH1 true"])
     }
 
@@ -51,7 +51,7 @@ import Wire
         let asked = create(&driver).operations
         #expect(create(&driver).isEmpty)
         #expect(
-            summary(answer(&driver, asked[0].intent, .created(channelID: id))) == ["match CH1 true", "match CH1 true"])
+            summary(respond(&driver, asked[0].intent, .created(channelID: id))) == ["match CH1 true", "match CH1 true"])
         #expect(summary(create(&driver)) == ["match CH1 false"])
         #expect(create(&driver, "match", .mostRecent).refusals == ["bad-field"])
     }
@@ -74,14 +74,14 @@ import Wire
         #expect(modest.count == 2)
         // A free place goes to whoever has fewer than half of them.
         #expect(create(&driver, "greedy/21", by: producer("greedy")).operations.isEmpty)
-        #expect(answer(&driver, greedy[0].intent, .created(channelID: id)).operations.count == 1)
+        #expect(respond(&driver, greedy[0].intent, .created(channelID: id)).operations.count == 1)
     }
 
-    @Test func whereAnswersAreLostOneIsMadeAtATime() {
+    @Test func whereResponsesAreLostOneIsMadeAtATime() {
         var driver = NodeDriver()
         let asked = (1...4).flatMap { create(&driver, "\($0)").operations }
         #expect(asked.count == 4)
-        #expect(asked.flatMap { answer(&driver, $0.intent, lost).operations }.isEmpty)
+        #expect(asked.flatMap { respond(&driver, $0.intent, lost).operations }.isEmpty)
         #expect(driver.wait(milliseconds: 2_000).operations.count == 1)
     }
 
@@ -89,7 +89,7 @@ import Wire
         var driver = NodeDriver()
         for name in ["1", "2"] {
             let asked = create(&driver, name, by: producer("greedy", 2)).operations
-            _ = answer(&driver, asked[0].intent, .created(channelID: Array("CH\(name)".utf8)))
+            _ = respond(&driver, asked[0].intent, .created(channelID: Array("CH\(name)".utf8)))
         }
         #expect(create(&driver, "3", by: producer("greedy", 2)).refusals == ["producer-limit"])
         #expect(summary(create(&driver, "1", by: producer("greedy", 2))) == ["1 CH1 false"])
@@ -97,35 +97,35 @@ import Wire
         driver.restart()
         #expect(create(&driver, "4", by: producer("greedy", 2)).refusals == ["producer-limit"])
         let asked = driver.manage(.delete(origin: 2, app: 0, key: CoreDriver.channel("1"))) + driver.commit()
-        for operation in asked.operations { _ = answer(&driver, operation.intent, .deleted) }
+        for operation in asked.operations { _ = respond(&driver, operation.intent, .deleted) }
         #expect(create(&driver, "4", by: producer("greedy", 2)).refusals.isEmpty)
     }
 
-    @Test func lostAnswerProvesNothing() {
+    @Test func lostResponseProvesNothing() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        let out = answer(&driver, asked[0].intent, lost)
+        let out = respond(&driver, asked[0].intent, lost)
         #expect(out.operations.map(\.operation) == [.create(.none)])
         #expect(out.notices == [.channelMayBeLeft(app: 0)])
-        #expect(summary(answer(&driver, out.operations[0].intent, .created(channelID: id))) == ["match CH1 true"])
+        #expect(summary(respond(&driver, out.operations[0].intent, .created(channelID: id))) == ["match CH1 true"])
     }
 
     @Test func theCallerHearsWhyTheOutcomeIsUnknown() throws {
         var driver = NodeDriver()
         let failed = ChannelAnswer(Fault(.apnsAnswerLost, "HTTP 500"), to: .create(.none))
-        let again = answer(&driver, create(&driver).operations[0].intent, failed).operations
-        let out = answer(&driver, try #require(again.first).intent, failed)
+        let again = respond(&driver, create(&driver).operations[0].intent, failed).operations
+        let out = respond(&driver, try #require(again.first).intent, failed)
         guard case .refused(let fault, _)? = out.replies.first else { throw Fault(.internalTrouble) }
         #expect(fault.detail == "the outcome at APNs is unknown: HTTP 500")
     }
 
-    @Test func answersLostInARowAreToldAndCostAChannelLessAndLessOften() {
+    @Test func responsesLostInARowAreToldAndCostAChannelLessAndLessOften() {
         var driver = NodeDriver()
         var asked = create(&driver).operations
-        asked = answer(&driver, asked[0].intent, lost).operations
+        asked = respond(&driver, asked[0].intent, lost).operations
         var pauses: [Int64] = []
         for _ in 0..<10 {
-            #expect(answer(&driver, asked[0].intent, lost).operations.isEmpty)
+            #expect(respond(&driver, asked[0].intent, lost).operations.isEmpty)
             let due = driver.core.run!.channels.nextDeadline ?? .max
             pauses.append(due - driver.now.bootMilliseconds)
             asked = driver.wait(milliseconds: pauses.last ?? 0).operations
@@ -137,7 +137,7 @@ import Wire
         var driver = NodeDriver()
         var asked = create(&driver).operations
         for failure in Array(repeating: ChannelAnswer.unavailable(reason: "busy"), count: 8) + [lost] {
-            _ = answer(&driver, try #require(asked.first).intent, failure)
+            _ = respond(&driver, try #require(asked.first).intent, failure)
             asked = driver.wait(milliseconds: 5_000).operations
         }
         #expect(asked.map(\.operation) == [.create(.none)])
@@ -149,17 +149,17 @@ import Wire
         var driver = NodeDriver(settings: settings)
         driver.makeChannel(CoreDriver.channel("known"), id: "KNOWN", policy: .none)
         let asked = create(&driver).operations
-        let listing = answer(&driver, asked[0].intent, lost).operations
+        let listing = respond(&driver, asked[0].intent, lost).operations
         #expect(listing.map(\.operation) == [.list])
         let ids = ["KNOWN", "ORPHAN"].map { Array($0.utf8) }
-        let first = answer(&driver, listing[0].intent, .listed(ids)).operations
+        let first = respond(&driver, listing[0].intent, .listed(ids)).operations
         #expect(first.map(\.operation) == [.read(channelID: Array("ORPHAN".utf8))])
-        let out = answer(&driver, first[0].intent, .policy(.none))
+        let out = respond(&driver, first[0].intent, .policy(.none))
         #expect(summary(out) == ["match ORPHAN true"])
         #expect(out.notices == [.channelAdopted(app: 0)])
         // Nothing to adopt: another is made.
-        let next = answer(&driver, create(&driver, "b").operations[0].intent, lost).operations
-        #expect(answer(&driver, next[0].intent, .listed([])).operations.map(\.operation) == [.create(.none)])
+        let next = respond(&driver, create(&driver, "b").operations[0].intent, lost).operations
+        #expect(respond(&driver, next[0].intent, .listed([])).operations.map(\.operation) == [.create(.none)])
     }
 
     /// After a restore, phones follow the channels that were made since the backup.
@@ -168,8 +168,8 @@ import Wire
         var settings = OwnerSettings(apps: ["shop"])
         settings.exclusiveApps = [0]
         var driver = NodeDriver(settings: settings)
-        let listing = answer(&driver, create(&driver).operations[0].intent, lost).operations
-        let out = answer(&driver, listing[0].intent, list)
+        let listing = respond(&driver, create(&driver).operations[0].intent, lost).operations
+        let out = respond(&driver, listing[0].intent, list)
         #expect(out.operations.map(\.operation) == [.create(.none)])
         #expect(out.notices.contains(.channelMayBeLeft(app: 0)))
     }
@@ -181,7 +181,7 @@ import Wire
         #expect(driver.effects.notices.contains(.channelMayBeLeft(app: 0)))
         let asked = driver.effects.operations + driver.commit().operations
         #expect(asked.map(\.operation) == [.create(.none)])
-        _ = answer(&driver, asked[0].intent, .created(channelID: id))
+        _ = respond(&driver, asked[0].intent, .created(channelID: id))
         #expect(driver.publishDurably(CoreDriver.event("a", CoreDriver.channel())).offers.count == 1)
         driver.restart()
         #expect(driver.effects.operations.isEmpty && driver.core.hasChannel(CoreDriver.channel()))
@@ -190,20 +190,20 @@ import Wire
     @Test func unavailableIsToldAndTriedAgain() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        let out = answer(&driver, asked[0].intent, .unavailable(reason: "TooManyRequests"))
+        let out = respond(&driver, asked[0].intent, .unavailable(reason: "TooManyRequests"))
         #expect(out.refusals == ["channel-failed"])
         #expect(out.operations.isEmpty)
         #expect(driver.core.run!.channels.nextDeadline != nil)
         let again = driver.wait(milliseconds: 1_000).operations
         #expect(again.map(\.operation) == [.create(.none)])
-        _ = answer(&driver, again[0].intent, .created(channelID: id))
+        _ = respond(&driver, again[0].intent, .created(channelID: id))
         #expect(summary(create(&driver)) == ["match CH1 false"])
     }
 
     @Test func refusalForgetsTheIntent() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        #expect(answer(&driver, asked[0].intent, .refused(reason: "FeatureNotEnabled")).refusals == ["channel-failed"])
+        #expect(respond(&driver, asked[0].intent, .refused(reason: "FeatureNotEnabled")).refusals == ["channel-failed"])
         #expect(driver.core.state.channels.isEmpty)
         #expect(create(&driver).operations.count == 1)
     }
@@ -218,7 +218,7 @@ import Wire
         #expect(early.refusals == ["unknown-channel"])
         #expect(asked.map(\.operation) == [.delete(channelID: id)])
         #expect(create(&driver, "match", .mostRecent).refusals == ["channel-failed"])
-        #expect(answer(&driver, asked[0].intent, deleted).replies == [.channelDeleted(wasKnown: true)])
+        #expect(respond(&driver, asked[0].intent, deleted).replies == [.channelDeleted(wasKnown: true)])
         driver.manage(.delete(origin: 2, app: 0, key: CoreDriver.channel()))
         #expect(driver.effects.replies == [.channelDeleted(wasKnown: false)])
         #expect(driver.core.state.channels.isEmpty)
@@ -232,7 +232,7 @@ import Wire
         driver.restart()
         let asked = driver.effects.operations + driver.commit().operations
         #expect(asked.map(\.operation) == [.delete(channelID: id)])
-        let later = answer(&driver, asked[0].intent, lost).operations + driver.wait(milliseconds: 1_000).operations
+        let later = respond(&driver, asked[0].intent, lost).operations + driver.wait(milliseconds: 1_000).operations
         #expect(later.map(\.operation) == [.delete(channelID: id)])
     }
 
@@ -258,16 +258,16 @@ import Wire
     func aCreateWithoutAUsableIDIsGivenUpWithAWarning(unusable: ChannelAnswer) {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        let out = answer(&driver, asked[0].intent, unusable)
+        let out = respond(&driver, asked[0].intent, unusable)
         #expect(out.notices.contains(.channelMayBeLeft(app: 0)) && out.refusals == ["channel-failed"])
         #expect(out.operations.isEmpty && driver.core.state.channels.isEmpty)
     }
 
-    @Test func strangeAnswersAreIgnored() {
+    @Test func strangeResponsesAreIgnored() {
         var driver = NodeDriver()
         let asked = create(&driver).operations
-        #expect(answer(&driver, 999, .created(channelID: id)).isEmpty)
-        #expect(answer(&driver, asked[0].intent, .created(channelID: [])).refusals == ["channel-failed"])
-        #expect(answer(&driver, asked[0].intent, .created(channelID: id)).isEmpty)
+        #expect(respond(&driver, 999, .created(channelID: id)).isEmpty)
+        #expect(respond(&driver, asked[0].intent, .created(channelID: [])).refusals == ["channel-failed"])
+        #expect(respond(&driver, asked[0].intent, .created(channelID: id)).isEmpty)
     }
 }

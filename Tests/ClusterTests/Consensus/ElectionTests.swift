@@ -71,8 +71,8 @@ import Wire
             ConsensusMessage.voteRequest(term: 8, lastIndex: 9, lastTerm: 7, isTrial: false, isTransfer: isTransfer)
         }
         node.hear(request(false), from: 3)
-        let answers = node.sent()
-        #expect(node.consensus.term == 0 && answers.isEmpty, "it has just started")
+        let responses = node.sent()
+        #expect(node.consensus.term == 0 && responses.isEmpty, "it has just started")
         node.now += 600
         node.append(term: 1)
         node.now += 599
@@ -108,7 +108,7 @@ import Wire
         #expect(node.consensus.role == .follower && node.consensus.counters.quorumsLost == 1)
     }
 
-    @Test func aLateAnswerProlongsNoLease() {
+    @Test func aLateResponseProlongsNoLease() {
         var node = ConsensusDriver()
         node.win()
         let sentAt = UInt64(node.now)

@@ -36,9 +36,9 @@ import Wire
         node.save()
         _ = node.sent()
         node.append(term: 1, entries: [.test(1, 1)])
-        let answer = node.sent().first
-        #expect(answer?.isAfterSave == true)
-        #expect(answer?.message == .appended(term: 1, matched: 1, isRejected: false, hint: 0, round: 9))
+        let response = node.sent().first
+        #expect(response?.isAfterSave == true)
+        #expect(response?.message == .appended(term: 1, matched: 1, isRejected: false, hint: 0, round: 9))
         node.append(term: 1, after: 1, 1)
         let second = node.sent().first
         #expect(second?.isAfterSave == false)
@@ -67,8 +67,8 @@ import Wire
         node.append(term: 5, after: 9, 5, from: 3)
         node.append(term: 5, after: 4, 4, from: 3)
         let refused = { ConsensusMessage.appended(term: 5, matched: 0, isRejected: true, hint: $0, round: 9) }
-        let answers = node.sent().map(\.message)
-        #expect(answers == [refused(4), refused(1)])
+        let responses = node.sent().map(\.message)
+        #expect(responses == [refused(4), refused(1)])
     }
 
     @Test func lostMessagesAreSentAgain() {
@@ -151,7 +151,7 @@ import Wire
         #expect(node.consensus.isContradicted && node.consensus.committed == 1)
     }
 
-    @Test func aLeaderBelievesNoImpossibleAnswer() {
+    @Test func aLeaderBelievesNoImpossibleResponse() {
         var node = ConsensusDriver()
         node.win()
         node.save()

@@ -31,9 +31,9 @@ import Wire
         }
         node.hear(piece(3, [4], isLast: true), from: 2)
         #expect(node.effects.contains(.install(state: [1, 2, 3, 4], index: 5)))
-        let answers = node.sent()
-        #expect(answers.last?.message == .appended(term: 2, matched: 5, isRejected: false, hint: 0, round: 0))
-        #expect(answers.last?.isAfterSave == true)
+        let responses = node.sent()
+        #expect(responses.last?.message == .appended(term: 2, matched: 5, isRejected: false, hint: 0, round: 0))
+        #expect(responses.last?.isAfterSave == true)
         #expect(node.consensus.voters == voters && node.consensus.committed == 5 && node.consensus.lastIndex == 5)
         node.save()
         #expect(node.restarted().effects.first == .install(state: [1, 2, 3, 4], index: 5))

@@ -93,7 +93,7 @@ import Wire
         #expect(effects == [.renewed(until: 1000 + 300 * 39 + 2000 - 100 - settings.marginMilliseconds)])
     }
 
-    @Test func answersToNothingAreIgnored() throws {
+    @Test func responsesToNothingAreIgnored() throws {
         var client = LeaseClient(settings: settings, random: 77)
         let (request, node) = try #require(ask(&client, at: 1000))
         let other = voters.first { $0 != node } ?? me.id

@@ -20,7 +20,7 @@ import Wire
 
     private var trouble: LinkTrouble? { watch.trouble(with: Self.peer) }
 
-    @Test mutating func aLinkWithoutAnswersIsInTroubleUntilALargeOneComes() {
+    @Test mutating func aLinkWithoutResponsesHasAProblemUntilALargeOneComes() {
         ask(10)
         #expect(trouble == nil)
         ask(6, small: false, large: false)
@@ -46,7 +46,7 @@ import Wire
     }
 
     /// A machine that stood still has asked nobody meanwhile.
-    @Test mutating func nobodyOwesAnAnswerForAPause() {
+    @Test mutating func nobodyOwesAResponseForAPause() {
         ask(1)
         ask(3, every: 60_000, small: false, large: false)
         #expect(trouble == nil)

@@ -25,19 +25,19 @@ import Wire
         #expect(ages.mayBeOutdated(run(1), now: 3_501))
     }
 
-    @Test mutating func anAnswerSpeaksForLaterRunsAndNotForEarlierOnes() {
+    @Test mutating func aResponseSpeaksForLaterRunsAndNotForEarlierOnes() {
         ages.answered(5_000, run(2), now: 5_001)
         #expect(ages.mayBeOutdated(run(1), now: 5_001))
         #expect(!ages.mayBeOutdated(run(3), now: 7_500))
         #expect(ages.mayBeOutdated(run(3), now: 7_501))
     }
 
-    @Test mutating func anAnswerFromTheFutureProvesNothing() {
+    @Test mutating func aResponseFromTheFutureProvesNothing() {
         ages.answered(.max, run(1), now: 5_000)
         #expect(ages.mayBeOutdated(run(1), now: 5_000))
     }
 
-    @Test mutating func aPeerIsProbedAtPausesUntilItAnswers() {
+    @Test mutating func aPeerIsProbedAtPausesUntilItResponds() {
         let probes = [5_000, 5_010, 5_020].map { ages.claimProbe(run(1), now: $0) }
         ages.answered(5_020, run(1), now: 5_021)
         let isProbedAgain = ages.claimProbe(run(1), now: 6_000)

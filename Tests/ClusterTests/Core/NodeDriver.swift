@@ -101,7 +101,7 @@ struct NodeDriver {
     ) {
         manage(.create(origin: 1, app: 0, key: key, policy: policy))
         for case .manage(let intent, _, .create) in commit() {
-            manage(.answered(intent: intent, answer: .created(channelID: Array(id.utf8))))
+            manage(.answered(intent: intent, response: .created(channelID: Array(id.utf8))))
         }
         commit()
     }

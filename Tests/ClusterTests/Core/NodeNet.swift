@@ -31,7 +31,7 @@ struct NodeNet {
     var replies: [UInt64: Reply] = [:]
     var offers: [PushItem] = []
     /// Whether APNs accepts every offer at once. If not, the test reports on them.
-    var answersOffers = true
+    var acceptsOffers = true
     var managed: [(node: String, intent: UInt64)] = []
     var notices: [String] = []
     var drained: Set<String> = []
@@ -290,14 +290,14 @@ struct NodeNet {
             case .reply(let origin, let reply): replies[origin] = reply
             case .offer(let item, let destinations):
                 offers.append(item)
-                guard answersOffers else { continue }
+                guard acceptsOffers else { continue }
                 inbox.append((name, .report(destinations.map { LaneReport(item, to: $0, .accepted) })))
             case .manage(let intent, _, let operation):
                 managed.append((name, intent))
-                var answer = ChannelAnswer.listed([])
-                if case .create = operation { answer = .created(channelID: Array("channel\(intent)".utf8)) }
-                if case .delete = operation { answer = .deleted }
-                inbox.append((name, .channel(.answered(intent: intent, answer: answer))))
+                var response = ChannelAnswer.listed([])
+                if case .create = operation { response = .created(channelID: Array("channel\(intent)".utf8)) }
+                if case .delete = operation { response = .deleted }
+                inbox.append((name, .channel(.answered(intent: intent, response: response))))
             case .lease(let lease):
                 leases[name] = lease.untilBootMilliseconds
                 budgets[name]?.withBudget { $0.use(lease, now: now.bootMilliseconds) }

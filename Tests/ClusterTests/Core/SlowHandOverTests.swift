@@ -15,7 +15,7 @@ import Wire
         var net = NodeNet(["n1", "n2", "n3"], keysInTransitMax: 1, placedOnly: Set(0..<256).union([Shard.registry]))
         try #require(net.until(30_000) { $0.key(ownedBy: "n1") != nil })
         let key = try #require(net.key(ownedBy: "n1"))
-        net.answersOffers = false
+        net.acceptsOffers = false
         net.give("n1", .request(.register(RegisterInput(origin: 1, key: key, destination: phone))))
         net.give("n1", .request(.publish(CoreDriver.event("goal", key, alerts: alerts))))
         try #require(net.until(1_000) { !$0.offers.isEmpty })
@@ -36,7 +36,7 @@ import Wire
     }
 
     @Test(arguments: [(true, 10_500), (false, 2_000)])
-    func anAnswerThatNeverComesDelaysTheDrainOnlySoLong(alerts: Bool, milliseconds: Int64) throws {
+    func aResponseThatNeverComesDelaysTheDrainOnlySoLong(alerts: Bool, milliseconds: Int64) throws {
         var (net, key, _) = try sendGoal(alerts: alerts)
         net.give("n1", .drain(isFinal: false))
         #expect(net.until(milliseconds) { $0.drained.contains("n1") })

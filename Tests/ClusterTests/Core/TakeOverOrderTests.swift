@@ -25,8 +25,8 @@ import Wire
         var (node, unread) = try restarted()
         #expect(node.core.route(unread, now: node.now) == .here)
         node.core.handle(.request(.publish(CoreDriver.event("b", unread))), now: node.now)
-        let answers = node.publishDurably(CoreDriver.event("c", unread)).acknowledgements
-        #expect(answers.map(\.version.sequence) == [2, 3] && answers.map(\.eventID) == [[98], [99]])
+        let responses = node.publishDurably(CoreDriver.event("c", unread)).acknowledgements
+        #expect(responses.map(\.version.sequence) == [2, 3] && responses.map(\.eventID) == [[98], [99]])
     }
 
     @Test func noDocumentSaysThatAnUnreadKeyIsUnknown() throws {

@@ -45,7 +45,7 @@ struct MembershipBench {
 
     /// Lives on for some tenths of a second. Members for which `skew` says what their clocks show beyond ours answer
     /// pings, after `delay` milliseconds.
-    mutating func answerPings(tenths: Int, delay: Int64 = 0, _ skew: (Member) -> Int64?) {
+    mutating func respondToPings(tenths: Int, delay: Int64 = 0, _ skew: (Member) -> Int64?) {
         for _ in 0..<tenths {
             effects = []
             live(milliseconds: 100)
@@ -153,7 +153,7 @@ struct MembershipBench {
 
     /// A node that was removed and has started again, and one that knows only its former run, never stopped answering
     /// each other.
-    @Test func answersAreNotAnswered() {
+    @Test func responsesGetNoResponse() {
         var bench = trio()
         bench.membership.setRemoved([second.id])
         bench.effects = []
@@ -270,7 +270,7 @@ struct MembershipBench {
         #expect(gossip.updates.first == bench.verdict(.suspect, second))
     }
 
-    @Test func relaysAnswerOrSayThatTheyAreWell() {
+    @Test func relaysRespondOrSayThatTheyAreWell() {
         var bench = trio()
         bench.hear(.pingRequest(sequence: 77, node: third.id, Gossip(wallMilliseconds: 0)), from: second)
         guard let (sequence, node) = firstPing(bench.effects), node.id == third.id else {
@@ -312,7 +312,7 @@ struct MembershipBench {
 
     @Test func clocksAreComparedWithTheMedian() {
         var bench = trio()
-        bench.answerPings(tenths: 40, delay: 2) { $0.id.low == 2 ? 4_999 : -1 }
+        bench.respondToPings(tenths: 40, delay: 2) { $0.id.low == 2 ? 4_999 : -1 }
         // Half a round trip of up to 100 ms is how far they may be wrong here.
         #expect((4_940...5_060).contains(bench.membership.clockOffset(of: second.id) ?? 0))
         #expect((-60...60).contains(bench.membership.clockOffset(of: third.id) ?? 999))
@@ -321,7 +321,7 @@ struct MembershipBench {
 
     @Test func aStepOfTheOwnClockMovesAllOffsetsAtOnce() {
         var bench = trio()
-        bench.answerPings(tenths: 40) { _ in 0 }
+        bench.respondToPings(tenths: 40) { _ in 0 }
         bench.now.wallMilliseconds -= 60_000
         bench.tick()
         for peer in [second, third] {
@@ -332,7 +332,7 @@ struct MembershipBench {
     /// The one member whose clock was measured is doubted: without it nothing would be known of clocks.
     @Test func aSuspectMembersClockCounts() {
         var bench = trio()
-        bench.answerPings(tenths: 20) { $0.id == second.id ? 6_000 : nil }
+        bench.respondToPings(tenths: 20) { $0.id == second.id ? 6_000 : nil }
         #expect(bench.membership.clockOffset(of: third.id) == nil)
         bench.gossip([bench.verdict(.suspect, second)], from: third)
         #expect(bench.state(2) == .suspect)

@@ -24,12 +24,12 @@ import Wire
         bench.membership.row(first.id)?.member.incarnation.generation
     }
 
-    @Test func aLaterRunWaitsWhileTheEarlierOneAnswers() {
+    @Test func aLaterRunWaitsWhileTheEarlierOneResponds() {
         var bench = bench()
         bench.join(later)
         #expect(run(bench) == 10)
         for _ in 0..<20 {
-            bench.answerPings(tenths: 10) { $0.incarnation == first.incarnation ? 0 : nil }
+            bench.respondToPings(tenths: 10) { $0.incarnation == first.incarnation ? 0 : nil }
             bench.effects = []
             bench.join(later)
             #expect(run(bench) == 10)
@@ -39,7 +39,7 @@ import Wire
         bench.live(milliseconds: 600)
         #expect(bench.refusal == .running)
         // It has ended; nobody speaks of it for long.
-        bench.answerPings(tenths: 60) { $0.incarnation == first.incarnation ? 0 : nil }
+        bench.respondToPings(tenths: 60) { $0.incarnation == first.incarnation ? 0 : nil }
         #expect(bench.membership.provenTwins.isEmpty && run(bench) == 10)
     }
 
@@ -48,11 +48,11 @@ import Wire
         bench.join(later)
         bench.live(milliseconds: 600)
         #expect(run(bench) == 11 && bench.membership.provenTwins.isEmpty)
-        let answers = bench.sent(to: 2)
-        #expect(answers.contains { if case .exchange(_, true, _) = $0 { true } else { false } })
+        let responses = bench.sent(to: 2)
+        #expect(responses.contains { if case .exchange(_, true, _) = $0 { true } else { false } })
         // What the former run had sent arrives late.
         bench.join(first)
-        bench.answerPings(tenths: 10) { $0.incarnation == later.incarnation ? 0 : nil }
+        bench.respondToPings(tenths: 10) { $0.incarnation == later.incarnation ? 0 : nil }
         #expect(run(bench) == 11 && bench.membership.provenTwins.isEmpty)
     }
 

@@ -135,10 +135,10 @@ import Wire
         effects = turn(sets[1], batch: 10) {
             $0.handle(copies[0], from: Self.ids[0], generation: 1, batch: 10, now: 0)
         }
-        let answer = messages(effects, to: 0)
+        let response = messages(effects, to: 0)
         #expect(effects.contains { if case .sendAfterStored(.copied, _) = $0 { true } else { false } })
         effects = turn(sets[0], batch: 11) {
-            $0.handle(answer[0], from: Self.ids[1], generation: 1, batch: 11, now: 0)
+            $0.handle(response[0], from: Self.ids[1], generation: 1, batch: 11, now: 0)
         }
         #expect(effects == [.committed(shard: shard, upTo: 10)])
         #expect(sets[0].digest(shard) == sets[1].digest(shard))
@@ -181,8 +181,8 @@ import Wire
         #expect(second.isActive(shard) && second.rows(of: shard).count == 1)
     }
 
-    /// The owner of both epochs takes the answer for a promise of the later one.
-    @Test func anEpochThatAnAnswerNamesIsPromised() {
+    /// The owner of both epochs takes the response for a promise of the later one.
+    @Test func anEpochThatAResponseNamesIsPromised() {
         let set = set(2)
         let effects = turn(set, batch: 1) {
             $0.place(shard, entry(3, [1, 0, 2]), batch: 1, now: 0)
@@ -194,13 +194,13 @@ import Wire
             $0.handle(
                 .promise([PromiseRequest(shard: shard, epoch: 1)]), from: Self.ids[0], generation: 1, batch: 1, now: 0)
         }
-        let answer = ReplicationMessage.promised([
-            PromiseAnswer(shard: shard, epoch: 3, watermark: .zero, isValid: set.isValid(shard))
+        let response = ReplicationMessage.promised([
+            PromiseResponse(shard: shard, epoch: 3, watermark: .zero, isValid: set.isValid(shard))
         ])
-        #expect(messages(effects, to: 1) == [answer] && messages(later, to: 0) == [answer])
+        #expect(messages(effects, to: 1) == [response] && messages(later, to: 0) == [response])
     }
 
-    @Test func theAnswerToAStagedPieceDoesNotCompleteALaterTransfer() {
+    @Test func theResponseToAStagedPieceDoesNotCompleteALaterTransfer() {
         var settings = Self.timeless
         settings.pieceBytes = 100
         let sets = (0..<3).map { set($0, settings: settings) }
@@ -217,7 +217,7 @@ import Wire
         }
         func report(_ count: UInt64) {
             let watermark = ShardVersion(epoch: 1, count: count)
-            hear(.promised([PromiseAnswer(shard: shard, epoch: 1, watermark: watermark, isValid: true)]))
+            hear(.promised([PromiseResponse(shard: shard, epoch: 1, watermark: watermark, isValid: true)]))
         }
         // A transfer of three pieces expires, and one of a single piece follows.
         report(1)
@@ -354,8 +354,8 @@ import Wire
             $0.handle(
                 .promise([PromiseRequest(shard: 6, epoch: 3)]), from: Self.ids[1], generation: 1, batch: 1, now: 0)
         }
-        let answer = PromiseAnswer(shard: 6, epoch: 3, watermark: .zero, isValid: false)
-        #expect(messages(effects, to: 1) == [.promised([answer])])
+        let response = PromiseResponse(shard: 6, epoch: 3, watermark: .zero, isValid: false)
+        #expect(messages(effects, to: 1) == [.promised([response])])
     }
 
     @Test func storedRowsThatAreNoneAreSaidSo() {
@@ -401,7 +401,7 @@ import Wire
                 case 2: .promise([PromiseRequest(shard: place(), epoch: number())])
                 case 3:
                     .promised([
-                        PromiseAnswer(shard: place(), epoch: number(), watermark: version(), isValid: true)
+                        PromiseResponse(shard: place(), epoch: number(), watermark: version(), isValid: true)
                     ])
                 case 4:
                     .rows(
@@ -447,7 +447,7 @@ import Wire
         #expect(copied(sets[0], batch: 11, now: 10, writes: false) == [2])
     }
 
-    @Test func aReplicaThatOwesAnAnswerIsPassedOver() {
+    @Test func aReplicaThatOwesAResponseIsPassedOver() {
         let sets = [set(0, settings: ShardSettings()), set(1), set(2)]
         _ = placed(sets, entry(1, [0, 1, 2]))
         #expect(copied(sets[0], batch: 10, now: 0) == [1])

@@ -247,11 +247,11 @@ extension ShardSetTests {
         }
         let row = try #require(sections[0].rows.first)
         sections[0].rows = [ShardRow(kind: row.kind, key: [99], version: row.version, value: row.value)]
-        let answer = turn(sets[1], batch: 11) {
+        let response = turn(sets[1], batch: 11) {
             $0.handle(
                 .copies(stream: stream, sections: sections), from: Self.ids[0], generation: 1, batch: 11, now: 0)
         }
-        _ = settle(sets, [(1, answer)], batch: 12)
+        _ = settle(sets, [(1, response)], batch: 12)
         #expect(sets[0].digest(shard) != sets[1].digest(shard))
         let all = ticked(sets, 60_000, batch: 13)
         #expect(all.contains(.notice(.digestsDiffer(shard: shard, member: Self.ids[1]))))

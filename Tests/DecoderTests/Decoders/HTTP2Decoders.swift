@@ -30,7 +30,7 @@ private final class HostileLink {
 
     private let client: ClientConnection
     private let server: ServerConnection
-    private var answers: [ClientEvent] = []
+    private var responses: [ClientEvent] = []
     private static let tags: [UInt64] = [1, 2, 3]
 
     private init() throws(Fault) {
@@ -45,8 +45,8 @@ private final class HostileLink {
 
     private func turn() {
         var events: [ServerEvent] = []
-        client.ready(readable: true, writable: true, into: &answers)
-        client.flush(into: &answers)
+        client.ready(readable: true, writable: true, into: &responses)
+        client.flush(into: &responses)
         server.ready(readable: true, writable: true, into: &events)
         for case .request(let request) in events where request.stream == 3 {
             server.respond(stream: request.stream, status: 200, headers: HeaderBlock(), body: Array("{}".utf8))
@@ -80,8 +80,8 @@ private final class HostileLink {
         }
         try channel.flush()
         for _ in 0..<6 { turn() }
-        client.close(into: &answers)
-        let reported = answers.compactMap { event -> UInt64? in
+        client.close(into: &responses)
+        let reported = responses.compactMap { event -> UInt64? in
             switch event {
             case .response(let response): response.tag
             case .streamFailed(let tag, _): tag

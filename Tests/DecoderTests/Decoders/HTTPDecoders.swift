@@ -21,13 +21,13 @@ extension Decoder {
             $0.order(request, first: 1, nowMilliseconds: requestTime)
         }
         switch order {
-        case .failure(let refused): return flaw(of: refused.answer)
-        case .success(.answer(let answer)): return flaw(of: answer)
+        case .failure(let refused): return flaw(of: refused.response)
+        case .success(.response(let response)): return flaw(of: response)
         case .success(.ask(let items)): return flaw(among: items)
-        case .success(.schema): return flaw(of: HTTPAnswer.schema(of: request.body))
+        case .success(.schema): return flaw(of: HTTPResponse.schema(of: request.body))
         case .success(.lint(let target)):
             return flaw(
-                of: HTTPAnswer(linting: request.body, for: target, PayloadLinter(), nowMilliseconds: requestTime))
+                of: HTTPResponse(linting: request.body, for: target, PayloadLinter(), nowMilliseconds: requestTime))
         case .success(.receipts), .success(.changes), .success(.budget): return nil
         }
     }
@@ -48,25 +48,25 @@ extension Decoder {
 
     /// Renders the console's page for an address. The body stands for every document that another node has sent.
     private static func renderPage(_ request: HTTPRequest) {
-        guard Page.serves(request.target), Asset.answer(request.target) == nil, let page = Page(request.target) else {
+        guard Page.serves(request.target), Asset.response(request.target) == nil, let page = Page(request.target) else {
             return
         }
-        let document = NodeAnswer.read(request.body)
-        var documents: [Question: Knowledge.Answer] = [:]
+        let document = NodeResponse.read(request.body)
+        var documents: [Question: Knowledge.Response] = [:]
         for question in page.questions(["n1", "n2"]) {
             _ = ProducerMessage.decode(question.message(sequence: 1).frames())
             documents[question] = document
         }
         let empty = JSONValue.object([])
-        let nodes = [NodeAnswer(name: "n1", result: .success(empty)), NodeAnswer(name: "n2", result: document)]
-        _ = page.answer(
-            Knowledge(own: "n1", nodes: nodes, answers: documents, earlier: ["n2": empty], now: requestTime))
+        let nodes = [NodeResponse(name: "n1", result: .success(empty)), NodeResponse(name: "n2", result: document)]
+        _ = page.response(
+            Knowledge(own: "n1", nodes: nodes, responses: documents, earlier: ["n2": empty], now: requestTime))
     }
 
     /// Refusals quote what the caller sent, which must not break their JSON.
-    private static func flaw(of answer: HTTPAnswer) -> String? {
-        guard answer.status >= 400 else { return nil }
-        let value = try? JSONValue(parsing: answer.body.span, limits: JSONLimits(bytesMax: 1 << 20))
+    private static func flaw(of response: HTTPResponse) -> String? {
+        guard response.status >= 400 else { return nil }
+        let value = try? JSONValue(parsing: response.body.span, limits: JSONLimits(bytesMax: 1 << 20))
         return value == nil ? "a refusal that is no JSON" : nil
     }
 
@@ -75,7 +75,7 @@ extension Decoder {
         for (index, item) in items.enumerated() {
             switch item {
             case .failure(let refused):
-                if let found = flaw(of: refused.answer) { return found }
+                if let found = flaw(of: refused.response) { return found }
             case .success(let message):
                 guard message.sequence == Int64(index + 1) else { return "a request with another number" }
                 guard ProducerMessage.decode(message.frames()) == .success(message) else {

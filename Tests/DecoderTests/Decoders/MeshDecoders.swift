@@ -55,7 +55,7 @@ extension NodeTwin {
             handle(.replication(message, header))
             handle(.replication(message, credible))
         case .forward(let forward): take(forward: forward, credible)
-        case .forwarded(let answer): take(answer: answer, credible)
+        case .forwarded(let response): take(response: response, credible)
         }
     }
 }

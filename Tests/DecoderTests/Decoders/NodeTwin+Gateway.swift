@@ -41,10 +41,10 @@ extension NodeTwin {
         if obeyGateway() { settle() }
     }
 
-    func take(answer: Forwarded, _ header: MeshHeader) {
-        _ = GatewayMessage.isAnswer(answer.frames, to: 1)
-        _ = GatewayMessage.decode(answer.frames)
-        gateway.take(answer, header, core, now: now)
+    func take(response: Forwarded, _ header: MeshHeader) {
+        _ = GatewayMessage.isAnswer(response.frames, to: 1)
+        _ = GatewayMessage.decode(response.frames)
+        gateway.take(response, header, core, now: now)
         if obeyGateway() { settle() }
     }
 }

@@ -14,7 +14,7 @@ final class NodeTwin {
     private(set) var now: Moment
     var gateway = Gateway(NodeTwin.gatewaySettings)
     /// The frames of everything that the gateway has sent to callers.
-    private(set) var answers: [[[UInt8]]] = []
+    private(set) var responses: [[[UInt8]]] = []
     private var effects: [NodeEffect] = []
 
     init(_ core: NodeCore, now: Moment) {
@@ -63,7 +63,7 @@ final class NodeTwin {
             case .input(let input):
                 core.handle(input, now: now)
                 hasWork = true
-            case .answer(let response, _), .receipt(let response, _): answers.append(response.frames)
+            case .response(let response, _), .receipt(let response, _): responses.append(response.frames)
             case .look(_, let origin, _), .reload(let origin, _): gateway.finish(origin, document: Array("{}".utf8))
             default: break
             }
@@ -82,9 +82,9 @@ final class NodeTwin {
             }
             core.handle(.report(reports), now: now)
         case .manage(let intent, _, let operation):
-            var answer = ChannelAnswer.listed([])
-            if case .create = operation { answer = .created(channelID: Array("channel\(intent)".utf8)) }
-            core.handle(.channel(.answered(intent: intent, answer: answer)), now: now)
+            var response = ChannelAnswer.listed([])
+            if case .create = operation { response = .created(channelID: Array("channel\(intent)".utf8)) }
+            core.handle(.channel(.answered(intent: intent, response: response)), now: now)
         default: break
         }
     }

@@ -6,7 +6,7 @@ extension Decoder {
         let node = SmallCluster.alone.twin(of: "n1")
         for message in Parts.split(bytes, at: Parts.betweenMessages, most: 8) {
             let frames = Parts.split(message, at: Parts.betweenFrames, most: 64)
-            if let complaint = complaint(aboutAnswer: frames) { return complaint }
+            if let complaint = complaint(aboutResponse: frames) { return complaint }
             let decoded = ProducerMessage.decode(frames)
             node.take(decoded: decoded)
             guard case .success(let request) = decoded else { continue }
@@ -26,9 +26,9 @@ extension Decoder {
     }
 
     /// Producers read what nodes answer.
-    private static func complaint(aboutAnswer frames: [[UInt8]]) -> String? {
-        guard case .success(let answer) = GatewayMessage.decode(frames) else { return nil }
-        return GatewayMessage.decode(answer.frames()) == .success(answer) ? nil : "another answer when read again"
+    private static func complaint(aboutResponse frames: [[UInt8]]) -> String? {
+        guard case .success(let response) = GatewayMessage.decode(frames) else { return nil }
+        return GatewayMessage.decode(response.frames()) == .success(response) ? nil : "another answer when read again"
     }
 
     /// An item of a batch that cannot be read is not written again.

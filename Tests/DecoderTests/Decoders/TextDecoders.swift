@@ -56,9 +56,9 @@ extension Decoder {
 
     /// The bodies of APNs' answers, and what GOAWAY says.
     static let answers = Decoder("answers") { bytes in
-        _ = AnswerBody.reason(in: bytes)
-        _ = AnswerBody.storagePolicy(in: bytes)
-        _ = AnswerBody.channels(in: bytes)
+        _ = ResponseBody.reason(in: bytes)
+        _ = ResponseBody.storagePolicy(in: bytes)
+        _ = ResponseBody.channels(in: bytes)
         return nil
     }
 

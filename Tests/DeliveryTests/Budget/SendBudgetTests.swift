@@ -13,7 +13,7 @@ import Testing
 
     private func world(
         _ budget: UnlockedSendBudget, loop: Int = 0,
-        _ peer: @escaping (SendingWorld.Arrival) -> SendingWorld.Reply = { _ in .answer(200) }
+        _ peer: @escaping (SendingWorld.Arrival) -> SendingWorld.Reply = { _ in .response(200) }
     ) -> SendingWorld {
         let world = SendingWorld(connections: 16, peer)
         world.sender.charge(to: budget, loop: loop)
@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test(arguments: [429, 503, 0] as [UInt16]) func retriesAreCharged(status: UInt16) {
-        var world = world(budget()) { $0.number % 2 == 1 ? .answer(200) : status == 0 ? .reset : .answer(status) }
+        var world = world(budget()) { $0.number % 2 == 1 ? .response(200) : status == 0 ? .reset : .response(status) }
         let rates = (0..<8).flatMap { self.rates(&world, seconds: 1, load: $0 * 100..<$0 * 100 + 100) }
         #expect(rates.allSatisfy { $0 <= 110 } && world.sender.lanes.counters.retried > 0, "\(rates)")
     }
@@ -80,7 +80,7 @@ import Testing
 
     @Test func manyThrottledDestinationsLowerEvenTheDefaultRateUntilTheyStop() {
         let budget = budget(perSecond: 1_000_000, burst: 10_000)
-        var world = world(budget) { $0.time < 5_000 && $0.number % 2 == 0 ? .answer(429) : .answer(200) }
+        var world = world(budget) { $0.time < 5_000 && $0.number % 2 == 0 ? .response(429) : .response(200) }
         let rates = rates(&world, seconds: 15, load: 0..<400)
         #expect(rates[0] >= 400 && rates[3] <= 100 && rates[14] >= 400, "\(rates)")
         let usage = budget.withBudget { $0.usage(of: 0, now: world.now.bootMilliseconds) }

@@ -16,7 +16,7 @@ import Testing
         let request = try bench.sent()
         #expect(request.item.sequence == 3 && request.item.priority == 10)
         bench.offer(plain(4))
-        bench.answer(request.id)
+        bench.respond(request.id)
         #expect(try bench.sent().item.priority == 5)
     }
 

@@ -85,7 +85,7 @@ struct LaneWorld {
         look()
     }
 
-    mutating func answerSomething(kindly: Bool) {
+    mutating func respondToSomething(kindly: Bool) {
         guard !flights.isEmpty else { return }
         let flight = flights.remove(at: Int(random.below(Int64(flights.count))))
         let draw = kindly ? 99 : random.below(20)
@@ -98,14 +98,14 @@ struct LaneWorld {
             noteArrival(flight)
             table.failed(flight.id, .unknown, now: now)
             effects += table.takeEffects()
-        case 4: answer(flight, 429, "TooManyRequests")
-        case 5: answer(flight, 503, "ServiceUnavailable")
-        case 6: answer(flight, 403, "ExpiredProviderToken")
-        case 7: answer(flight, 400, "PayloadEmpty")
+        case 4: respond(flight, 429, "TooManyRequests")
+        case 5: respond(flight, 503, "ServiceUnavailable")
+        case 6: respond(flight, 403, "ExpiredProviderToken")
+        case 7: respond(flight, 400, "PayloadEmpty")
         default:
             noteArrival(flight)
             accepted += 1
-            answer(flight, 200, nil)
+            respond(flight, 200, nil)
         }
         // A second answer, or one for a request that never was, changes nothing.
         if random.once(in: 10) {
@@ -119,7 +119,7 @@ struct LaneWorld {
         look()
     }
 
-    private mutating func answer(_ flight: Flight, _ status: UInt16, _ reason: String?) {
+    private mutating func respond(_ flight: Flight, _ status: UInt16, _ reason: String?) {
         table.answered(flight.id, verdict(status, reason), now: now)
         effects += table.takeEffects()
     }
@@ -196,7 +196,7 @@ struct LaneWorld {
     mutating func settle() {
         for _ in 0..<20_000 {
             dispatch()
-            answerSomething(kindly: true)
+            respondToSomething(kindly: true)
             if flights.isEmpty, table.readyCount(Outlet(app: 0, broadcast: true)) == 0 {
                 guard let deadline = table.nextDeadline else { break }
                 passTime(max(1, deadline - now.bootMilliseconds))
@@ -222,7 +222,7 @@ struct LaneWorld {
             switch world.random.below(10) {
             case 0..<2: world.offerSomething()
             case 2..<5: world.dispatch()
-            case 5..<8: world.answerSomething(kindly: false)
+            case 5..<8: world.respondToSomething(kindly: false)
             default: world.passTime(world.random.once(in: 20) ? 12_000 : world.random.below(700))
             }
         }

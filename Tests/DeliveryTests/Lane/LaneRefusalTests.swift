@@ -9,19 +9,19 @@ import Testing
     @Test func aRefusalWithoutAKnownReasonIsTriedAgain() throws {
         var bench = LaneBench()
         bench.offer(item(1, important: true))
-        try bench.answer(bench.sent().id, 400, "SomethingNew")
+        try bench.respond(bench.sent().id, 400, "SomethingNew")
         #expect(bench.reports() == ["1: deferred(reason: \"SomethingNew\")"])
         #expect(bench.send() == nil)
         bench.wait(1_000)
         let again = try bench.sent()
         #expect(again.item.sequence == 1 && !again.item.quiet)
-        bench.answer(again.id, 404)
+        bench.respond(again.id, 404)
         bench.offer(item(2))
         #expect(try bench.sent().item.sequence == 2)
         #expect(bench.reports().last == "1: failed(status: 404, reason: \"HTTP 404\")")
         let start = Outlet(app: 0, broadcast: false)
         bench.offer(item(1, .start), to: token(kind: .startToken))
-        try bench.answer(bench.sent(start).id, 400, "SomethingNew")
+        try bench.respond(bench.sent(start).id, 400, "SomethingNew")
         #expect(bench.reports() == ["1: failed(status: 400, reason: \"SomethingNew\")"])
     }
 
@@ -33,7 +33,7 @@ import Testing
         }
         for number in 1...2 {
             bench.offer(item(1, at: bench.now), to: channel(number))
-            try bench.answer(bench.sent().id, 413, "PayloadTooLarge")
+            try bench.respond(bench.sent().id, 413, "PayloadTooLarge")
             #expect(bench.table.record(of: outlet)?.streak?.isWide == (number == 2))
             bench.wait(10_000)
         }
@@ -41,18 +41,18 @@ import Testing
         bench.wait(60_000)
         #expect(refused() == nil, "nobody has tried for long")
         bench.offer(item(2, at: bench.now), to: channel(1))
-        try bench.answer(bench.sent().id, 413, "PayloadTooLarge")
+        try bench.respond(bench.sent().id, 413, "PayloadTooLarge")
         #expect(refused() != nil)
         bench.offer(item(2, at: bench.now), to: channel(2))
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         #expect(refused() == nil)
     }
 
     @Test func whatOneLoopAcceptsSpeaksForAll() {
         let late = moment(9_000)
         var (one, other) = (RefusalRecord(), RefusalRecord())
-        one.refuse(item(1), channel(1), Answer(status: 413), moment(1_000))
-        other.refuse(item(1), channel(2), Answer(status: 413), moment(5_000))
+        one.refuse(item(1), channel(1), APNsResponse(status: 413), moment(1_000))
+        other.refuse(item(1), channel(2), APNsResponse(status: 413), moment(5_000))
         let both = one.merged(with: other)
         #expect(both.streak?.isWide == true && both.refusedMilliseconds(now: 9_000, within: 60_000) == 8_000)
         other.accept(late)
@@ -66,7 +66,7 @@ import Testing
         bench.offer(item(1, .start, important: true, expiresAt: moment(60_000).wallMilliseconds), to: phone)
         bench.wait(30_000)
         let request = try bench.sent(Outlet(phone))
-        bench.answer(request.id, 503)
+        bench.respond(request.id, 503)
         bench.wait(31_000)
         #expect(bench.send(Outlet(phone)) == nil)
         #expect(bench.reports().last == "1: expired")
@@ -76,7 +76,7 @@ import Testing
         var bench = LaneBench()
         for number in 1...2 {
             bench.offer(item(1), to: channel(number))
-            try bench.answer(bench.sent().id, 429, "TooManyRequests")
+            try bench.respond(bench.sent().id, 429, "TooManyRequests")
         }
         let streak = bench.table.record(of: Outlet(app: 0, broadcast: true))?.streak
         #expect(streak?.isWide == true && streak?.reason == "TooManyRequests")

@@ -30,7 +30,7 @@ import Testing
 
     @Test func anAppThatWasServedIsBelowItsShareAgain() {
         var bench = filled(apps: 2)
-        while let request = bench.send() { bench.answer(request.id) }
+        while let request = bench.send() { bench.respond(request.id) }
         for number in 0..<120 { bench.offer(item(1), to: channel(number, app: 1)) }
         _ = bench.reports()
         bench.offer(item(2))

@@ -34,7 +34,7 @@ struct LaneBench {
         return try #require(request)
     }
 
-    mutating func answer(_ id: SendID, _ status: UInt16 = 200, _ reason: String? = nil) {
+    mutating func respond(_ id: SendID, _ status: UInt16 = 200, _ reason: String? = nil) {
         table.answered(id, verdict(status, reason), now: now)
         effects += table.takeEffects()
     }
@@ -67,7 +67,7 @@ struct LaneBench {
         let first = try bench.sent()
         for sequence in 2...5 { bench.offer(item(UInt64(sequence))) }
         #expect(bench.send() == nil)
-        bench.answer(first.id)
+        bench.respond(first.id)
         #expect(
             bench.reports() == ["2: superseded", "3: superseded", "4: superseded", "1: accepted"])
         #expect(bench.send()?.item.sequence == 5)
@@ -77,7 +77,7 @@ struct LaneBench {
         var bench = LaneBench()
         for sequence in 1...3 { bench.offer(item(UInt64(sequence), important: sequence == 1)) }
         let first = try bench.sent()
-        bench.answer(first.id)
+        bench.respond(first.id)
         #expect(bench.reports() == ["2: superseded", "1: accepted"])
         #expect(bench.send()?.item.sequence == 3)
     }
@@ -87,10 +87,10 @@ struct LaneBench {
         bench.offer(item(1, important: true))
         let first = try bench.sent()
         bench.offer(item(2, .end))
-        bench.answer(first.id, 503, "ServiceUnavailable")
+        bench.respond(first.id, 503, "ServiceUnavailable")
         #expect(bench.reports() == ["1: deferred(reason: \"ServiceUnavailable\")"])
         bench.wait(5_000)
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         #expect(bench.reports() == ["1: superseded", "2: accepted"])
     }
 
@@ -125,8 +125,8 @@ struct LaneBench {
             return bench.effects.contains { if case .report(let report) = $0 { report.givesWay } else { false } }
         }
         #expect(try givesWay { $0.fail($1, .unknown) })
-        #expect(try givesWay { $0.answer($1, 400, "SomethingNew") })
-        #expect(try !givesWay { $0.answer($1, 503, "ServiceUnavailable") })
+        #expect(try givesWay { $0.respond($1, 400, "SomethingNew") })
+        #expect(try !givesWay { $0.respond($1, 503, "ServiceUnavailable") })
         #expect(try !givesWay(.end) { $0.fail($1, .unknown) })
     }
 
@@ -162,7 +162,7 @@ struct LaneBench {
     }
 
     /// Nobody else would send it: it goes on, less and less often, until APNs has answered it.
-    @Test func theNewestGoesOnHoweverManyAnswersAreLost() throws {
+    @Test func theNewestGoesOnHoweverManyResponsesAreLost() throws {
         for event in [EventKind.update, .end] {
             var settings = LaneSettings()
             settings.timestampAgeMaxMilliseconds = .max / 2
@@ -179,12 +179,12 @@ struct LaneBench {
             }
             #expect(pauses[0] <= 500 && pauses.max()! <= 2_000, "one lane of the outlet is tried every 2 s")
             #expect(Set(bench.reports()) == ["1: deferred(reason: \"answer lost\") may have arrived"])
-            try bench.answer(bench.sent().id)
+            try bench.respond(bench.sent().id)
             #expect(bench.reports() == ["1: accepted may have arrived"])
         }
     }
 
-    @Test func newsDoNotWaitForAStateWhoseAnswersAreLost() throws {
+    @Test func newsDoNotWaitForAStateWhoseResponsesAreLost() throws {
         var bench = LaneBench()
         bench.offer(item(1))
         for _ in 0..<5 {
@@ -229,9 +229,9 @@ struct LaneBench {
         var sent = try bench.sent()
         bench.table.answered(
             sent.id,
-            AnswerClassifier.classify(
+            ResponseClassifier.classify(
                 .broadcast,
-                Answer(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: 3_000)),
+                APNsResponse(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: 3_000)),
             now: bench.now)
         bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
@@ -241,7 +241,7 @@ struct LaneBench {
         bench.wait(1)
         sent = try bench.sent()
         #expect(sent.item.sequence == 1 && !sent.item.quiet)
-        bench.answer(sent.id, 503, "ServiceUnavailable")
+        bench.respond(sent.id, 503, "ServiceUnavailable")
         // The second refusal in a row waits between 1 and 2 s.
         #expect((4_000...5_000).contains(bench.table.nextDeadline ?? 0))
     }
@@ -249,11 +249,11 @@ struct LaneBench {
     @Test func finalRefusals() throws {
         var bench = LaneBench()
         bench.offer(item(1))
-        try bench.answer(bench.sent().id, 413, "PayloadTooLarge")
+        try bench.respond(bench.sent().id, 413, "PayloadTooLarge")
         bench.offer(item(2))
         let sent = try bench.sent()
         bench.offer(item(3, important: true))
-        bench.answer(sent.id, 400, "ChannelNotRegistered")
+        bench.respond(sent.id, 400, "ChannelNotRegistered")
         let gone = "gone(status: 400, reason: \"ChannelNotRegistered\", sinceMilliseconds: nil)"
         #expect(
             bench.reports() == [
@@ -272,7 +272,7 @@ struct LaneBench {
         ] as [(UInt16, String, String)] {
             var bench = LaneBench()
             bench.offer(item(1))
-            try bench.answer(bench.sent().id, status, reason)
+            try bench.respond(bench.sent().id, status, reason)
             #expect(bench.reports() == ["1: \(outcome)"])
         }
         for reason in ["ExpiredProviderToken", "IdleTimeout"] {
@@ -300,30 +300,30 @@ struct LaneBench {
         #expect(bench.table.counters.retried == 4)
     }
 
-    @Test func answersThatNobodyAwaits() throws {
+    @Test func responsesThatNobodyAwaits() throws {
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
-        bench.answer(SendID(rawValue: 0))
-        bench.answer(SendID(rawValue: .max))
-        bench.answer(SendID(rawValue: sent.id.rawValue + 1))
-        bench.answer(sent.id)
-        bench.answer(sent.id)
+        bench.respond(SendID(rawValue: 0))
+        bench.respond(SendID(rawValue: .max))
+        bench.respond(SendID(rawValue: sent.id.rawValue + 1))
+        bench.respond(sent.id)
+        bench.respond(sent.id)
         bench.fail(sent.id, .unknown)
         #expect(bench.table.counters.ignored == 5)
         #expect(bench.reports() == ["1: accepted"])
     }
 
-    @Test func aLateAnswerDoesNotEndTheNextRequest() throws {
+    @Test func aLateResponseDoesNotEndTheNextRequest() throws {
         var bench = LaneBench()
         bench.offer(item(1))
         let first = try bench.sent()
         bench.fail(first.id, .unprocessed)
         let second = try bench.sent()
-        bench.answer(first.id)
+        bench.respond(first.id)
         bench.fail(first.id, .unknown)
         #expect(bench.table.counters.ignored == 2 && bench.reports().isEmpty)
-        bench.answer(second.id)
+        bench.respond(second.id)
         #expect(bench.reports() == ["1: accepted"])
     }
 
@@ -336,12 +336,12 @@ struct LaneBench {
         bench.wait(1_000)
         let second = try bench.sent()
         #expect(second.item.ticket == 1 && second.item.quiet)
-        bench.answer(second.id)
+        bench.respond(second.id)
         let third = try bench.sent()
         #expect(third.item.ticket == 2 && !third.item.quiet)
     }
 
-    @Test func anEndWhoseAnswersAreLostDoesNotHoldTheNextKeyForEver() throws {
+    @Test func anEndWhoseResponsesAreLostDoesNotHoldTheNextKeyForEver() throws {
         var bench = LaneBench()
         bench.offer(item(4, .end, important: true, ticket: 1))
         bench.offer(item(1, ticket: 2))
@@ -362,7 +362,7 @@ struct LaneBench {
             again.offer.number = UInt64(number)
             bench.offer(again)
         }
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         let numbers: [UInt64] = bench.effects.compactMap {
             if case .report(let one) = $0 { one.offer.number } else { nil }
         }
@@ -386,22 +386,22 @@ struct LaneBench {
         bench.offer(item(2, ticket: 2))
         let end = try bench.sent()
         #expect(end.item.event == .end && end.item.ticket == 1)
-        bench.answer(end.id)
+        bench.respond(end.id)
         let next = try bench.sent()
         #expect(next.item.ticket == 2 && next.item.sequence == 2)
     }
 
-    @Test func aLaneIsForgottenWithItsLastAnswer() throws {
+    @Test func aLaneIsForgottenWithItsLastResponse() throws {
         var bench = LaneBench()
         bench.offer(item(1))
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         #expect(bench.table.count == 0 && bench.table.nextDeadline == nil)
     }
 
     /// Leaves a lane without work that has failed once: its item has grown too old during its rest.
     private func failAndGiveBack(_ bench: inout LaneBench) throws {
         bench.offer(item(1, at: bench.now))
-        try bench.answer(bench.sent().id, 503, "ServiceUnavailable")
+        try bench.respond(bench.sent().id, 503, "ServiceUnavailable")
         bench.wait(11_000)
         #expect(bench.send() == nil && bench.reports().last == "1: stale")
     }
@@ -428,7 +428,7 @@ struct LaneBench {
         bench.offer(item(1), to: channel(2))
         bench.offer(item(1), to: channel(3))
         #expect(bench.reports() == ["1: overloaded"])
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         bench.offer(item(1), to: channel(3))
         #expect(bench.table.count == 2)
         #expect(bench.reports() == ["1: accepted"])
@@ -438,10 +438,10 @@ struct LaneBench {
         var bench = LaneBench()
         bench.wait(100_000)
         bench.offer(item(1, at: bench.now))
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
         bench.now = moment(0)
         bench.offer(item(2, at: bench.now), to: channel(2))
-        try bench.answer(bench.sent().id, 429, "TooManyRequests")
+        try bench.respond(bench.sent().id, 429, "TooManyRequests")
         bench.wait(5_000)
         #expect(bench.send()?.item.sequence == 2)
     }

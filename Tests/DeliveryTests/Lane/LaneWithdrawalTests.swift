@@ -27,15 +27,15 @@ import Testing
             bench.offer(item(1, at: bench.now))
             #expect(bench.send() == nil)
             switch end {
-            case 0: bench.answer(flight.id)
+            case 0: bench.respond(flight.id)
             case 1: bench.fail(flight.id, .unprocessed)
             case 2: bench.fail(flight.id, .unknown)
-            default: bench.answer(flight.id, 403, "ExpiredProviderToken")
+            default: bench.respond(flight.id, 403, "ExpiredProviderToken")
             }
             #expect(bench.reports().isEmpty)
             let next = try bench.sent()
             #expect(next.item.sequence == 1 && !next.item.quiet)
-            bench.answer(next.id)
+            bench.respond(next.id)
             #expect(bench.reports() == ["1: accepted"])
         }
     }
@@ -46,7 +46,7 @@ import Testing
         let flight = try bench.sent()
         bench.offer(item(7, ticket: 2))
         bench.table.withdraw(tickets: [1], now: bench.now)
-        bench.answer(flight.id, 429, "TooManyRequests")
+        bench.respond(flight.id, 429, "TooManyRequests")
         #expect(bench.send() == nil)
         bench.wait(2_000)
         #expect(bench.send()?.item.sequence == 7)
@@ -59,7 +59,7 @@ import Testing
         let flight = try bench.sent()
         bench.offer(item(7, ticket: 2))
         bench.table.withdraw(tickets: [1], now: bench.now)
-        bench.answer(flight.id, 400, "ChannelNotRegistered")
+        bench.respond(flight.id, 400, "ChannelNotRegistered")
         #expect(bench.reports().count == 1)
     }
 
@@ -67,7 +67,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let flight = try bench.sent()
-        bench.answer(flight.id, 429, "TooManyRequests")
+        bench.respond(flight.id, 429, "TooManyRequests")
         #expect(bench.reports().count == 1)
         bench.table.withdraw(tickets: [1], now: bench.now)
         bench.wait(60_000)
@@ -109,7 +109,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(9, .end))
         let flight = try bench.sent()
-        bench.answer(flight.id)
+        bench.respond(flight.id)
         bench.table.withdraw(tickets: [1], now: bench.now)
         _ = bench.reports()
         bench.offer(item(2, at: bench.now))
@@ -162,8 +162,8 @@ import Testing
                 switch step < 500 ? random.below(5) : 9 {
                 case 0: bench.fail(flight.id, .unprocessed)
                 case 1: bench.fail(flight.id, .unknown)
-                case 2: bench.answer(flight.id, 429, "TooManyRequests")
-                default: bench.answer(flight.id)
+                case 2: bench.respond(flight.id, 429, "TooManyRequests")
+                default: bench.respond(flight.id)
                 }
             }
             look(&bench)
@@ -174,7 +174,7 @@ import Testing
             bench.table.dispatch(Outlet(app: 0, broadcast: true), atMost: 9, now: bench.now)
             bench.effects += bench.table.takeEffects()
             look(&bench)
-            for flight in flights { bench.answer(flight.id) }
+            for flight in flights { bench.respond(flight.id) }
             flights = []
             look(&bench)
         }

@@ -9,7 +9,7 @@ import Testing
         var bench = LaneBench()
         let recall = PushItem(recalling: item(1).ticket, upTo: 0)
         bench.offer(item(1, important: true))
-        try bench.answer(bench.sent().id, 503, "ServiceUnavailable")
+        try bench.respond(bench.sent().id, 503, "ServiceUnavailable")
         bench.offer(item(2))
         _ = bench.reports()
         bench.offer(recall)
@@ -29,14 +29,14 @@ import Testing
         bench.offer(item(1))
         let flying = try bench.sent()
         bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
-        bench.answer(flying.id, status, reason)
+        bench.respond(flying.id, status, reason)
         #expect(bench.reports().last == "1: superseded")
     }
 
     @Test func aRecallDoesNotEndTheWaitThatAPNsAskedFor() throws {
         var bench = LaneBench()
         bench.offer(item(1))
-        try bench.answer(bench.sent().id, 429, "TooManyRequests")
+        try bench.respond(bench.sent().id, 429, "TooManyRequests")
         bench.offer(PushItem(recalling: item(1).ticket, upTo: 0))
         bench.offer(item(2))
         #expect(bench.send() == nil)

@@ -10,9 +10,9 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
-        let answer = Answer(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
+        let response = APNsResponse(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
         bench.table.answered(
-            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now)
+            sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)
         bench.effects += bench.table.takeEffects()
         bench.offer(item(2))
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 1_800_000)
@@ -25,9 +25,10 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
-        let answer = Answer(status: 503, reason: Reason("ServiceUnavailable"), retryAfterMilliseconds: 86_400_000)
+        let response = APNsResponse(
+            status: 503, reason: Reason("ServiceUnavailable"), retryAfterMilliseconds: 86_400_000)
         bench.table.answered(
-            sent.id, AnswerClassifier.classify(.broadcast, answer), now: bench.now)
+            sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)
         bench.effects += bench.table.takeEffects()
         #expect(bench.table.nextDeadline == bench.now.bootMilliseconds + 3_600_000)
         let reports = bench.reports()

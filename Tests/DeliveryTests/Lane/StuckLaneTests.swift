@@ -24,10 +24,10 @@ import Testing
 
     private func serveAnother(_ bench: inout LaneBench) throws {
         bench.offer(item(1, at: bench.now), to: channel(2))
-        try bench.answer(bench.sent().id)
+        try bench.respond(bench.sent().id)
     }
 
-    @Test func theSecondSilenceSetsALaneApartUntilItsNextAnswer() throws {
+    @Test func theSecondSilenceSetsALaneApartUntilItsNextResponse() throws {
         var bench = LaneBench(patient)
         bench.offer(item(1))
         try silence(&bench, thenServe: true)
@@ -36,7 +36,7 @@ import Testing
         let alone = try bench.sent(stuck)
         #expect(alone.item.sequence == 1 && alone.item.quiet)
         bench.offer(item(2, at: bench.now))
-        bench.answer(alone.id)
+        bench.respond(alone.id)
         #expect(try bench.sent().item.sequence == 2)
     }
 

@@ -31,7 +31,7 @@ import Testing
         #expect(bench.send(proven) == nil)
         let first = try bench.sent(new)
         bench.offer(update(2, by: 1), to: token())
-        bench.answer(first.id)
+        bench.respond(first.id)
         #expect(try bench.sent(proven).item.sequence == 2)
         bench.offer(item(1), to: channel())
         #expect(bench.send() != nil, "channels are APNs' own")
@@ -42,7 +42,7 @@ import Testing
     @Test func itStaysProvenWhenItsLaneIsForgotten() throws {
         var bench = bench()
         bench.offer(update(1, by: 1), to: token())
-        try bench.answer(bench.sent(new).id)
+        try bench.respond(bench.sent(new).id)
         bench.wait(60_000)
         #expect(bench.table.count == 0)
         var next = update(2, by: 1)

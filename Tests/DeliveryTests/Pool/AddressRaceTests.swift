@@ -73,7 +73,7 @@ private struct Course {
     }
 
     /// Far away even a good handshake takes longer than the moment after which silence is suspicious.
-    @Test func whoAnswersHasMoreTime() {
+    @Test func whoRespondsHasMoreTime() {
         var course = Course("a", "b")
         #expect(course.steps() == [.open("a")])
         course.race.heard("a")

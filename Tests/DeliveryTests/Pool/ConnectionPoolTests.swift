@@ -49,7 +49,7 @@ struct PoolBench {
         return id.rawValue
     }
 
-    mutating func answer(_ id: UInt64, _ status: UInt16 = 200, _ reason: String? = nil) {
+    mutating func respond(_ id: UInt64, _ status: UInt16 = 200, _ reason: String? = nil) {
         pool.requestFinished(
             connection(id), .answered(verdict(status, reason, .device)), now: now)
         effects += pool.takeEffects()
@@ -76,7 +76,7 @@ struct PoolBench {
         need(1)
         opened(1)
         begin()
-        answer(1)
+        respond(1)
         limit(1, peer)
         need(0)
         effects.removeAll()
@@ -86,17 +86,17 @@ struct PoolBench {
 func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
 
 @Suite struct ConnectionPoolTests {
-    @Test func oneStreamUntilTheFirstAnswer() {
+    @Test func oneStreamUntilTheFirstResponse() {
         var bench = PoolBench(max: 1)
         #expect(bench.pool.choose() == nil && bench.pool.nextDeadline == nil)
         bench.need(10)
         #expect(bench.said() == [.connect(connection(1))])
         bench.opened(1, limit: 1_000)
         #expect(bench.begin() == 1 && bench.begin() == nil && bench.pool.room == 0)
-        bench.answer(1, 403, "InvalidProviderToken")
+        bench.respond(1, 403, "InvalidProviderToken")
         #expect(bench.pool.room == 1)
         bench.begin()
-        bench.answer(1, 400, "BadDeviceToken")
+        bench.respond(1, 400, "BadDeviceToken")
         #expect(bench.pool.room == 500)
         bench.limit(1, 20)
         #expect(bench.pool.room == 20)
@@ -110,7 +110,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.limit(1, 1)
         for left in (1...500).reversed() {
             #expect(bench.pool.room == 0 && bench.pool.inUse == left)
-            bench.answer(1)
+            bench.respond(1)
         }
         #expect(bench.pool.room == 1)
         bench.limit(1, 0)
@@ -128,7 +128,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         for id in 1...2 as ClosedRange<UInt64> {
             bench.opened(id, limit: 100)
             bench.begin()
-            bench.answer(id)
+            bench.respond(id)
         }
         #expect((0..<4).map { _ in bench.begin() } == [1, 2, 1, 2])
     }
@@ -145,7 +145,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         #expect(bench.said().isEmpty)
         bench.pool.requestStarted(connection(2), now: bench.now)
         bench.effects += bench.pool.takeEffects()
-        bench.answer(2)
+        bench.respond(2)
         #expect(bench.said().isEmpty, "without SETTINGS it may now carry 500")
         bench.limit(2, 10)
         #expect(bench.said() == [.connect(connection(3))])
@@ -164,9 +164,9 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         #expect(bench.pool.choose() == nil)
         bench.goAway(1)
         #expect(bench.pool.counters.ignored == 1)
-        bench.answer(1)
+        bench.respond(1)
         #expect(bench.said().isEmpty)
-        bench.answer(1)
+        bench.respond(1)
         #expect(bench.said() == [.close(connection(1), .drained)])
         bench.goAway(1)
         bench.closed(1, .asked)
@@ -219,7 +219,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         for id in 1...3 as ClosedRange<UInt64> {
             bench.opened(id)
             bench.begin()
-            bench.answer(id)
+            bench.respond(id)
             bench.closed(id)
         }
         #expect(bench.said().suffix(2) == [.connect(connection(3)), .report(.churnLimited)])
@@ -255,13 +255,13 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         // By then its request is late, so that it is left as sick; whether it is dead tells how it ends.
         #expect(
             bench.said() == [
-                .ping(connection(1)), .report(.replaced(connection(1), .late, answer: nil)), .drain(connection(1)),
+                .ping(connection(1)), .report(.replaced(connection(1), .late, response: nil)), .drain(connection(1)),
                 .connect(connection(2)),
             ])
         bench.opened(2)
         bench.wait(5_000)
         #expect(bench.said() == [.close(connection(1), .silent)])
-        bench.answer(1)
+        bench.respond(1)
         bench.pool.pong(connection(1), now: bench.now)
         bench.closed(1, .asked)
         #expect(bench.said().isEmpty && bench.pool.count == 1)
@@ -275,11 +275,11 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         _ = bench.said()
         for _ in 0..<2 {
             bench.begin()
-            bench.answer(1, 403, "InvalidProviderToken")
+            bench.respond(1, 403, "InvalidProviderToken")
         }
         #expect(bench.said().isEmpty)
         bench.begin()
-        bench.answer(1, 403, "InvalidProviderToken")
+        bench.respond(1, 403, "InvalidProviderToken")
         let said = bench.said()
         guard case .report(.credentialsRefused("InvalidProviderToken", let wait))? = said.first else {
             Issue.record("\(said)")
@@ -300,7 +300,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.opened(3, limit: 1_000)
         #expect(bench.pool.room == 1)
         bench.begin()
-        bench.answer(3, 403, "InvalidProviderToken")
+        bench.respond(3, 403, "InvalidProviderToken")
         guard case .report(.credentialsRefused(_, let second))? = bench.said().first else {
             Issue.record("the trial's refusal stops the pool again")
             return
@@ -312,7 +312,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         #expect(bench.said() == [.connect(connection(4))])
         bench.opened(4)
         bench.begin()
-        bench.answer(4)
+        bench.respond(4)
         #expect(bench.said().first == .report(.credentialsAccepted))
         #expect(!bench.pool.isRefused && bench.pool.counters.refusals == 2)
     }
@@ -341,9 +341,9 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.ready(limit: 10)
         bench.begin()
         bench.begin()
-        bench.answer(1, 403, "ExpiredProviderToken")
+        bench.respond(1, 403, "ExpiredProviderToken")
         #expect(bench.said() == [.drain(connection(1)), .connect(connection(2))])
-        bench.answer(1, 403, "ExpiredProviderToken")
+        bench.respond(1, 403, "ExpiredProviderToken")
         #expect(bench.said() == [.close(connection(1), .drained)])
     }
 
@@ -352,13 +352,13 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.ready(limit: 100)
         for _ in 0..<10 {
             bench.begin()
-            bench.answer(1, 400, "BadDeviceToken")
+            bench.respond(1, 400, "BadDeviceToken")
         }
         #expect(bench.said() == [.report(.distrusted(connection(1)))])
         #expect(bench.pool.room == 25)
         for _ in 0..<30 {
             bench.begin()
-            bench.answer(1)
+            bench.respond(1)
         }
         #expect(bench.said() == [.report(.trusted(connection(1)))] && bench.pool.room == 100)
     }
@@ -374,7 +374,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.wait(1)
         #expect(
             bench.said() == [
-                .report(.replaced(connection(1), .noStreams, answer: nil)), .drain(connection(1)),
+                .report(.replaced(connection(1), .noStreams, response: nil)), .drain(connection(1)),
                 .close(connection(1), .drained), .connect(connection(2)),
             ])
     }
@@ -404,7 +404,7 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.pool.shutDown(now: bench.now)
         bench.effects += bench.pool.takeEffects()
         #expect(bench.said() == [.drain(connection(1)), .close(connection(2), .unwanted)])
-        bench.answer(1)
+        bench.respond(1)
         bench.closed(1, .asked)
         bench.closed(2, .asked)
         bench.need(9)
@@ -418,14 +418,14 @@ func connection(_ id: UInt64) -> ConnectionID { ConnectionID(rawValue: id) }
         bench.limit(7, 3)
         bench.goAway(7)
         bench.closed(7)
-        bench.answer(7)
+        bench.respond(7)
         bench.pool.pong(connection(7), now: bench.now)
         bench.pool.requestStarted(connection(7), now: bench.now)
         bench.effects += bench.pool.takeEffects()
         #expect(bench.pool.counters.ignored == 7 && bench.said().isEmpty)
         bench.ready(limit: 1)
         bench.opened(1, limit: 900)
-        bench.answer(1)
+        bench.respond(1)
         #expect(bench.pool.counters.ignored == 9 && bench.pool.room == 1)
         for _ in 0..<2 {
             bench.pool.requestStarted(connection(1), now: bench.now)

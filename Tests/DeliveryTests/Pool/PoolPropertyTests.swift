@@ -110,7 +110,7 @@ struct PoolWorld {
         if peer.closeAsked { return close(id) }
         guard peer.isOpen else { return calm || !random.once(in: 5) ? open(id) : close(id) }
         switch calm ? 0 : random.below(12) {
-        case 0..<7: answerOne(id)
+        case 0..<7: respondToOne(id)
         case 7:
             let limit = random.pick([0, 1, 2, 100, 1_000])!
             peers[id]!.limit = limit
@@ -125,7 +125,7 @@ struct PoolWorld {
             effects += pool.takeEffects()
         case 9 where random.once(in: 4): close(id)
         case 10: if let request = random.pick(peer.requests.sorted()) { giveBack(request, id, .timedOut) }
-        default: answerOne(id)
+        default: respondToOne(id)
         }
         obey()
     }
@@ -138,13 +138,13 @@ struct PoolWorld {
         effects += pool.takeEffects()
     }
 
-    private mutating func answerOne(_ id: UInt64) {
+    private mutating func respondToOne(_ id: UInt64) {
         guard let request = random.pick(peers[id]!.requests.sorted()) else { return }
-        let answers: [(UInt16, String?)] = [
+        let responses: [(UInt16, String?)] = [
             (200, nil), (200, nil), (200, nil), (400, "BadDeviceToken"), (403, "ExpiredProviderToken"),
             (429, "TooManyRequests"), (503, "Shutdown"), (403, "InvalidProviderToken"),
         ]
-        let (status, reason) = calm ? (200, nil) : random.pick(answers)!
+        let (status, reason) = calm ? (200, nil) : random.pick(responses)!
         let said = verdict(status, reason, .device)
         if said.provesCredentials { peers[id]!.proven = true }
         peers[id]!.requests.remove(request)

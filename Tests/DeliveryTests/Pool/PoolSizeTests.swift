@@ -21,7 +21,7 @@ import Testing
                 if case .ping(let id) = effect { bench.pool.pong(id, now: bench.now) }
                 if case .close(let id, _) = effect { bench.closed(id.rawValue, .asked) }
             }
-            for id in sent { bench.answer(id) }
+            for id in sent { bench.respond(id) }
         }
         return bench.now.bootMilliseconds - began
     }

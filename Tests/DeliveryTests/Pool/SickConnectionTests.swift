@@ -4,9 +4,9 @@ import Testing
 
 @Suite struct SickConnectionTests {
     private static let illnesses: [(String, SendingWorld.Reply)] = [
-        ("500", .answer(500, "InternalServerError")), ("503", .answer(503, "ServiceUnavailable")),
-        ("reset", .reset), ("silent", .nothing), ("nonsense", .answer(0)),
-        ("distrust", .answer(403, "InvalidProviderToken")),
+        ("500", .response(500, "InternalServerError")), ("503", .response(503, "ServiceUnavailable")),
+        ("reset", .reset), ("silent", .nothing), ("nonsense", .response(0)),
+        ("distrust", .response(403, "InvalidProviderToken")),
     ]
 
     /// The first connection serves nothing from some request on, all others work: with one destination or many, and at
@@ -15,7 +15,7 @@ import Testing
         for (name, reply) in Self.illnesses {
             for served in [0, 2_000] {
                 var world = SendingWorld(connections: connections) {
-                    $0.connection == 1 && $0.number > served ? reply : .answer(200)
+                    $0.connection == 1 && $0.number > served ? reply : .response(200)
                 }
                 for _ in 0..<(served / count) {
                     world.offer(0..<count)
@@ -32,10 +32,10 @@ import Testing
     }
 
     @Test func itIsSaidWhichOneWasReplacedAndWhy() {
-        var world = SendingWorld { $0.connection == 1 ? .answer(500, "InternalServerError") : .answer(200) }
+        var world = SendingWorld { $0.connection == 1 ? .response(500, "InternalServerError") : .response(200) }
         world.offer(0..<50)
         world.run(5) { $0.isDone }
-        #expect(world.reports == [.replaced(connection(1), .serverErrors, answer: "InternalServerError")])
+        #expect(world.reports == [.replaced(connection(1), .serverErrors, response: "InternalServerError")])
         #expect(world.pool.counters.replaced == [1, 0, 0, 0] && world.pool.trouble == nil)
     }
 
@@ -59,7 +59,7 @@ import Testing
         var world = SendingWorld(connections: 1) { _ in
             count += 1
             if count % 200 == 0 { return .nothing }
-            return count % 7 == 0 ? .answer(503, "ServiceUnavailable") : .answer(200)
+            return count % 7 == 0 ? .response(503, "ServiceUnavailable") : .response(200)
         }
         for _ in 0..<60 {
             world.offer(0..<100)
@@ -71,10 +71,10 @@ import Testing
     /// An outage ends: the newest states are there within 3 s, whatever the lanes had been resting for.
     @Test(arguments: [20, 300] as [Int64]) func whenAFaultIsOverItIsOver(seconds: Int64) {
         for (name, reply, most) in [
-            ("503", .answer(503, "ServiceUnavailable"), 5), ("500", .answer(500), 5), ("reset", .reset, 5),
-            ("key", .answer(403, "InvalidProviderToken"), 18), ("topic", .answer(400, "TopicDisallowed"), 18),
+            ("503", .response(503, "ServiceUnavailable"), 5), ("500", .response(500), 5), ("reset", .reset, 5),
+            ("key", .response(403, "InvalidProviderToken"), 18), ("topic", .response(400, "TopicDisallowed"), 18),
         ] as [(String, SendingWorld.Reply, Double)] {
-            var world = SendingWorld { $0.time < 5_000 + seconds * 1_000 && $0.time > 5_000 ? reply : .answer(200) }
+            var world = SendingWorld { $0.time < 5_000 + seconds * 1_000 && $0.time > 5_000 ? reply : .response(200) }
             for _ in 0..<(4 + seconds) {
                 world.offer(0..<30)
                 world.run(1)
@@ -86,7 +86,7 @@ import Testing
 
     /// Every connection serves a hundred requests and no more: it is replaced soon, but not without limit.
     @Test func connectionsThatServeLittleAreFollowedSoon() {
-        var world = SendingWorld { $0.number > 100 ? .reset : .answer(200) }
+        var world = SendingWorld { $0.number > 100 ? .reset : .response(200) }
         for _ in 0..<120 {
             world.offer(0..<50)
             #expect(world.run(5) { $0.isDone } < 5)
@@ -98,9 +98,9 @@ import Testing
     /// APNs blocks a sender that ignores a 429 or a Retry-After.
     @Test func whatAPNsAsksForStands() {
         for reply in [
-            .answer(429, "TooManyRequests", retryAfter: 20_000), .answer(503, retryAfter: 20_000),
+            .response(429, "TooManyRequests", retryAfter: 20_000), .response(503, retryAfter: 20_000),
         ] as [SendingWorld.Reply] {
-            var world = SendingWorld { $0.destination == token(0) && $0.time < 20_000 ? reply : .answer(200) }
+            var world = SendingWorld { $0.destination == token(0) && $0.time < 20_000 ? reply : .response(200) }
             world.offer(0..<1)
             for _ in 0..<19 {
                 world.run(1)

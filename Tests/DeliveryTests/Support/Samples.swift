@@ -30,7 +30,7 @@ func item(
 }
 
 func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: Delivery.Operation = .broadcast) -> Verdict {
-    AnswerClassifier.classify(operation, Answer(status: status, reason: reason.map { Reason($0) }))
+    ResponseClassifier.classify(operation, APNsResponse(status: status, reason: reason.map { Reason($0) }))
 }
 
 extension SplitMix64 {

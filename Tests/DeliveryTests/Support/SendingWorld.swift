@@ -6,7 +6,7 @@ import Primitives
 struct SendingWorld {
     /// What the peer does with a request.
     enum Reply {
-        case answer(UInt16, String? = nil, retryAfter: Int64? = nil)
+        case response(UInt16, String? = nil, retryAfter: Int64? = nil)
         case reset
         case nothing
     }
@@ -100,12 +100,13 @@ struct SendingWorld {
     private mutating func end(_ id: FlightID, _ reply: Reply, isCutOff: Bool = false) {
         guard let request = flights.removeValue(forKey: id) else { return }
         switch reply {
-        case .answer(let status, let reason, let retryAfter):
-            let answer = Answer(status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
+        case .response(let status, let reason, let retryAfter):
+            let response = APNsResponse(
+                status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
             if status == 200 {
                 arrived[request.destination] = max(arrived[request.destination] ?? 0, request.item.sequence)
             }
-            sender.answered(id, answer, now: now)
+            sender.answered(id, response, now: now)
         case .reset: sender.failed(id, mayHaveArrived: false, isCutOff: false, now: now)
         case .nothing: sender.failed(id, mayHaveArrived: true, isCutOff: isCutOff, now: now)
         }

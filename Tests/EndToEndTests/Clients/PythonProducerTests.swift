@@ -44,11 +44,11 @@ extension EndToEnd {
             let isRenewed = eventually {
                 counter += 1
                 run.write("ball-\(counter) " + String(decoding: Event.payload(counter), as: UTF8.self))
-                let isAnswered = eventually(within: 8_000) {
+                let hasResponse = eventually(within: 8_000) {
                     run.has("not-allowed") || run.has("outcome", "ball-\(counter)")
                 }
                 // The node may cut the connection before it has refused a request, and then the producer hears nothing.
-                return !isAnswered || run.has("not-allowed")
+                return !hasResponse || run.has("not-allowed")
             }
             #expect(isRenewed, "\(run.output)")
             try TextFile.write(TextFile.read(renewed.publicPath), to: keys + "scores.key")

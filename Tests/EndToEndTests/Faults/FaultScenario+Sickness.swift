@@ -13,7 +13,7 @@ extension FaultScenario {
     static let sicknesses: Set<FaultScenario> = [
         .errorsOnFirst, .refusalsOnFirst, .silenceOnFirst, .crawlOnFirst, .outage, .refusedKey, .refusedTopic,
         .errorsOnManagement, .networkGap, .clockAhead, .clockBehind, .fullDisk, .readOnlyDisk, .hangingDisk,
-        .restoredBackup, .endlessExpiry, .missingLink, .replace, .lostAnswers, .cutConnections, .unknownRefusals,
+        .restoredBackup, .endlessExpiry, .missingLink, .replace, .lostResponses, .cutConnections, .unknownRefusals,
         .lostChannel, .keptLog, .slowDisks,
     ]
 
@@ -31,7 +31,7 @@ extension FaultScenario {
         case .outage: try refuse(.serviceUnavailable, milliseconds: 60_000, run)
         case .refusedKey: try refuse(.invalidProviderToken, milliseconds: 15_000, run)
         case .refusedTopic: try refuse(.topicDisallowed, milliseconds: 15_000, run)
-        case .lostAnswers: try await loseLast([.sick(SickConnections(.reset, count: 0))], run)
+        case .lostResponses: try await loseLast([.sick(SickConnections(.reset, count: 0))], run)
         case .cutConnections: try await loseLast([.cutAfter(1)], run)
         case .unknownRefusals: try refuseLast(run)
         case .lostChannel: try loseChannel(run)

@@ -29,7 +29,7 @@ enum FaultScenario: String, CaseIterable, CustomTestStringConvertible {
     case refusedKey = "APNs refuses the provider key for 15 s"
     case refusedTopic = "APNs refuses the topic for 15 s"
     case errorsOnManagement = "the connection for channels answers everything with 500"
-    case lostAnswers = "APNs resets every stream while the last events go out"
+    case lostResponses = "APNs resets every stream while the last events go out"
     case cutConnections = "APNs closes every connection after a request while the last events go out"
     case unknownRefusals = "APNs refuses everything for a reason that nobody knows"
     case lostChannel = "APNs loses a channel while none can be made"

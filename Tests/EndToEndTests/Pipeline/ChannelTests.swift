@@ -58,7 +58,7 @@ extension EndToEnd {
         }
 
         /// APNs has a channel then that no name has. It could be another system's, so it is shown and left alone.
-        @Test(.timeLimit(.minutes(1))) func aCreationWithoutAnAnswerMakesAnother() async throws {
+        @Test(.timeLimit(.minutes(1))) func aCreationWithoutAResponseMakesAnother() async throws {
             let trial = try Trial(["CARILLON_DELIVERY_STREAM_TIMEOUT_MS": "500"])
             defer { trial.end() }
             let admin = try trial.client(admin: true) { $0.answerMilliseconds = 3000 }

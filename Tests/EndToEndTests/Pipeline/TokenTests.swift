@@ -23,8 +23,8 @@ extension EndToEnd {
             let added = try trial.control.addDevices(2, app: Trial.bundle, .activityTokens(), schema: "Score")
             for text in added.tokens {
                 let token = try #require(PushToken(text))
-                let answer = try await client.register(Registration(target: target, token: token))
-                #expect(answer.changed)
+                let response = try await client.register(Registration(target: target, token: token))
+                #expect(response.changed)
                 #expect(!(try await client.register(Registration(target: target, token: token)).changed))
                 #expect(try eventually { try counter(trial, text) == 3 })
             }

@@ -107,8 +107,8 @@ extension EndToEnd {
         private func persist(_ honest: RawProducer, _ event: Publish, _ figures: inout Figures) -> Bool {
             let deadline = Clock.bootMilliseconds() + 10_000
             honest.send(.publish(event))
-            while Clock.bootMilliseconds() < deadline, let answer = honest.receive() {
-                switch answer {
+            while Clock.bootMilliseconds() < deadline, let response = honest.receive() {
+                switch response {
                 case .ack: return true
                 case .credit: continue
                 case .nack(let nack):
@@ -120,7 +120,7 @@ extension EndToEnd {
                     poll(nil, 0, Int32(clamping: pause))
                     honest.send(.publish(event))
                 default:
-                    Issue.record("event \(event.id) was answered with \(answer)")
+                    Issue.record("event \(event.id) was answered with \(response)")
                     return false
                 }
             }

@@ -66,7 +66,7 @@ extension EndToEnd {
             for _ in 0..<5 {
                 let stranger = try #require(RawConnection(trial.cluster.endpoint))
                 stranger.send(RawConnection.greeting("NULL") + RawConnection.ready)
-                #expect(stranger.isAnswered())
+                #expect(stranger.hasResponse())
                 stranger.send(RawConnection.frameHeader(byteCount: 1 << 30) + [UInt8](repeating: 1, count: 1000))
                 #expect(eventually { stranger.isClosed })
             }

@@ -73,8 +73,8 @@ extension EndToEnd {
             }
             #expect(codes == [nil, nil, .producerLimit])
             for number in 1...200 { raw.send(.ping(sequence: Int64(number))) }
-            let answers = (1...200).map { _ in raw.receive() }
-            let refusals = answers.filter {
+            let responses = (1...200).map { _ in raw.receive() }
+            let refusals = responses.filter {
                 if case .nack(let nack) = $0 { nack.known == .producerLimit } else { false }
             }
             #expect(refusals.count > 50 && refusals.count < 200)

@@ -31,9 +31,9 @@ extension EndToEnd {
         @discardableResult private func deliver(
             _ counter: Int, app: String, _ name: String, _ admin: CarillonProducer, _ control: SimulatorControl
         ) async throws -> String {
-            let answer = try await admin.channel(
+            let response = try await admin.channel(
                 ChannelRequest(action: .create, app: app, channel: name, storage: .mostRecent))
-            let id: String = answer.channels.first?.channelID ?? ""
+            let id: String = response.channels.first?.channelID ?? ""
             try control.addDevices(1, app: "com.example." + app, .channel(id), schema: "Score")
             let target = try #require(Target(app: app, kind: .channel, name: name))
             _ = try await admin.publish(Event.update(target, counter))

@@ -14,9 +14,9 @@ extension EndToEnd {
             var word = "no answer"
             _ = eventually(within: 20_000) {
                 raw.send(request)
-                guard let answer = raw.receive() else { return true }
+                guard let response = raw.receive() else { return true }
                 word = "ok"
-                guard case .nack(let nack) = answer else { return true }
+                guard case .nack(let nack) = response else { return true }
                 word = nack.slug
                 return nack.known != .shardMoves
             }

@@ -25,7 +25,7 @@ final class RawConnection {
     func send(_ bytes: [UInt8]) { _ = CLinux.send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) }
 
     /// Waits until the other side has said something or closed.
-    func isAnswered(within milliseconds: Int64 = 10_000) -> Bool {
+    func hasResponse(within milliseconds: Int64 = 10_000) -> Bool {
         var waiting = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
         return poll(&waiting, 1, Int32(milliseconds)) == 1
     }

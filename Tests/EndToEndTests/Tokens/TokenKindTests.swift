@@ -137,14 +137,14 @@ extension EndToEnd {
             bad.sequence = 300
             items.append(.publish(bad))
             raw.send(.batch(Batch(sequence: 9, items: items)))
-            var answers: [Int64: GatewayMessage] = [:]
-            while answers.count < 42, let answer = raw.receive() {
-                if let sequence = answer.sequence { answers[sequence] = answer }
+            var responses: [Int64: GatewayMessage] = [:]
+            while responses.count < 42, let response = raw.receive() {
+                if let sequence = response.sequence { responses[sequence] = response }
             }
             for number in 1...40 {
-                guard case .ack = answers[Int64(100 + number)] else { return #expect(Bool(false), "\(number)") }
+                guard case .ack = responses[Int64(100 + number)] else { return #expect(Bool(false), "\(number)") }
             }
-            guard case .registered(let registered) = answers[200], case .nack(let nack) = answers[300] else {
+            guard case .registered(let registered) = responses[200], case .nack(let nack) = responses[300] else {
                 return #expect(Bool(false))
             }
             #expect(registered.changed && nack.known == .unknownChannel)

@@ -10,12 +10,12 @@ import Wire
             control: "tcp://127.0.0.1:1", data: "tcp://127.0.0.1:2")
     }
 
-    @Test func onlyWhoWasAskedAnswersAndOnlyOnce() {
+    @Test func onlyWhoWasAskedRespondsAndOnlyOnce() {
         var table = ForwardTable()
         table.add(7, to: member(1), now: 0)
         let asked: [(UInt64, UInt64)] = [(7, 2), (8, 1), (7, 1), (7, 1)]
-        let answers = asked.map { origin, node in table.answered(origin, by: member(node).id) }
-        #expect(answers == [false, false, true, false] && table.count == 0)
+        let responses = asked.map { origin, node in table.answered(origin, by: member(node).id) }
+        #expect(responses == [false, false, true, false] && table.count == 0)
         let over = table.expire(now: 1_000_000)
         #expect(over.isEmpty, "an answered request does not run out")
     }

@@ -16,17 +16,17 @@ import Wire
         #expect(table.caller(of: joint) == .session(4))
         let order: [(Caller.Half, GatewayMessage)] =
             channelFirst ? [(.channel, first), (.activity, second)] : [(.activity, second), (.channel, first)]
-        let early = table.answer(joint, order[0].0, order[0].1)
+        let early = table.response(joint, order[0].0, order[0].1)
         #expect(early == nil)
-        let answered = table.answer(joint, order[1].0, order[1].1)
+        let answered = table.response(joint, order[1].0, order[1].1)
         let found = try #require(answered)
-        guard case .ack(let ack) = found.answer else {
+        guard case .ack(let ack) = found.response else {
             Issue.record("no ack")
             return
         }
         #expect(found.request.sequence == 9 && ack.instance == 1 && ack.version == 3 && ack.copies == 1)
         #expect(ack.activity == Ack.Half(instance: 5, epoch: 6, version: 7, repeated: true))
-        let again = table.answer(joint, .channel, first)
+        let again = table.response(joint, .channel, first)
         #expect(table.caller(of: joint) == nil && again == nil)
     }
 
@@ -39,9 +39,9 @@ import Wire
         ] {
             var table = JointTable()
             let joint = table.add(whole)
-            _ = table.answer(joint, .channel, channel)
-            let found = table.answer(joint, .activity, activity)
-            guard case .nack(let nack)? = found?.answer else {
+            _ = table.response(joint, .channel, channel)
+            let found = table.response(joint, .activity, activity)
+            guard case .nack(let nack)? = found?.response else {
                 Issue.record("no refusal")
                 continue
             }

@@ -48,7 +48,7 @@ import Testing
         #expect(result.turns == result.messages)
     }
 
-    @Test(arguments: [1, 2, 8, 30]) func callersThatWaitForTheirAnswersAreHardlySlowed(_ count: Int) {
+    @Test(arguments: [1, 2, 8, 30]) func callersThatWaitForTheirResponsesAreHardlySlowed(_ count: Int) {
         #expect(run(waiting: count).messages > count * 20_000 * 96 / 100)
     }
 

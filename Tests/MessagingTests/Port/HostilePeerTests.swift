@@ -184,7 +184,7 @@ import Testing
             })
     }
 
-    @Test func answersThatNobodyTakesAreCountedInBytes() throws {
+    @Test func responsesThatNobodyTakesAreCountedInBytes() throws {
         let world = try World()
         var options = SocketOptions()
         options.receiveHighWater = 1
@@ -193,8 +193,8 @@ import Testing
         #expect(wait { client.send([bytes("x")]) == .sent })
         var identity: [UInt8] = []
         #expect(wait { world.port.receive(budget: 1) { identity = $0.identity } == 1 })
-        let answer = [UInt8](repeating: 0x41, count: 60_000)
-        for _ in 0..<500 { #expect(world.port.send([answer], to: identity) == .sent) }
+        let response = [UInt8](repeating: 0x41, count: 60_000)
+        for _ in 0..<500 { #expect(world.port.send([response], to: identity) == .sent) }
         #expect(world.port.loads().contains { $0.connection != nil && $0.waitingBytes > 5_000_000 })
         var taken = 0
         var buffer = Multipart()
@@ -205,7 +205,7 @@ import Testing
             })
     }
 
-    @Test func aProducerThatTakesNoAnswersIsCutBeforeThePortCloses() throws {
+    @Test func aProducerThatTakesNoResponsesIsCutBeforeThePortCloses() throws {
         let world = try World()
         var options = SocketOptions()
         options.receiveHighWater = 1
@@ -219,7 +219,7 @@ import Testing
         withExtendedLifetime(client) { #expect(world.port.statistics.cut == 1) }
     }
 
-    @Test func answersToThoseWhoAreGoneAreCounted() throws {
+    @Test func responsesToThoseWhoAreGoneAreCounted() throws {
         let world = try World()
         #expect(world.port.send([bytes("x")], to: bytes("nobody")) == .unreachable)
         #expect(world.port.statistics.sendsUnreachable == 1)

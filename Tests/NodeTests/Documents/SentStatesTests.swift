@@ -38,7 +38,7 @@ import Testing
         #expect(numbers(states, of: 7) == left)
     }
 
-    @Test func noStateIsLostToOthersThatLeaveBeforeItsAnswer() {
+    @Test func noStateIsLostToOthersThatLeaveBeforeItsResponse() {
         var states = SentStates()
         for ticket in 1...UInt64(5_000) { states.offered(state(ticket, 1)) }
         states.offered(state(7, 2))

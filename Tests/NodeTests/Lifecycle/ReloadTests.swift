@@ -72,8 +72,8 @@ import Wire
             #expect(report.waiting == ["app.cricket.environment", "app.cricket.key_file"])
         }
         let client = try world.client()
-        let answer = try await client.channel(ChannelRequest(action: .create, app: "cricket", channel: "match/1"))
-        #expect(answer.channels.first?.channelID != nil, "the simulator knows only the former key")
+        let response = try await client.channel(ChannelRequest(action: .create, app: "cricket", channel: "match/1"))
+        #expect(response.channels.first?.channelID != nil, "the simulator knows only the former key")
         await client.close()
 
         file.withLock { $0.apps[0].environment = .simulator }

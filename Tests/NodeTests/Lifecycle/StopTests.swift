@@ -41,7 +41,7 @@ extension CoreLoop {
         release.signal()
     }
 
-    @Test(.timeLimit(.minutes(1))) func theLastAnswersOfAPNsAreHeard() async throws {
+    @Test(.timeLimit(.minutes(1))) func theLastResponsesOfAPNsAreHeard() async throws {
         let world = try InProcessNode()
         defer { world.end() }
         let node = try world.start()

@@ -7,7 +7,7 @@ import Wire
 @Suite struct PingTimesTests {
     private func node(_ number: UInt64) -> NodeID { NodeID(high: 0, low: number) }
 
-    @Test func anAnswerCountsOnceFromTheFirstSending() {
+    @Test func aResponseCountsOnceFromTheFirstSending() {
         var times = PingTimes()
         times.sent(1, to: node(1), now: 1000)
         times.sent(1, to: node(1), now: 1050)
@@ -19,7 +19,7 @@ import Wire
         #expect(times.roundTrips.count == 2 && times.roundTrips.minimum == 10 && times.unanswered == 0)
     }
 
-    @Test func answersToNothingChangeNothing() {
+    @Test func responsesToNothingChangeNothing() {
         var times = PingTimes()
         times.answered(1, by: node(1), now: 5)
         times.sent(1, to: node(1), now: 10)

@@ -18,8 +18,8 @@ final class InProcessNode {
     private let writer: LogWriter
     private let log: Int32
     private(set) var node: CarillonNode?
-    /// How long its threads may take for an answer when it is stopped, in milliseconds.
-    var patience = CarillonNode.answerMilliseconds
+    /// How long its threads may take for a response when it is stopped, in milliseconds.
+    var patience = CarillonNode.responseMilliseconds
 
     /// `variables`: settings of its own, by their `CARILLON_…` names.
     init(_ variables: [String: String] = [:]) throws {

@@ -55,12 +55,12 @@ import Testing
         var world = try TestWorld()
         let device = try world.apns.addDevices(1).lowerBound
         let token = try world.apns.addOrdinaryToken(bundleID: TestWorld.bundle, device: device)
-        let answer = world.send(
+        let response = world.send(
             [
                 (":method", "POST"), (":path", "/3/device/" + token), ("apns-topic", TestWorld.bundle),
                 ("apns-push-type", "alert"),
             ], body: "{\"aps\":{\"alert\":\"started\"}}")
-        #expect(answer?.status == 200)
+        #expect(response?.status == 200)
         #expect(world.apns.device(device)?.banners == 1)
     }
 }

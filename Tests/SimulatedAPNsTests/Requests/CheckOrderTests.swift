@@ -51,8 +51,8 @@ import Testing
                 fields.removeAll { $0.0 == fault.field }
                 fields.append((fault.field, fault.value))
             }
-            let answer = world.send(fields, body: body, credential: credential)
-            #expect(TestWorld.reason(answer) == fault.reason)
+            let response = world.send(fields, body: body, credential: credential)
+            #expect(TestWorld.reason(response) == fault.reason)
         }
     }
 

@@ -27,9 +27,9 @@ import Testing
             for _ in 0..<random.below(3) {
                 body[Int(random.below(Int64(body.count)))] = UInt8(truncatingIfNeeded: random.next())
             }
-            let answer = world.send(
+            let response = world.send(
                 fields, body: String(decoding: body, as: UTF8.self), on: 1 + UInt64(random.below(2)))
-            #expect(answer != nil)
+            #expect(response != nil)
         }
         #expect(world.apns.counters.accepted + world.apns.counters.refusedTotal == 3001)
         // A spoiled stamp may have been far ahead or the activity ended; what is shown is never older.

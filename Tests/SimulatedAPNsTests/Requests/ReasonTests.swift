@@ -98,12 +98,12 @@ import Testing
         let holder = try world.holder()
         let fields = TestWorld.deviceFields(holder.token)
         #expect(world.send(fields, body: TestWorld.body(0, ball: 1))?.status == 200)
-        let answer = world.send(
+        let response = world.send(
             spoil(fields, spoiled), body: spoiled.body ?? TestWorld.body(1, ball: 2), credential: spoiled.credential)
-        #expect(TestWorld.reason(answer) == spoiled.reason.rawValue)
-        #expect(answer?.status == spoiled.reason.status)
-        #expect(answer?.value(of: "apns-id") != nil)
-        #expect(answer?.value(of: "content-type") == "application/json")
+        #expect(TestWorld.reason(response) == spoiled.reason.rawValue)
+        #expect(response?.status == spoiled.reason.status)
+        #expect(response?.value(of: "apns-id") != nil)
+        #expect(response?.value(of: "content-type") == "application/json")
         #expect(world.apns.counters.refused == [spoiled.reason: 1])
     }
 
@@ -111,21 +111,21 @@ import Testing
         var world = try TestWorld()
         let fields = TestWorld.broadcastFields(world.createChannel())
         #expect(world.send(fields, body: TestWorld.body(0, ball: 1))?.status == 200)
-        let answer = world.send(
+        let response = world.send(
             spoil(fields, spoiled), body: spoiled.body ?? TestWorld.body(1, ball: 2), credential: spoiled.credential)
-        #expect(TestWorld.reason(answer) == spoiled.reason.rawValue)
-        #expect(answer?.status == spoiled.reason.status)
+        #expect(TestWorld.reason(response) == spoiled.reason.rawValue)
+        #expect(response?.status == spoiled.reason.status)
     }
 
     @Test(arguments: creation) func channelCreation(_ spoiled: Spoiled) throws {
         var world = try TestWorld()
         #expect(!world.createChannel().isEmpty)
         let body = spoiled.body ?? "{\"message-storage-policy\":0,\"push-type\":\"LiveActivity\"}"
-        let answer = world.send(
+        let response = world.send(
             spoil(TestWorld.channelFields("POST"), spoiled), body: body, on: 2, credential: spoiled.credential)
-        #expect(TestWorld.reason(answer) == spoiled.reason.rawValue)
-        #expect(answer?.status == spoiled.reason.status)
-        #expect(answer?.value(of: "apns-request-id") != nil)
+        #expect(TestWorld.reason(response) == spoiled.reason.rawValue)
+        #expect(response?.status == spoiled.reason.status)
+        #expect(response?.value(of: "apns-request-id") != nil)
     }
 
     @Test func deadTokens() throws {
@@ -136,11 +136,11 @@ import Testing
         for (fate, reason) in fates {
             let token = try world.holder().token
             try world.apns.setFate(fate, ofToken: token, nowMilliseconds: world.now)
-            let answer = world.send(TestWorld.deviceFields(token), body: TestWorld.body(0, ball: 1))
-            #expect(TestWorld.reason(answer) == reason)
-            let bytes = answer?.body ?? []
+            let response = world.send(TestWorld.deviceFields(token), body: TestWorld.body(0, ball: 1))
+            #expect(TestWorld.reason(response) == reason)
+            let bytes = response?.body ?? []
             let value = try JSONValue(parsing: bytes.span)
-            #expect(value["timestamp"]?.integer == (answer?.status == 410 ? world.now : nil))
+            #expect(value["timestamp"]?.integer == (response?.status == 410 ? world.now : nil))
         }
     }
 
@@ -154,8 +154,8 @@ import Testing
             bundleID: "com.example.other", device: device, nowMilliseconds: world.now)
         let ordinary = try world.apns.addOrdinaryToken(bundleID: TestWorld.bundle, device: device)
         for token in [other, ordinary] {
-            let answer = world.send(TestWorld.deviceFields(token), body: TestWorld.body(0, ball: 1))
-            #expect(TestWorld.reason(answer) == "DeviceTokenNotForTopic")
+            let response = world.send(TestWorld.deviceFields(token), body: TestWorld.body(0, ball: 1))
+            #expect(TestWorld.reason(response) == "DeviceTokenNotForTopic")
         }
     }
 
@@ -169,8 +169,8 @@ import Testing
         #expect(!world.createChannel().isEmpty)
         #expect(!world.createChannel().isEmpty)
         let body = "{\"message-storage-policy\":0,\"push-type\":\"LiveActivity\"}"
-        let answer = world.send(TestWorld.channelFields("POST"), body: body, on: 2)
-        #expect(TestWorld.reason(answer) == "CannotCreateChannelConfig")
+        let response = world.send(TestWorld.channelFields("POST"), body: body, on: 2)
+        #expect(TestWorld.reason(response) == "CannotCreateChannelConfig")
     }
 
     @Test func ratePerDestination() throws {
@@ -189,9 +189,9 @@ import Testing
         let channel = world.createChannel()
         for reason: Reason in [.tooManyRequests, .internalServerError, .serviceUnavailable, .shutdown, .forbidden] {
             world.apns.faults = Faults(burstRemaining: 1, burstReason: reason, burstRetryAfterSeconds: 3)
-            let answer = world.send(TestWorld.broadcastFields(channel), body: TestWorld.body(0, ball: 0))
-            #expect(answer?.status == reason.status)
-            #expect(answer?.value(of: "retry-after") == "3")
+            let response = world.send(TestWorld.broadcastFields(channel), body: TestWorld.body(0, ball: 0))
+            #expect(response?.status == reason.status)
+            #expect(response?.value(of: "retry-after") == "3")
             #expect(world.broadcast(channel, TestWorld.body(1, ball: 1)) == 200)
         }
     }

@@ -43,7 +43,7 @@ struct TestWorld {
     /// Sends a request; nil when it is not answered.
     mutating func send(
         _ fields: [(String, String)], body: String = "", on connection: UInt64 = 1, credential: Credential? = nil
-    ) -> Answer? {
+    ) -> SimulatedResponse? {
         var request = RequestFields()
         for (name, value) in fields { request.add(name, value) }
         let id = RequestID(connection: connection, stream: nextStream)
@@ -52,7 +52,7 @@ struct TestWorld {
         apns.handle(
             Request(id: id, fields: request, credential: credential ?? self.credential, body: Array(body.utf8)),
             nowMilliseconds: now, into: &effects)
-        for case .answer(id, let answer) in effects[before...] { return answer }
+        for case .response(id, let response) in effects[before...] { return response }
         return nil
     }
 
@@ -81,8 +81,8 @@ struct TestWorld {
     }
 
     /// Reason of an error answer.
-    static func reason(_ answer: Answer?) -> String? {
-        guard let answer, let value = try? JSONValue(parsing: answer.body.span) else { return nil }
+    static func reason(_ response: SimulatedResponse?) -> String? {
+        guard let response, let value = try? JSONValue(parsing: response.body.span) else { return nil }
         return value["reason"]?.string
     }
 

@@ -14,7 +14,7 @@ import Wire
         expect(true, credit.takePublish())
         expect(false, credit.takePublish())
         #expect(credit.unanswered == 2)
-        credit.answerPublish()
+        credit.notePublishResponse()
         expect(true, credit.takePublish())
     }
 
@@ -31,7 +31,7 @@ import Wire
         var credit = NodeCredit(credit: 0)
         for _ in 0..<ProducerProtocol.unansweredRequestsMax { expect(true, credit.takeRequest()) }
         expect(false, credit.takeRequest())
-        credit.answerRequest()
+        credit.noteRequestResponse()
         expect(true, credit.takeRequest())
         expect(false, credit.takePublish())
     }
@@ -42,7 +42,7 @@ import Wire
         expect(true, credit.change(to: 2))
         for _ in 0..<6 { expect(true, credit.takePublish()) }
         expect(false, credit.takePublish())
-        for _ in 0..<9 { credit.answerPublish() }
+        for _ in 0..<9 { credit.notePublishResponse() }
         expect(true, credit.takePublish())
         expect(false, credit.takePublish())
     }
@@ -68,7 +68,7 @@ import Wire
     /// A producer that keeps the rules is never refused, however the node changes the credit and however long messages
     /// travel.
     @Test(arguments: 0..<40) func aProducerThatKeepsTheRulesIsNeverRefused(seed: Int) {
-        enum Down { case answer, credit(Int) }
+        enum Down { case response, credit(Int) }
         var random = SplitMix64(seed: UInt64(seed))
         var node = NodeCredit(credit: 8)
         var producer = ProducerCredit()
@@ -88,8 +88,8 @@ import Wire
             case 3:
                 if waiting > 0 {
                     waiting -= 1
-                    node.answerPublish()
-                    down.append(.answer)
+                    node.notePublishResponse()
+                    down.append(.response)
                 }
             case 4:
                 let new = Int(random.below(12))
@@ -97,7 +97,7 @@ import Wire
             default:
                 guard !down.isEmpty else { break }
                 switch down.removeFirst() {
-                case .answer: producer.answer()
+                case .response: producer.answer()
                 case .credit(let new): producer.change(to: new)
                 }
             }

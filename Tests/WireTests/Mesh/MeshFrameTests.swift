@@ -100,25 +100,25 @@ import Wire
         #expect(try MeshFrame.decodeData(writer.bytes).get().1.isEmpty)
     }
 
-    private func answer(_ bytes: Int) -> DataMessage {
+    private func response(_ bytes: Int) -> DataMessage {
         .forwarded(
-            Forwarded(request: 1, session: 1, isAnswer: true, frames: [[UInt8](repeating: 7, count: bytes)]))
+            Forwarded(request: 1, session: 1, isResponse: true, frames: [[UInt8](repeating: 7, count: bytes)]))
     }
 
     @Test func aFullFrameTakesNoMoreButOneLargeMessage() {
         var writer = DataFrameWriter(MeshSamples.header)
-        #expect(writer.append(answer(DataFrameWriter.bytesWanted)) == .taken)
-        #expect(writer.append(answer(1)) == .full)
+        #expect(writer.append(response(DataFrameWriter.bytesWanted)) == .taken)
+        #expect(writer.append(response(1)) == .full)
         writer.reset(MeshSamples.header)
-        #expect(writer.append(answer(1000)) == .taken)
-        #expect(writer.append(answer(DataFrameWriter.bytesWanted)) == .full)
-        #expect(writer.append(answer(1000)) == .taken)
+        #expect(writer.append(response(1000)) == .taken)
+        #expect(writer.append(response(DataFrameWriter.bytesWanted)) == .full)
+        #expect(writer.append(response(1000)) == .taken)
     }
 
     @Test func whatFitsInNoFrameIsRefused() {
         var writer = DataFrameWriter(MeshSamples.header)
-        #expect(writer.append(answer(MeshFrame.bytesMax)) == .tooLarge)
-        #expect(writer.append(answer(1)) == .taken)
+        #expect(writer.append(response(MeshFrame.bytesMax)) == .tooLarge)
+        #expect(writer.append(response(1)) == .taken)
         #expect(dataFault([UInt8](repeating: 0, count: MeshFrame.bytesMax + 1)) == .tooLarge)
     }
 

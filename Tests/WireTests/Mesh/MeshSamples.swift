@@ -134,7 +134,7 @@ enum MeshSamples {
         ("promise", .replication(.promise([PromiseRequest(shard: 3, epoch: 9)]))),
         (
             "promised",
-            .replication(.promised([PromiseAnswer(shard: 3, epoch: 9, watermark: low, isValid: true)]))
+            .replication(.promised([PromiseResponse(shard: 3, epoch: 9, watermark: low, isValid: true)]))
         ),
         (
             "rows",
@@ -161,7 +161,7 @@ enum MeshSamples {
             "forward-event",
             .forward(Forward(request: 21, hops: 0, user: [0x75], session: 4, content: .event(publish, inspection)))
         ),
-        ("forwarded", .forwarded(Forwarded(request: 21, session: 4, isAnswer: false, frames: [[9]]))),
+        ("forwarded", .forwarded(Forwarded(request: 21, session: 4, isResponse: false, frames: [[9]]))),
     ]
 
     static let publish = Publish(

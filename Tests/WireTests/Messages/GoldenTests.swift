@@ -42,7 +42,7 @@ import Wire
         }
     }
 
-    @Test func everyAnswerSaysWhichRequestItIsFor() throws {
+    @Test func everyResponseSaysWhichRequestItIsFor() throws {
         for sample in try Samples.producer() where sample.name != "publish-full" {
             #expect((1...15).contains(sample.message.sequence))
         }

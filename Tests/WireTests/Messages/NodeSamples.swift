@@ -7,10 +7,10 @@ extension Samples {
     static func key(_ kind: Key.Kind = .channel) throws -> Key { try target(kind).key(newest: 1) }
 
     static func node() throws -> [Sample<GatewayMessage>] {
-        try answers() + tokenAnswers() + refusals() + unasked()
+        try responses() + tokenResponses() + refusals() + unasked()
     }
 
-    private static func tokenAnswers() throws -> [Sample<GatewayMessage>] {
+    private static func tokenResponses() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "ack-both",
@@ -40,7 +40,7 @@ extension Samples {
         ]
     }
 
-    private static func answers() throws -> [Sample<GatewayMessage>] {
+    private static func responses() throws -> [Sample<GatewayMessage>] {
         [
             Sample(
                 name: "ready", meaning: "The session is open; 1000 publishes may be unanswered.",

@@ -23,9 +23,9 @@ enum BudgetCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        let answers = circle.askStatus()
-        _ = try answers.documents()
-        let report = BudgetReport.document(answers)
+        let responses = circle.askStatus()
+        _ = try responses.documents()
+        let report = BudgetReport.document(responses)
         var table = Table([
             .text("APP"), .text("NODE"), .number("LIMIT"), .text("SET BY"), .number("SHARE"), .number("USED"),
             .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"), .number("STARTS"),

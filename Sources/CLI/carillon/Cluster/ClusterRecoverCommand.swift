@@ -107,15 +107,16 @@ enum ClusterRecoverCommand {
         }
         let circle = NodeCircle(members)
         defer { circle.close() }
-        for answer in circle.ask(.status) {
-            switch answer.result {
-            case .success: throw Fault(.clusterLives, "\(answer.name) is still running")
+        for response in circle.ask(.status) {
+            switch response.result {
+            case .success: throw Fault(.clusterLives, "\(response.name) is still running")
             // A proxy in front of a stopped node breaks handshakes off too, so that must not make recovery impossible.
             case .failure(let fault) where fault.code == .refusedConnection && !fault.detail.isEmpty:
                 program.console.say(
-                    Printable.text("Cannot check \(answer.name): the handshake failed. Make sure that it is stopped."))
+                    Printable.text("Cannot check \(response.name): the handshake failed. Make sure that it is stopped.")
+                )
             case .failure(let fault) where fault.code != .noAnswer:
-                throw Fault(.clusterLives, "\(answer.name) is still running")
+                throw Fault(.clusterLives, "\(response.name) is still running")
             case .failure: break
             }
         }

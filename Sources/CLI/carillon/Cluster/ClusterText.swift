@@ -6,15 +6,15 @@ internal import Terminal
 
 /// Formats the cluster's status as text and as JSON.
 struct ClusterText {
-    let answers: [NodeAnswer]
+    let responses: [NodeResponse]
     let health: ClusterHealth
 
-    init(_ answers: [NodeAnswer]) {
-        self.answers = answers
-        health = ClusterHealth(answers)
+    init(_ responses: [NodeResponse]) {
+        self.responses = responses
+        health = ClusterHealth(responses)
     }
 
-    private var documents: [JSONValue] { answers.compactMap(\.document) }
+    private var documents: [JSONValue] { responses.compactMap(\.document) }
 
     /// One line with the health, the coordinator, and the counts of answering nodes and served shards.
     var headline: String {
@@ -25,7 +25,7 @@ struct ClusterText {
         if let coordinator = cluster?["coordinator"]?.string {
             parts.append("coordinator \(coordinator) (term \(cluster?["term"]?.integer ?? 0))")
         }
-        parts.append("\(documents.count) of \(answers.count) nodes responding")
+        parts.append("\(documents.count) of \(responses.count) nodes responding")
         let shards = documents.compactMap { $0["shards"] }
         if let total = shards.compactMap({ $0["total"]?.integer }).max() {
             let active = shards.reduce(0) { $0 + ($1["active"]?.integer ?? 0) }
@@ -40,7 +40,7 @@ struct ClusterText {
     /// The headline, what is wrong and what to do, and who may be stopped.
     var summary: [String] {
         let lines = [headline] + Self.lines(health.troubles)
-        return answers.count > 1 && !isSingle ? lines + [health.stops.text] : lines
+        return responses.count > 1 && !isSingle ? lines + [health.stops.text] : lines
     }
 
     /// Whether the cluster consists of one node.
@@ -125,16 +125,16 @@ struct ClusterText {
             .number("REPLICAS"), .number("BEHIND"), .number("UNSENT"), .number("LEASE", wide: true), .text("UP"),
             .text("CONFIGURATION", wide: true),
         ])
-        for answer in answers { table.append(row(answer)) }
+        for response in responses { table.append(row(response)) }
         return table
     }
 
-    private func row(_ answer: NodeAnswer) -> [Table.Cell] {
-        guard let document = answer.document else {
-            return [.init(answer.name), .init("no response", .red)]
+    private func row(_ response: NodeResponse) -> [Table.Cell] {
+        guard let document = response.document else {
+            return [.init(response.name), .init("no response", .red)]
         }
         let cluster = document["cluster"]
-        let own = document["members"]?.array?.first { $0["name"]?.string == answer.name }
+        let own = document["members"]?.array?.first { $0["name"]?.string == response.name }
         func figure(_ name: String) -> Table.Cell {
             .init(document["shards"]?[name]?.integer.map { Humanised.count($0) } ?? "")
         }
@@ -142,10 +142,10 @@ struct ClusterText {
             .init(value?.integer.map { Humanised.duration(milliseconds: $0) } ?? "")
         }
         var phase = document["phase"]?.string ?? ""
-        if phase == "running" { phase = health.rebalance.drainState(of: answer.name) ?? phase }
+        if phase == "running" { phase = health.rebalance.drainState(of: response.name) ?? phase }
         return [
-            .init(answer.name), .init(phase, phase == "running" ? .green : .yellow),
-            .init(MemberText.role(answer.name, own, cluster)),
+            .init(response.name), .init(phase, phase == "running" ? .green : .yellow),
+            .init(MemberText.role(response.name, own, cluster)),
             .init(own?["zone"]?.string ?? cluster?["node"]?["zone"]?.string ?? ""), figure("owned"),
             figure("active"), .init(own?["copies"]?.integer.map { Humanised.count($0) } ?? ""), figure("behind"),
             time(document["age_of_newest_unsent_ms"]), time(cluster?["lease"]?["remaining_ms"]),
@@ -162,12 +162,12 @@ struct ClusterText {
 
     /// Everything for programs: `format` 1, members are only ever added.
     var json: JSONValue {
-        let nodes = answers.map { answer -> JSONValue in
-            switch answer.result {
+        let nodes = responses.map { response -> JSONValue in
+            switch response.result {
             case .success(let document):
-                ["name": .string(answer.name), "answered": true, "status": document]
+                ["name": .string(response.name), "answered": true, "status": document]
             case .failure(let fault):
-                ["name": .string(answer.name), "answered": false, "code": .string(fault.code.id)]
+                ["name": .string(response.name), "answered": false, "code": .string(fault.code.id)]
             }
         }
         return [

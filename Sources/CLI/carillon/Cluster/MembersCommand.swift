@@ -21,8 +21,8 @@ enum MembersCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        let answers = circle.ask(.status)
-        let documents = try answers.documents()
+        let responses = circle.ask(.status)
+        let documents = try responses.documents()
         guard let document = documents.first(where: { $0["members"] != nil }) ?? documents.first else {
             return .unavailable
         }

@@ -33,18 +33,18 @@ enum NamesCommand {
         var status = ExitStatus.success
         for first in firsts {
             let others: [String] = firsts.map(\.name).filter { $0 != first.name }
-            var answer = first
+            var response = first
             var rows: [JSONValue] = first.document?["names"]?.array ?? []
             var place: Int64 = 0
-            while rows.count < limit, let next = answer.document?["next"]?.integer, next > place,
+            while rows.count < limit, let next = response.document?["next"]?.integer, next > place,
                 let more = circle.ask(.names(holding: text, after: next), except: others).first
             {
-                (answer, place) = (more, next)
+                (response, place) = (more, next)
                 rows += more.document?["names"]?.array ?? []
             }
-            var isWhole = rows.count <= limit && answer.document?["next"]?.integer == nil
+            var isWhole = rows.count <= limit && response.document?["next"]?.integer == nil
             if !isWhole { program.console.say("\(first.name) may have more than \(limit) names. Raise --limit.") }
-            if case .failure(let fault) = answer.result {
+            if case .failure(let fault) = response.result {
                 program.console.say("\(first.name): \(fault)")
                 isWhole = false
                 status = .failed

@@ -98,31 +98,31 @@ final class NodeCircle: Sendable {
 
     /// Queries all nodes except `others` in parallel and waits for each answer or timeout. The results are in the order
     /// of the configuration, followed by the members that it does not list.
-    func ask(_ subject: DocumentQuery.Subject, except others: [String] = []) -> [NodeAnswer] {
+    func ask(_ subject: DocumentQuery.Subject, except others: [String] = []) -> [NodeResponse] {
         ask(except: others, isStatus: subject == .status) { client throws(Refusal) in try await client.document(subject)
         }
     }
 
     /// Asks all nodes for their status. A node without descriptors leaves a new connection waiting but keeps those to
     /// its peers, so one that lets the time run out is asked again through a node that has answered.
-    func askStatus() -> [NodeAnswer] {
-        var answers = ask(.status)
-        guard let relay = responder(among: answers)?.link else { return answers }
-        for (index, answer) in answers.enumerated() where members.contains(where: { $0.name == answer.name }) {
+    func askStatus() -> [NodeResponse] {
+        var responses = ask(.status)
+        guard let relay = responder(among: responses)?.link else { return responses }
+        for (index, response) in responses.enumerated() where members.contains(where: { $0.name == response.name }) {
             // A refusing port or a failed look-up gives another detail. Such a node must not hold the command up.
-            guard case .failure(let fault) = answer.result,
+            guard case .failure(let fault) = response.result,
                 fault == Fault(.noAnswer) || fault == Refusal.lookUpPending.fault
             else { continue }
-            let name = answer.name
+            let name = response.name
             let again = Self.wait(for: [relay]) { client throws(Refusal) in try await client.document(.status, of: name)
             }
-            answers[index].relayed = again.first?.document
+            responses[index].relayed = again.first?.document
         }
-        return answers
+        return responses
     }
 
     /// The same as `ask` for another request that is answered by a document.
-    func ask(except others: [String] = [], isStatus: Bool = false, _ question: @escaping Question) -> [NodeAnswer] {
+    func ask(except others: [String] = [], isStatus: Bool = false, _ question: @escaping Question) -> [NodeResponse] {
         let direct = Self.wait(for: members.filter { !others.contains($0.name) }, question)
         guard discovers else { return direct }
         if isStatus || roster == nil, let failure = discover(direct, isStatus: isStatus) { return [failure] }
@@ -140,12 +140,12 @@ final class NodeCircle: Sendable {
     }
 
     /// Reads the roster from the URL, or from a node that has just responded. Returns the URL's failure, if any.
-    private func discover(_ answers: [NodeAnswer], isStatus: Bool) -> NodeAnswer? {
+    private func discover(_ responses: [NodeResponse], isStatus: Bool) -> NodeResponse? {
         relay.withLock { $0 = nil }
-        let responder = responder(among: answers)
+        let responder = responder(among: responses)
         let remote: Link? = entrance.map { ($0.url, .success($0.client)) }
         guard let link = remote ?? responder?.link, case .success(let client) = link.client else { return nil }
-        var status = isStatus ? responder?.answer : nil
+        var status = isStatus ? responder?.response : nil
         if status == nil {
             status = Self.wait(for: [link]) { client throws(Refusal) in try await client.nodeStatus() }.first
         }
@@ -155,16 +155,16 @@ final class NodeCircle: Sendable {
     }
 
     /// The first directly connected node that has responded.
-    private func responder(among answers: [NodeAnswer]) -> (link: Link, answer: NodeAnswer)? {
-        guard let answer = answers.first(where: { $0.document != nil }) else { return nil }
-        return members.first { $0.name == answer.name }.map { ($0, answer) }
+    private func responder(among responses: [NodeResponse]) -> (link: Link, response: NodeResponse)? {
+        guard let response = responses.first(where: { $0.document != nil }) else { return nil }
+        return members.first { $0.name == response.name }.map { ($0, response) }
     }
 
-    private static func wait(for members: [Link], _ question: @escaping Question) -> [NodeAnswer] {
-        let answers = Waiting.result { () async throws(Refusal) -> [NodeAnswer] in
+    private static func wait(for members: [Link], _ question: @escaping Question) -> [NodeResponse] {
+        let responses = Waiting.result { () async throws(Refusal) -> [NodeResponse] in
             await Self.ask(members, question)
         }
-        return (try? answers.get()) ?? []
+        return (try? responses.get()) ?? []
     }
 
     /// A request to one node.
@@ -172,26 +172,26 @@ final class NodeCircle: Sendable {
 
     private static func ask(
         _ members: [(name: String, client: Result<CarillonProducer, Fault>)], _ question: @escaping Question
-    ) async -> [NodeAnswer] {
-        await withTaskGroup(of: (Int, NodeAnswer).self) { group in
+    ) async -> [NodeResponse] {
+        await withTaskGroup(of: (Int, NodeResponse).self) { group in
             for (index, member) in members.enumerated() {
                 group.addTask { (index, await ask(member.name, member.client, question)) }
             }
-            var answers: [(Int, NodeAnswer)] = []
-            for await answer in group { answers.append(answer) }
-            return answers.sorted { $0.0 < $1.0 }.map(\.1)
+            var responses: [(Int, NodeResponse)] = []
+            for await response in group { responses.append(response) }
+            return responses.sorted { $0.0 < $1.0 }.map(\.1)
         }
     }
 
     private static func ask(
         _ name: String, _ client: Result<CarillonProducer, Fault>, _ question: Question
-    ) async -> NodeAnswer {
+    ) async -> NodeResponse {
         do throws(Fault) {
             let client = try client.get()
             do throws(Refusal) {
-                return NodeAnswer(name: name, result: NodeAnswer.read(try await question(client)))
+                return NodeResponse(name: name, result: NodeResponse.read(try await question(client)))
             } catch { throw error.fault }
-        } catch { return NodeAnswer(name: name, result: .failure(error)) }
+        } catch { return NodeResponse(name: name, result: .failure(error)) }
     }
 
     /// Closes all connections.
@@ -205,7 +205,7 @@ final class NodeCircle: Sendable {
     }
 }
 
-extension [NodeAnswer] {
+extension [NodeResponse] {
     /// The documents received; throws the first node's fault when there are none.
     func documents() throws(Fault) -> [JSONValue] {
         let documents = compactMap(\.document)

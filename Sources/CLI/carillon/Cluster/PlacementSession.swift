@@ -50,7 +50,7 @@ struct PlacementSession {
 
     private func send(_ request: PlacementRequest) throws(Fault) -> PlacementView {
         let bytes = try Waiting.value { [client] () throws(Refusal) in try await client.placement(request) }
-        return PlacementView(json: try NodeAnswer.read(bytes).get())
+        return PlacementView(json: try NodeResponse.read(bytes).get())
     }
 
     private func wait(for goal: Goal, _ view: inout PlacementView) throws(Fault) {

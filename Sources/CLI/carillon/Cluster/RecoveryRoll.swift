@@ -51,12 +51,12 @@ struct RecoveryRoll: Equatable {
             if resolver.ask(endpoint, number: UInt64(index)) { open += 1 }
         }
         let deadline = Clock.bootMilliseconds() + milliseconds
-        var answers: [NameResolver.Answer] = []
+        var responses: [NameResolver.Answer] = []
         while open > 0, resolver.wakeup.wait(milliseconds: deadline - Clock.bootMilliseconds()) {
             resolver.wakeup.clear()
-            resolver.take(into: &answers)
-            open -= answers.count
-            for answer in answers { found[Int(answer.number)] = try? answer.result.get().map(\.text) }
+            resolver.take(into: &responses)
+            open -= responses.count
+            for response in responses { found[Int(response.number)] = try? response.result.get().map(\.text) }
         }
         return found
     }

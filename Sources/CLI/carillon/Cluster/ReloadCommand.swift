@@ -25,72 +25,72 @@ enum ReloadCommand {
         // Each node checks its own file; the local file is needed only to reach the nodes.
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        var answers = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
-        let documents = try answers.documents()
+        var responses = circle.ask { client throws(Refusal) in try await client.reload(isTrial: true) }
+        let documents = try responses.documents()
         if !invocation.flag("check"), documents.allSatisfy({ $0["taken"]?.bool == true }) {
             // A node that has missed the trial might refuse its file after the others have taken theirs.
-            let silent = answers.filter { $0.document == nil }.map(\.name)
+            let silent = responses.filter { $0.document == nil }.map(\.name)
             let taken = circle.ask(except: silent) { client throws(Refusal) in try await client.reload() }
-            answers = answers.map { trial in taken.first { $0.name == trial.name } ?? trial }
+            responses = responses.map { trial in taken.first { $0.name == trial.name } ?? trial }
         }
-        program.console.show(ReloadText.table(answers), json: ReloadText.json(answers))
-        let faults = ReloadText.faults(answers)
+        program.console.show(ReloadText.table(responses), json: ReloadText.json(responses))
+        let faults = ReloadText.faults(responses)
         for fault in faults { _ = program.console.fail(fault) }
         if !faults.isEmpty { return .config }
-        for advice in ReloadText.advice(answers) { program.console.say(advice) }
-        return answers.allSatisfy { $0.document != nil } ? .success : .unavailable
+        for advice in ReloadText.advice(responses) { program.console.say(advice) }
+        return responses.allSatisfy { $0.document != nil } ? .success : .unavailable
     }
 }
 
 /// Formats the nodes' reload results as a table and as JSON.
 enum ReloadText {
-    static func table(_ answers: [NodeAnswer]) -> Table {
-        let isRefused = !faults(answers).isEmpty
+    static func table(_ responses: [NodeResponse]) -> Table {
+        let isRefused = !faults(responses).isEmpty
         var table = Table([.text("NODE"), .text("CONFIGURATION"), .text("CHANGED"), .text("NEEDS A RESTART")])
-        for answer in answers {
-            guard let document = answer.document else {
-                table.append([.init(answer.name), .init("no response", .red)])
+        for response in responses {
+            guard let document = response.document else {
+                table.append([.init(response.name), .init("no response", .red)])
                 continue
             }
             let isGood = document["taken"]?.bool == true
             let isTrial = document["trial"]?.bool == true
             let state = !isGood ? "rejected" : !isTrial ? "applied" : isRefused ? "valid, not applied" : "valid"
             table.append([
-                .init(answer.name), .init(state, isGood ? .green : .red), .init(list(document["changed"])),
+                .init(response.name), .init(state, isGood ? .green : .red), .init(list(document["changed"])),
                 .init(list(document["needs_restart"])),
             ])
         }
         return table
     }
 
-    static func json(_ answers: [NodeAnswer]) -> JSONValue {
+    static func json(_ responses: [NodeResponse]) -> JSONValue {
         .array(
-            answers.map { answer in
-                switch answer.result {
+            responses.map { response in
+                switch response.result {
                 case .success(let document): document
-                case .failure(let fault): ["node": .string(answer.name), "code": .string(fault.code.id)]
+                case .failure(let fault): ["node": .string(response.name), "code": .string(fault.code.id)]
                 }
             })
     }
 
     /// What is left to do after a reload that no node has refused.
-    static func advice(_ answers: [NodeAnswer]) -> [String] {
+    static func advice(_ responses: [NodeResponse]) -> [String] {
         var advice: [String] = []
-        if answers.contains(where: { !list($0.document?["needs_restart"]).isEmpty }) {
+        if responses.contains(where: { !list($0.document?["needs_restart"]).isEmpty }) {
             advice.append("Some settings require a restart. Restart the nodes one at a time.")
         }
-        for answer in answers where answer.document == nil {
+        for response in responses where response.document == nil {
             advice.append(
-                "\(answer.name) did not respond. If it is running, reload again; otherwise it reads its file at "
+                "\(response.name) did not respond. If it is running, reload again; otherwise it reads its file at "
                     + "startup.")
         }
         return advice
     }
 
     /// The errors without duplicates, since most nodes read the same file.
-    static func faults(_ answers: [NodeAnswer]) -> [Fault] {
+    static func faults(_ responses: [NodeResponse]) -> [Fault] {
         var faults: [Fault] = []
-        for error in answers.compactMap(\.document).flatMap({ $0["errors"]?.array ?? [] }) {
+        for error in responses.compactMap(\.document).flatMap({ $0["errors"]?.array ?? [] }) {
             let code = error["code"]?.string.flatMap(Code.named) ?? .fileRefused
             let fault = Fault(code, error["text"]?.string ?? "", at: error["place"]?.string ?? "")
             if !faults.contains(fault) { faults.append(fault) }

@@ -65,16 +65,16 @@ enum ShardRecoverCommand {
         defer { circle.close() }
         var unserved: Set<Int64> = shard.map { [Int64($0)] } ?? Set(0...Int64(Shard.registry))
         // Nodes that have just been started get the usual time to open their ports.
-        let answerBy = Clock.bootMilliseconds() + Reach(invocation).timeoutMilliseconds
+        let responseDeadline = Clock.bootMilliseconds() + Reach(invocation).timeoutMilliseconds
         var hasSaid = false
         while true {
-            let answers = circle.ask(.shards(of: nil))
+            let responses = circle.ask(.shards(of: nil))
             do throws(Fault) {
-                let view = ShardView(answers, try answers.documents())
+                let view = ShardView(responses, try responses.documents())
                 unserved.subtract(view?.served ?? [])
                 if unserved.isSubset(of: (view?.stuck ?? []).flatMap(\.shards)) { return unserved }
             } catch {
-                guard error.code == .noAnswer, Clock.bootMilliseconds() < answerBy else { throw error }
+                guard error.code == .noAnswer, Clock.bootMilliseconds() < responseDeadline else { throw error }
             }
             if Clock.bootMilliseconds() >= deadline { return unserved }
             if !hasSaid { program.console.say("Waiting for the coordinator to identify stuck shards.") }
@@ -100,7 +100,7 @@ enum ShardRecoverCommand {
     ) throws(Fault) -> [StuckShards] {
         let bytes = try program.ask(invocation) { client throws(Refusal) in try await client.acceptLoss(ofShard: shard)
         }
-        return StuckShards.all(try NodeAnswer.read(bytes).get()["accepted"])
+        return StuckShards.all(try NodeResponse.read(bytes).get()["accepted"])
     }
 
     /// Waits until the shards are served; returns those still unserved at the deadline. The acceptance is never
@@ -114,8 +114,8 @@ enum ShardRecoverCommand {
         defer { circle.close() }
         var left = shards.sorted()
         while Clock.bootMilliseconds() < deadline {
-            let answers = circle.ask(.shards(of: nil))
-            if let view = ShardView(answers, answers.compactMap(\.document)) {
+            let responses = circle.ask(.shards(of: nil))
+            if let view = ShardView(responses, responses.compactMap(\.document)) {
                 left = view.rows.filter { shards.contains($0.shard) && $0.state != "active" }.map(\.shard)
                 guard !left.isEmpty else { return [] }
             }
@@ -130,9 +130,9 @@ enum ShardRecoverCommand {
     ) throws(Fault) -> ExitStatus {
         let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
-        let answers = circle.ask(.shards(of: nil))
-        let documents = try answers.documents()
-        guard let all = ShardView(answers, documents)?.stuck else {
+        let responses = circle.ask(.shards(of: nil))
+        let documents = try responses.documents()
+        guard let all = ShardView(responses, documents)?.stuck else {
             throw Fault(.noCoordinator, "listing stuck shards requires a coordinator")
         }
         let stuck = shard.map { shard in all.compactMap { $0.only(Int64(shard)) } } ?? all

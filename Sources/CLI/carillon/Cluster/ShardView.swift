@@ -39,13 +39,13 @@ struct ShardView {
     var served: [Int64] { rows.filter { $0.state == "active" }.map(\.shard) }
 
     /// nil when no document has shards. The newest placement counts: the one with the highest epochs.
-    init?(_ answers: [NodeAnswer], _ documents: [JSONValue]) {
+    init?(_ responses: [NodeResponse], _ documents: [JSONValue]) {
         func weight(_ document: JSONValue) -> Int64 {
             (document["shards"]?.array ?? []).reduce(0) { $0 + ($1["epoch"]?.integer ?? 0) }
         }
         let candidates = documents.filter { $0["shards"]?.array != nil }
         guard let newest = candidates.max(by: { weight($0) < weight($1) }) else { return nil }
-        let words = Self.words(answers)
+        let words = Self.words(responses)
         rows = (newest["shards"]?.array ?? []).map { Self.row($0, words) }
         key = candidates.compactMap { $0["key"] }.max { ($0["epoch"]?.integer ?? 0) < ($1["epoch"]?.integer ?? 0) }
             .map { Self.row($0, words) }
@@ -62,11 +62,11 @@ struct ShardView {
     }
 
     /// The reported shard states, by node name and shard.
-    private static func words(_ answers: [NodeAnswer]) -> [String: [Int64: String]] {
+    private static func words(_ responses: [NodeResponse]) -> [String: [Int64: String]] {
         var words: [String: [Int64: String]] = [:]
-        for answer in answers {
-            guard let document = answer.document else { continue }
-            let name = document["node"]?.string ?? answer.name
+        for response in responses {
+            guard let document = response.document else { continue }
+            let name = document["node"]?.string ?? response.name
             for row in document["shards"]?.array ?? [] {
                 guard let shard = row["shard"]?.integer else { continue }
                 words[name, default: [:]][shard] = row["state"]?.string ?? ""

@@ -31,9 +31,9 @@ enum ShardsCommand {
         // Only the coordinator knows what is stuck, whichever node was named.
         let circle = try NodeCircle(program, invocation, asksAll: invocation.flag("stuck"))
         defer { circle.close() }
-        let answers = circle.ask(.shards(of: target))
-        let documents = try answers.documents()
-        guard let placement = ShardView(answers, documents) else {
+        let responses = circle.ask(.shards(of: target))
+        let documents = try responses.documents()
+        guard let placement = ShardView(responses, documents) else {
             throw Fault(.malformed, "the nodes run a version that does not report shard placement")
         }
         if target != nil {

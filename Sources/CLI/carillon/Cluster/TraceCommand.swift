@@ -24,13 +24,13 @@ enum TraceCommand {
         }
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        let answers = circle.ask(.trace(id))
-        _ = try answers.documents()
-        for answer in answers {
-            if case .failure(let fault) = answer.result { program.console.say("\(answer.name): \(fault)") }
+        let responses = circle.ask(.trace(id))
+        _ = try responses.documents()
+        for response in responses {
+            if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }
         }
         let key: String = invocation.text("key") ?? ""
-        let traces = TraceStep.byKey(answers, key: key)
+        let traces = TraceStep.byKey(responses, key: key)
         if program.console.format == .json {
             program.console.show(TraceStep.table([]), json: .array(traces.joined().map(\.json)))
         } else {
@@ -40,7 +40,7 @@ enum TraceCommand {
                 program.console.show(TraceStep.table(steps), json: .null)
             }
         }
-        if let warning = TraceStep.omission(answers) { program.console.say(warning) }
+        if let warning = TraceStep.omission(responses) { program.console.say(warning) }
         guard traces.isEmpty else { return .success }
         let scope: String = key.isEmpty ? "" : " for the key \(key) (APP/KIND/NAME)"
         program.console.say("No trace of event \(id) was found\(scope). For older events, run `carillon event show`.")

@@ -28,14 +28,14 @@ enum WhyCommand {
         }
         let circle = try NodeCircle(program, invocation)
         defer { circle.close() }
-        let answers = circle.ask(.phone(text))
-        _ = try answers.documents()
-        for answer in answers {
-            if case .failure(let fault) = answer.result { program.console.say("\(answer.name): \(fault)") }
+        let responses = circle.ask(.phone(text))
+        _ = try responses.documents()
+        for response in responses {
+            if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }
         }
-        let why = PlainAnswer.why(text, answers) { owner, app, name in
+        let why = PlainAnswer.why(text, responses) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
-            return circle.ask(.name(target), except: answers.map(\.name).filter { $0 != owner }).first?.document
+            return circle.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
         }
         program.console.write(program.console.format == .json ? why.json.pretty + "\n" : why.text)
         return why.isWell ? .success : .failed

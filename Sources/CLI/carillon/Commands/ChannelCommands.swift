@@ -99,8 +99,8 @@ enum ChannelCommands {
         }
         let request = ChannelRequest(
             action: .restore, app: invocation.text("app") ?? "", channel: name, channelID: id)
-        let answer = try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }
-        print(answer.channels, program)
+        let response = try program.ask(invocation) { client throws(Refusal) in try await client.channel(request) }
+        print(response.channels, program)
         return .success
     }
 

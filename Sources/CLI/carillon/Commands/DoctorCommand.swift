@@ -126,10 +126,10 @@ enum DoctorCommand {
         do throws(Fault) {
             let circle = try NodeCircle(program, invocation, asksAll: true)
             defer { circle.close() }
-            let answers = circle.askStatus()
-            _ = try answers.documents()
-            let health = ClusterHealth(answers)
-            let names = answers.map(\.name).joined(separator: ", ")
+            let responses = circle.askStatus()
+            _ = try responses.documents()
+            let health = ClusterHealth(responses)
+            let names = responses.map(\.name).joined(separator: ", ")
             let problems = health.troubles.map {
                 Diagnosis(.cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text))
             }

@@ -37,9 +37,9 @@ struct KeyChange {
         sights.allSatisfy { sight in sight.known?.letsIn ?? true || isNode && sight.node == name }
     }
 
-    mutating func read(_ answers: [NodeAnswer]) {
-        sights = answers.map { answer in
-            guard let document = answer.document else { return Sight(node: answer.name, known: nil) }
+    mutating func read(_ responses: [NodeResponse]) {
+        sights = responses.map { response in
+            guard let document = response.document else { return Sight(node: response.name, known: nil) }
             var known = Sight.Known(own: document["own_key"]?.string ?? "")
             for key in document["keys"]?.array ?? [] where key["role"]?.string == role {
                 let connections = Int(clamping: key["connections"]?.integer ?? 0)
@@ -47,7 +47,7 @@ struct KeyChange {
                 guard key["public_key"]?.string == next else { continue }
                 (known.letsIn, known.next) = (true, connections)
             }
-            return Sight(node: answer.name, known: known)
+            return Sight(node: response.name, known: known)
         }
     }
 

@@ -37,7 +37,7 @@ enum MetricsCommand {
         if try RemoteCluster(program, invocation) != nil {
             return try program.ask(invocation) { client throws(Refusal) in
                 if let node = invocation.text("node") { return try await client.document(.status, of: node) }
-                let status = NodeAnswer.read(try await client.nodeStatus())
+                let status = NodeResponse.read(try await client.nodeStatus())
                 return try await client.document(.status, of: (try? status.get()).flatMap(Roster.init)?.names.first)
             }
         }

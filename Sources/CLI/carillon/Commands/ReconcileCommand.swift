@@ -59,11 +59,11 @@ enum ReconcileCommand {
             return .usage
         }
         for id in unwanted {
-            let answer = try program.ask(invocation) { client throws(Refusal) in
+            let response = try program.ask(invocation) { client throws(Refusal) in
                 try await client.channel(ChannelRequest(action: .discard, app: app, channelID: id))
             }
             program.console.say(
-                (answer.channels.isEmpty ? "APNs has no channel " : "Deleted ") + Printable.text(id) + ".")
+                (response.channels.isEmpty ? "APNs has no channel " : "Deleted ") + Printable.text(id) + ".")
         }
         return .success
     }

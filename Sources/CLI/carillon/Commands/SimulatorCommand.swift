@@ -211,7 +211,7 @@ extension SimulationSettings {
         devicesMax = own.devices
         sendPort = UInt16(clamping: own.sendPort)
         managePort = UInt16(clamping: own.managePort)
-        answerDelayMilliseconds = Int64(own.answerDelayMilliseconds)
+        responseDelayMilliseconds = Int64(own.responseDelayMilliseconds)
         rules.readings.timestamps = TimestampReading(
             equalIsShown: own.timestampReading == .equal,
             ageSecondsMax: own.pastLimitSeconds == 0 ? nil : Int64(own.pastLimitSeconds))

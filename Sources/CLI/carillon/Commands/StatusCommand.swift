@@ -50,19 +50,19 @@ enum StatusCommand {
         defer { circle.close() }
         let inZone = toStop ?? zone == nil ? [] : try checkStopOptions(program, invocation, circle)
         if judgesCluster { return try StatusWatch(program, invocation, circle, inZone: inZone).run() }
-        let answers = circle.askStatus()
-        let documents = try answers.documents()
+        let responses = circle.askStatus()
+        let documents = try responses.documents()
         if invocation.text("node") != nil || invocation.text("endpoint") != nil {
             return showNode(documents[0], program)
         }
-        let text = ClusterText(answers)
+        let text = ClusterText(responses)
         switch program.console.format {
         case .json: program.console.write(text.json.pretty + "\n")
         case .table, .wide:
             let isWide = program.console.format == .wide
             program.console.write(text.text(wide: isWide, painter: program.console.painter))
             // For a cluster of one, also show the node's stages.
-            if answers.count == 1 { program.console.write("\n" + StatusText.table(documents[0]).text(wide: isWide)) }
+            if responses.count == 1 { program.console.write("\n" + StatusText.table(documents[0]).text(wide: isWide)) }
         }
         return text.health.isHealthy ? .success : .unhealthy
     }
@@ -74,8 +74,8 @@ enum StatusCommand {
         let isRemote = try RemoteCluster(program, invocation) != nil
         var nodes: [(name: String, zone: String)] =
             isRemote ? [] : try program.settingsToAsk().nodes.map { ($0.name, $0.zone) }
-        let answers = circle.ask(.status)
-        if isRemote { _ = try answers.documents() }
+        let responses = circle.ask(.status)
+        if isRemote { _ = try responses.documents() }
         let roster = circle.roster
         for name in roster?.names ?? [] where !nodes.contains(where: { $0.name == name }) {
             nodes.append((name, roster?.zones[name] ?? ""))
@@ -168,8 +168,8 @@ private final class StatusWatch {
         let deadline = Clock.bootMilliseconds() + withinMilliseconds
         while true {
             // The first sign of trouble is shown without waiting for a second opinion.
-            let answers = looks > 0 ? circle.ask(.status) : circle.askStatus()
-            let text = ClusterText(answers)
+            let responses = looks > 0 ? circle.ask(.status) : circle.askStatus()
+            let text = ClusterText(responses)
             let safe: [String] = text.health.stops.safe + text.health.rebalance.spare
             let isWell =
                 text.health.isHealthy && toStop.map(safe.contains) ?? true
@@ -180,7 +180,7 @@ private final class StatusWatch {
             let isOver = endsWhenHealthy && (looks >= Self.looksMin || givesUp)
             if watches || isOver { show(text) }
             if isOver {
-                _ = try answers.documents()
+                _ = try responses.documents()
                 if let toStop, !isWell { console.say(Printable.text(text.refusal(toStop: toStop))) }
                 if let zone, !isWell { console.say(Printable.text(text.refusal(toStopZone: zone))) }
                 if zone != nil, isWell { console.say("Safe to stop together: \(inZone.joined(separator: ", ")).") }

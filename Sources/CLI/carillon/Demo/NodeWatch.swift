@@ -37,7 +37,7 @@ final class NodeWatch: Sendable {
 
     private struct State {
         var readings = Readings()
-        var answers: [NodeAnswer] = []
+        var responses: [NodeResponse] = []
         var mustStop = false
     }
 
@@ -50,11 +50,11 @@ final class NodeWatch: Sendable {
     var state: Readings { shared.withLock { $0.readings } }
 
     /// The cluster's health at the last poll.
-    var health: ClusterHealth { ClusterHealth(shared.withLock { $0.answers }) }
+    var health: ClusterHealth { ClusterHealth(shared.withLock { $0.responses }) }
 
     /// The coordinator's name; empty when no node reports one.
     var coordinator: String {
-        shared.withLock { $0.answers }.compactMap { $0.document?["cluster"]?["coordinator"]?.string }.first ?? ""
+        shared.withLock { $0.responses }.compactMap { $0.document?["cluster"]?["coordinator"]?.string }.first ?? ""
     }
 
     func start() {
@@ -62,21 +62,21 @@ final class NodeWatch: Sendable {
         thread.start {
             var readAt = Clock.monotonicNanoseconds()
             while !shared.withLock({ $0.mustStop }) {
-                let answers = circle.ask(.status)
+                let responses = circle.ask(.status)
                 let now = Clock.monotonicNanoseconds()
-                shared.withLock { Self.take(answers, Double(now - readAt) / 1e9, &$0) }
+                shared.withLock { Self.take(responses, Double(now - readAt) / 1e9, &$0) }
                 readAt = now
                 Waiting.pause(milliseconds: 500)
             }
         }
     }
 
-    private static func take(_ answers: [NodeAnswer], _ seconds: Double, _ state: inout State) {
-        state.answers = answers
+    private static func take(_ responses: [NodeResponse], _ seconds: Double, _ state: inout State) {
+        state.responses = responses
         state.readings.former = state.readings.newest
         state.readings.seconds = max(0.001, seconds)
-        for answer in answers {
-            if let document = answer.document { state.readings.newest[answer.name] = document }
+        for response in responses {
+            if let document = response.document { state.readings.newest[response.name] = document }
         }
     }
 

@@ -115,8 +115,8 @@ final class TakeOver {
     func close() { circle.close() }
 
     private func owner() -> (name: String, epoch: Int64, isActive: Bool)? {
-        let answers = circle.ask(.shards(of: target), except: hasKilled && state != .restarted ? [victim] : [])
-        guard let view = ShardView(answers, answers.compactMap(\.document)), let key = view.key else { return nil }
+        let responses = circle.ask(.shards(of: target), except: hasKilled && state != .restarted ? [victim] : [])
+        guard let view = ShardView(responses, responses.compactMap(\.document)), let key = view.key else { return nil }
         return (key.owner, key.epoch, key.state == "active")
     }
 

@@ -49,9 +49,9 @@ extension Program {
     ]
 
     /// Asks any node and waits for what `body` returns.
-    func ask<Answer: Sendable>(
-        _ invocation: Invocation, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
-    ) throws(Fault) -> Answer {
+    func ask<Response: Sendable>(
+        _ invocation: Invocation, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
+    ) throws(Fault) -> Response {
         try ask(try client(invocation), body)
     }
 
@@ -66,24 +66,24 @@ extension Program {
     }
 
     /// Asks over a connection and waits for what `body` returns.
-    func ask<Answer: Sendable>(
+    func ask<Response: Sendable>(
         _ connection: CarillonClient.ProducerSettings,
-        _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
-    ) throws(Fault) -> Answer {
+        _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
+    ) throws(Fault) -> Response {
         try ask(try CarillonProducer(connection), body)
     }
 
     /// Waits for what `body` returns, and closes the client.
-    func ask<Answer: Sendable>(
-        _ client: CarillonProducer, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Answer
-    ) throws(Fault) -> Answer {
+    func ask<Response: Sendable>(
+        _ client: CarillonProducer, _ body: @escaping @Sendable (CarillonProducer) async throws(Refusal) -> Response
+    ) throws(Fault) -> Response {
         let result = Waiting.result { () async throws(Refusal) in
-            let answer = await Result(catching: { () async throws(Refusal) in try await body(client) })
+            let response = await Result(catching: { () async throws(Refusal) in try await body(client) })
             await client.close(flushMilliseconds: 1000)
-            return try answer.get()
+            return try response.get()
         }
         switch result {
-        case .success(let answer): return answer
+        case .success(let response): return response
         case .failure(let refusal): throw explain(refusal)
         }
     }

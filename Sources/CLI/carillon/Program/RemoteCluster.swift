@@ -81,8 +81,8 @@ struct RemoteCluster: Sendable {
             let refusal: Refusal
             do throws(Fault) {
                 let response = try await endpoint.post(body, timeoutMilliseconds: deadline - Clock.bootMilliseconds())
-                let answer = try decode(response)
-                guard case .nack(let nack) = answer else { return answer }
+                let reply = try decode(response)
+                guard case .nack(let nack) = reply else { return reply }
                 refusal = Refusal(nack)
             } catch {
                 guard error.code != .noAnswer || Clock.bootMilliseconds() < deadline - Self.retryMilliseconds else {

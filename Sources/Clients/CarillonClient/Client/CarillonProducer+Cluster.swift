@@ -4,12 +4,12 @@ package import Wire
 extension CarillonProducer {
     /// Reads or changes the placement of shards. Returns the report as a JSON object.
     package func placement(_ request: PlacementRequest) async throws(Refusal) -> [UInt8] {
-        let answer = try await ask { sequence in
+        let response = try await ask { sequence in
             var request = request
             request.sequence = sequence
             return .placement(request)
         }
-        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 

@@ -45,8 +45,9 @@ extension CarillonProducer {
     public func removeTokens(
         activity: Target, user: String = "", device: String? = nil, reason: Registration.Reason? = nil
     ) async throws(Refusal) -> Registered {
-        let answer = try await send(try removal(.removeUpdateTokens(activity, reason), activity.name.app, user, device))
-        guard case .registered(let registered) = answer else { throw unexpected(answer) }
+        let response = try await send(
+            try removal(.removeUpdateTokens(activity, reason), activity.name.app, user, device))
+        guard case .registered(let registered) = response else { throw unexpected(response) }
         return registered
     }
 
@@ -104,8 +105,8 @@ extension CarillonProducer {
     }
 
     private func deviceDocument(_ request: DeviceRequest) async throws(Refusal) -> JSONValue {
-        let answer = try await send(request)
-        guard let document = answer.devicesDocument else { throw unexpected(answer) }
+        let response = try await send(request)
+        guard let document = response.devicesDocument else { throw unexpected(response) }
         return document
     }
 

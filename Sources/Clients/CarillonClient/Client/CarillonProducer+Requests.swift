@@ -12,53 +12,53 @@ extension CarillonProducer {
     /// `connection-refused` or `no-answer` in bounded time.
     @discardableResult
     public func ping() async throws(Refusal) -> Int64 {
-        let answer = try await ask { .ping(sequence: $0) }
-        guard case .pong(_, let now) = answer else { throw unexpected(answer) }
+        let response = try await ask { .ping(sequence: $0) }
+        guard case .pong(_, let now) = response else { throw unexpected(response) }
         return now
     }
 
     /// The most recent message of a key: what a backend puts into a new activity as its first state.
     public func get(_ target: Target) async throws(Refusal) -> RecordState {
-        let answer = try await ask { .get(Get(sequence: $0, target: target)) }
-        guard case .state(let state) = answer else { throw unexpected(answer) }
+        let response = try await ask { .get(Get(sequence: $0, target: target)) }
+        guard case .state(let state) = response else { throw unexpected(response) }
         return state
     }
 
     /// What became of an event, one of the last 16 of its key.
     public func status(_ target: Target, id: EventID) async throws(Refusal) -> EventReport {
-        let answer = try await ask { .status(StatusQuery(sequence: $0, target: target, id: id)) }
-        guard case .outcome(_, let report) = answer else { throw unexpected(answer) }
+        let response = try await ask { .status(StatusQuery(sequence: $0, target: target, id: id)) }
+        guard case .outcome(_, let report) = response else { throw unexpected(response) }
         return report
     }
 
     /// Lets a token follow an activity; repeating it changes nothing.
     @discardableResult
     public func register(_ registration: Registration) async throws(Refusal) -> Registered {
-        let answer = try await ask { sequence in
+        let response = try await ask { sequence in
             var registration = registration
             registration.sequence = sequence
             return .register(registration)
         }
-        guard case .registered(let registered) = answer else { throw unexpected(answer) }
+        guard case .registered(let registered) = response else { throw unexpected(response) }
         return registered
     }
 
     /// Takes a token off an activity; repeating it changes nothing.
     @discardableResult
     public func unregister(_ registration: Registration) async throws(Refusal) -> Registered {
-        let answer = try await ask { sequence in
+        let response = try await ask { sequence in
             var registration = registration
             registration.sequence = sequence
             return .unregister(registration)
         }
-        guard case .registered(let registered) = answer else { throw unexpected(answer) }
+        guard case .registered(let registered) = response else { throw unexpected(response) }
         return registered
     }
 
     /// Who follows an activity, and on which devices it was started.
     public func activity(_ target: Target) async throws(Refusal) -> ActivityReport {
-        let answer = try await ask { .activity(ActivityQuery(sequence: $0, target: target)) }
-        guard case .activity(let report) = answer else { throw unexpected(answer) }
+        let response = try await ask { .activity(ActivityQuery(sequence: $0, target: target)) }
+        guard case .activity(let report) = response else { throw unexpected(response) }
         return report
     }
 
@@ -66,19 +66,19 @@ extension CarillonProducer {
     /// whether there was anything.
     @discardableResult
     public func forget(_ target: Target) async throws(Refusal) -> Bool {
-        let answer = try await ask { .forget(Forget(sequence: $0, target: target)) }
-        guard case .registered(let registered) = answer else { throw unexpected(answer) }
+        let response = try await ask { .forget(Forget(sequence: $0, target: target)) }
+        guard case .registered(let registered) = response else { throw unexpected(response) }
         return registered.changed
     }
 
     /// Creates, deletes, lists or shows channels.
     public func channel(_ request: ChannelRequest) async throws(Refusal) -> ChannelsAnswer {
-        let answer = try await ask { sequence in
+        let response = try await ask { sequence in
             var request = request
             request.sequence = sequence
             return .channel(request)
         }
-        guard case .channel(let channels) = answer else { throw unexpected(answer) }
+        guard case .channel(let channels) = response else { throw unexpected(response) }
         return channels
     }
 
@@ -121,8 +121,8 @@ extension CarillonProducer {
     /// A document about the node that answers, a JSON object (Docs/Protocol/Producer.md, `node-status`). Needs a
     /// certificate with the role reader or admin. If `node` names another member, the question is handed on to it.
     public func document(_ subject: DocumentQuery.Subject, of node: String? = nil) async throws(Refusal) -> [UInt8] {
-        let answer = try await ask { .nodeStatus(DocumentQuery(sequence: $0, subject, of: node)) }
-        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        let response = try await ask { .nodeStatus(DocumentQuery(sequence: $0, subject, of: node)) }
+        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 
@@ -130,24 +130,24 @@ extension CarillonProducer {
     /// object that lists the affected shards (Docs/Protocol/Producer.md, `shard-recover`). Needs a certificate with the
     /// role admin.
     public func acceptLoss(ofShard shard: UInt16?) async throws(Refusal) -> [UInt8] {
-        let answer = try await ask { .recover(ShardRecovery(sequence: $0, shard: shard)) }
-        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        let response = try await ask { .recover(ShardRecovery(sequence: $0, shard: shard)) }
+        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 
     /// Makes the node reload its configuration or, with `isTrial`, only check it. Returns the result as a JSON object
     /// (Docs/Protocol/Producer.md, `reload`). Needs a certificate with the role admin.
     public func reload(isTrial: Bool = false) async throws(Refusal) -> [UInt8] {
-        let answer = try await ask { .reload(Reload(sequence: $0, isTrial: isTrial)) }
-        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        let response = try await ask { .reload(Reload(sequence: $0, isTrial: isTrial)) }
+        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 
     /// Removes a member that will never return. Returns a JSON object that names it (Docs/Protocol/Producer.md,
     /// `member-remove`). Needs a certificate with the role admin.
     public func removeMember(named node: String, acceptsLoss: Bool) async throws(Refusal) -> [UInt8] {
-        let answer = try await ask { .remove(MemberRemoval(sequence: $0, node: node, acceptsLoss: acceptsLoss)) }
-        guard case .nodeStatus(_, let document) = answer else { throw unexpected(answer) }
+        let response = try await ask { .remove(MemberRemoval(sequence: $0, node: node, acceptsLoss: acceptsLoss)) }
+        guard case .nodeStatus(_, let document) = response else { throw unexpected(response) }
         return document
     }
 }

@@ -85,8 +85,8 @@ public final class CarillonProducer: Sendable {
     /// Publishes one event and waits for its answer.
     public func publish(_ event: Publish) async throws(Refusal) -> Ack {
         if let transport {
-            let answer = try await transport(.publish(event))
-            guard case .ack(let ack) = answer else { throw unexpected(answer) }
+            let response = try await transport(.publish(event))
+            guard case .ack(let ack) = response else { throw unexpected(response) }
             return ack
         }
         let deadline = deadline()
@@ -124,13 +124,13 @@ public final class CarillonProducer: Sendable {
                 let waiter = shared.waiters.add(request: continuation)
                 number.withLock { $0 = waiter }
                 if !shared.mailbox.post(.request(waiter, deadline: deadline, make)) {
-                    shared.waiters.answer(waiter, .failure(notTaken))
+                    shared.waiters.respond(waiter, .failure(notTaken))
                 }
                 // The handler may have run before it could know the number.
-                if Task.isCancelled { shared.waiters.answer(waiter, .failure(.cancelled)) }
+                if Task.isCancelled { shared.waiters.respond(waiter, .failure(.cancelled)) }
             }
         } onCancel: {
-            if let waiter = number.withLock({ $0 }) { shared.waiters.answer(waiter, .failure(.cancelled)) }
+            if let waiter = number.withLock({ $0 }) { shared.waiters.respond(waiter, .failure(.cancelled)) }
         }
         return try result.get()
     }

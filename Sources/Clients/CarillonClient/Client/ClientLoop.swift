@@ -112,7 +112,7 @@ final class ClientLoop {
     /// Takes the resolver's answers, asks again when that is due, and leaves an address that the name has lost.
     private func resolve(_ now: Int64) {
         resolver.take(into: &answers)
-        for answer in answers { named[Int(answer.number)]?.resolved(answer.result) }
+        for response in answers { named[Int(response.number)]?.resolved(response.result) }
         named[node]?.askIfDue(now: now) { [resolver, node] in resolver.ask($0, number: UInt64(node)) }
         session.noteLookUp(named[node]?.trouble, now: now)
         if let name = named[node], !name.isConnected { followName(now) }
@@ -194,9 +194,9 @@ final class ClientLoop {
             case .handshakeRefused: session.handshakeFailed(refused: true)
             case .redialling:
                 if let dialled = connection?.address { named[node]?.leave(dialled) }
-                if named[node]?.isExhausted ?? true { session.noteDial(isAnswered: false, now: now) }
+                if named[node]?.isExhausted ?? true { session.noteDial(hasResponse: false, now: now) }
                 followName(now)
-            case .connected: session.noteDial(isAnswered: true, now: now)
+            case .connected: session.noteDial(hasResponse: true, now: now)
             case .listening, .accepted: break
             }
         }
@@ -243,7 +243,7 @@ final class ClientLoop {
             case .send(let message): _ = connection?.socket.send(message.frames())
             case .settle(.tag(let tag), let result): results.append(PublishResult(tag: tag, result: result))
             case .settle(.waiter(let waiter), let result): shared.waiters.settle(waiter, result)
-            case .answer(let waiter, let result): shared.waiters.answer(waiter, result)
+            case .response(let waiter, let result): shared.waiters.respond(waiter, result)
             case .receipt(let report): receipts.append(report)
             case .opened(let ready): shared.waiters.opened(ready)
             case .changeNode: wantsChange = true

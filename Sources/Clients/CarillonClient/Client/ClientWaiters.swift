@@ -35,7 +35,7 @@ final class ClientWaiters: Sendable {
         state.withLock { $0.publishes.removeValue(forKey: waiter) }?.resume(returning: result)
     }
 
-    func answer(_ waiter: UInt64, _ result: Result<GatewayMessage, Refusal>) {
+    func respond(_ waiter: UInt64, _ result: Result<GatewayMessage, Refusal>) {
         state.withLock { $0.requests.removeValue(forKey: waiter) }?.resume(returning: result)
     }
 

@@ -7,7 +7,7 @@ enum ClientEffect: Sendable {
     /// Tell the caller of a publish.
     case settle(Submission.Ticket, Result<Ack, Refusal>)
     /// Tell the caller of another request.
-    case answer(UInt64, Result<GatewayMessage, Refusal>)
+    case response(UInt64, Result<GatewayMessage, Refusal>)
     /// Hand on a receipt.
     case receipt(EventReport)
     /// The session is open.

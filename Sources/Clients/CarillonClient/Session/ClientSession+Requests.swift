@@ -23,7 +23,7 @@ extension ClientSession {
     /// A request is handed over; `make` builds it with its number.
     func request(waiter: UInt64, deadline: Int64, _ make: (Int64) -> ProducerMessage) {
         guard !isClosing, phase != .closed else {
-            effects.append(.answer(waiter, .failure(Refusal(Fault(.clientClosed)))))
+            effects.append(.response(waiter, .failure(Refusal(Fault(.clientClosed)))))
             return
         }
         let sequence = takeRequestNumber()
@@ -66,8 +66,8 @@ extension ClientSession {
         requests[sequence]?.refusal = Refusal(nack)
     }
 
-    /// An answer that is no `nack`.
-    func answer(_ message: GatewayMessage) {
+    /// A response that is no `nack`.
+    func takeResponse(_ message: GatewayMessage) {
         guard let sequence = message.sequence, requests[sequence] != nil else {
             statistics.unexpected += 1
             return
@@ -80,7 +80,7 @@ extension ClientSession {
             statistics.unexpected += 1
             return
         }
-        effects.append(.answer(request.waiter, result))
+        effects.append(.response(request.waiter, result))
         if case .forget(let forget) = request.message {
             waiting.merge(gate.remove(forget: sequence, of: forget.target.name))
         }

@@ -184,7 +184,7 @@ final class ClientSession {
     }
 
     /// An attempt to make a TCP connection has ended.
-    func noteDial(isAnswered: Bool, now: Int64) { absentSince = isAnswered ? nil : absentSince ?? now }
+    func noteDial(hasResponse: Bool, now: Int64) { absentSince = hasResponse ? nil : absentSince ?? now }
 
     /// Records why the node has no address to dial; nil if it has one. A failed look-up counts like a refused dial.
     func noteLookUp(_ trouble: Fault?, now: Int64) {
@@ -258,7 +258,7 @@ final class ClientSession {
         case .bye:
             if case .leaving = phase { finish() }
         case .pong(let sequence, _) where sequence == asked: break
-        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus, .devices: answer(message)
+        case .state, .outcome, .registered, .activity, .channel, .pong, .nodeStatus, .devices: takeResponse(message)
         }
     }
 

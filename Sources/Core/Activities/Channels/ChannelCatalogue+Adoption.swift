@@ -14,7 +14,7 @@ extension ChannelCatalogue {
     }
 
     func adopt(_ request: AdoptionRequest, app: UInt16) {
-        guard !answersWithoutAPNs(request, app: app) else { return }
+        guard !respondsWithoutAPNs(request, app: app) else { return }
         guard (lines[app]?.adoptions.count ?? 0) < settings.channelsPerAppMax else {
             return refuse(request.origin, .overloaded, "too many channels are being adopted", retry: true)
         }
@@ -22,10 +22,10 @@ extension ChannelCatalogue {
     }
 
     /// Handles what APNs said about the channel.
-    func adopted(_ request: AdoptionRequest, app: UInt16, _ answer: ChannelAnswer) {
+    func adopted(_ request: AdoptionRequest, app: UInt16, _ response: ChannelAnswer) {
         // Another request may have taken the name or the ID meanwhile.
-        guard !answersWithoutAPNs(request, app: app) else { return }
-        switch answer {
+        guard !respondsWithoutAPNs(request, app: app) else { return }
+        switch response {
         case .policy(let policy):
             guard accepts(request, policy) else { return }
             forget(request.key)
@@ -36,17 +36,17 @@ extension ChannelCatalogue {
             lines[app]?.comparison = nil
             effects.append(.write(request.key, entry.row))
             effects.append(.changed(request.key))
-            effects.append(.answer(origin: request.origin, .channel(entry.summary(of: request.key), isNew: true)))
+            effects.append(.response(origin: request.origin, .channel(entry.summary(of: request.key), isNew: true)))
         case .missing:
             refuseID(request, "APNs has no such channel; check the ID and the app's bundle_id and environment")
         case .refused(let reason) where Self.blamesID(reason): refuseID(request, reason)
         case .refused(let reason): refuse(request.origin, .channelFailed, reason)
-        default: refuse(request.origin, .channelFailed, reason(answer), retry: true)
+        default: refuse(request.origin, .channelFailed, reason(response), retry: true)
         }
     }
 
     /// Responds to a repeated or conflicting request. Returns false if the name and the ID are both free.
-    private func answersWithoutAPNs(_ request: AdoptionRequest, app: UInt16) -> Bool {
+    private func respondsWithoutAPNs(_ request: AdoptionRequest, app: UInt16) -> Bool {
         let (origin, key, id) = (request.origin, request.key, request.channelID)
         if let entry = entries[key], entry.state != .failed {
             if !entry.takesEvents {

@@ -42,13 +42,13 @@ extension ChannelCatalogue {
         line.doubted.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
-    func looked(_ key: Key, _ answer: ChannelAnswer, now: Int64) {
+    func looked(_ key: Key, _ response: ChannelAnswer, now: Int64) {
         guard var entry = entries[key] else { return }
         lines[entry.app]?.doubted[key] = nil
         guard entry.state == .live else { return }
         entry.doubts += 1
         entry.lookedAt = now
-        switch answer {
+        switch response {
         case .policy:
             entry.missedAt = nil
             entry.vainReplacements = 0
@@ -83,7 +83,7 @@ extension ChannelCatalogue {
             entries[key] = entry
             let due = now + pause(after: entry.doubts - 1)
             lines[entry.app]?.doubted[key] = due
-            return effects.append(.notice(.channelTrouble(app: entry.app, reason: reason(answer))))
+            return effects.append(.notice(.channelTrouble(app: entry.app, reason: reason(response))))
         }
         entries[key] = entry
         effects.append(.write(key, entry.row))
@@ -95,7 +95,7 @@ extension ChannelCatalogue {
     /// Queues an operator's request to compare APNs' channels with the catalogue. No channel is changed.
     func compare(origin: UInt64, app: UInt16, isNext: Bool) {
         if isNext, let comparison = lines[app]?.comparison {
-            return effects.append(.answer(origin: origin, .compared(comparison)))
+            return effects.append(.response(origin: origin, .compared(comparison)))
         }
         guard (lines[app]?.comparers.count ?? 0) < settings.channelWaitersMax else {
             return refuse(origin, .overloaded, "too many reconcile requests are waiting", retry: true)
@@ -103,16 +103,16 @@ extension ChannelCatalogue {
         lines[app, default: Line()].comparers.append(origin)
     }
 
-    func compared(app: UInt16, _ answer: ChannelAnswer) {
+    func compared(app: UInt16, _ response: ChannelAnswer) {
         let origins = lines[app]?.comparers ?? []
         lines[app]?.comparers = []
-        guard case .listed(let ids) = answer else {
-            for origin in origins { refuse(origin, .channelFailed, reason(answer), retry: true) }
+        guard case .listed(let ids) = response else {
+            for origin in origins { refuse(origin, .channelFailed, reason(response), retry: true) }
             return
         }
         let comparison = difference(app: app, to: Set(ids))
         lines[app]?.comparison = comparison
-        for origin in origins { effects.append(.answer(origin: origin, .compared(comparison))) }
+        for origin in origins { effects.append(.response(origin: origin, .compared(comparison))) }
     }
 
     private func difference(app: UInt16, to ids: Set<[UInt8]>) -> ChannelComparison {
@@ -177,18 +177,18 @@ extension ChannelCatalogue {
         return words.contains(where: { $0 == "BadChannelId" })
     }
 
-    func discarded(app: UInt16, _ answer: ChannelAnswer) {
+    func discarded(app: UInt16, _ response: ChannelAnswer) {
         guard let discard = lines[app]?.discards.first else { return }
         lines[app]?.discards.removeFirst()
         lines[app]?.comparison = nil
         let origin = discard.origin
-        switch answer {
+        switch response {
         case .deleted, .missing:
-            effects.append(.answer(origin: origin, .channelDeleted(wasKnown: answer == .deleted)))
+            effects.append(.response(origin: origin, .channelDeleted(wasKnown: response == .deleted)))
         case .refused(let reason) where Self.blamesID(reason):
             refuse(origin, .badField, reason, at: "channel_id")
         case .refused(let reason): refuse(origin, .channelFailed, reason)
-        default: refuse(origin, .channelFailed, reason(answer), retry: true)
+        default: refuse(origin, .channelFailed, reason(response), retry: true)
         }
     }
 }

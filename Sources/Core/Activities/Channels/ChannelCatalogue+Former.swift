@@ -43,9 +43,9 @@ extension ChannelCatalogue {
         return true
     }
 
-    func searched(_ key: Key, _ candidates: [[UInt8]], _ answer: ChannelAnswer, _ now: Int64) {
+    func searched(_ key: Key, _ candidates: [[UInt8]], _ response: ChannelAnswer, _ now: Int64) {
         guard let entry = entries[key], entry.takesEvents, let id = candidates.first else { return }
-        switch answer {
+        switch response {
         case .policy(let policy): found(key, entry, id, policy, now)
         case .missing:
             if formers[key]?.note(id, isServed: false) == true {
@@ -120,7 +120,7 @@ extension ChannelCatalogue {
         writeBoth(key)
         effects.append(.notice(.channelRestored(key)))
         for waiter in waiters {
-            effects.append(.answer(origin: waiter.origin, .channel(entries[key]!.summary(of: key), isNew: false)))
+            effects.append(.response(origin: waiter.origin, .channel(entries[key]!.summary(of: key), isNew: false)))
         }
     }
 
@@ -158,7 +158,7 @@ extension ChannelCatalogue {
         }
         guard entry.channelID != wish.channelID || entry.state != .live else {
             return effects.append(
-                .answer(origin: wish.origin, .channel(entry.summary(of: wish.key), isNew: false)))
+                .response(origin: wish.origin, .channel(entry.summary(of: wish.key), isNew: false)))
         }
         if let owner = unloaded[wish.channelID] { return refuse(wish.origin, asChannelOfUnloaded: owner) }
         let owner = entries.first { $0.value.channelID == wish.channelID }?.key ?? formerOwner(of: wish.channelID)
@@ -172,20 +172,20 @@ extension ChannelCatalogue {
         lines[app, default: Line()].restorations.append(wish)
     }
 
-    func restored(_ wish: Restoration, _ answer: ChannelAnswer, _ now: Int64) {
+    func restored(_ wish: Restoration, _ response: ChannelAnswer, _ now: Int64) {
         guard let entry = entries[wish.key], entry.takesEvents else {
             return refuse(wish.origin, .unknownChannel, "")
         }
-        switch answer {
+        switch response {
         case .policy(let policy):
             take(wish.key, wish.channelID, policy, now)
             effects.append(
-                .answer(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
+                .response(origin: wish.origin, .channel(entries[wish.key]!.summary(of: wish.key), isNew: false)))
         case .missing: refuse(wish.origin, .badField, "APNs has no such channel", at: "channel_id")
         case .refused(let reason) where Self.blamesID(reason):
             refuse(wish.origin, .badField, reason, at: "channel_id")
         case .refused(let reason): refuse(wish.origin, .channelFailed, reason)
-        default: refuse(wish.origin, .channelFailed, reason(answer), retry: true)
+        default: refuse(wish.origin, .channelFailed, reason(response), retry: true)
         }
     }
 }

@@ -96,40 +96,40 @@ extension ChannelCatalogue {
     }
 
     /// APNs' answer; ignored unless it belongs to an operation under way.
-    func answered(intent: UInt64, _ answer: ChannelAnswer, now: Int64) {
+    func answered(intent: UInt64, _ response: ChannelAnswer, now: Int64) {
         if let app = lines.first(where: { $0.value.underWay[intent] != nil })?.key {
             guard let key = lines[app]?.underWay.removeValue(forKey: intent), let entry = entries[key] else { return }
             return entry.state == .deleting
-                ? deleted(key, entry, Self.forStoredID(answer), now) : created(key, entry, answer, now)
+                ? deleted(key, entry, Self.forStoredID(response), now) : created(key, entry, response, now)
         }
         guard let app = lines.first(where: { $0.value.intent == intent && $0.value.step != nil })?.key,
             let step = lines[app]?.step
         else { return }
         lines[app]?.step = nil
         switch step {
-        case .checkingScope(let scope): checkedScope(scope, app: app, answer, now: now)
-        case .comparing: compared(app: app, answer)
-        case .discarding: discarded(app: app, answer)
-        case .looking(let key): looked(key, Self.forStoredID(answer), now: now)
-        case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(answer), now)
-        case .restoring(let wish): restored(wish, answer, now)
-        case .adopting(let request): adopted(request, app: app, answer)
+        case .checkingScope(let scope): checkedScope(scope, app: app, response, now: now)
+        case .comparing: compared(app: app, response)
+        case .discarding: discarded(app: app, response)
+        case .looking(let key): looked(key, Self.forStoredID(response), now: now)
+        case .searching(let key, let candidates): searched(key, candidates, Self.forStoredID(response), now)
+        case .restoring(let wish): restored(wish, response, now)
+        case .adopting(let request): adopted(request, app: app, response)
         case .listing(let key):
-            if let entry = entries[key] { listed(key, entry, answer, now) }
+            if let entry = entries[key] { listed(key, entry, response, now) }
         case .reading(let key, let candidate):
-            if let entry = entries[key] { read(key, entry, candidate, answer, now) }
+            if let entry = entries[key] { read(key, entry, candidate, response, now) }
         }
     }
 
     /// A stored ID that APNs calls malformed comes from another environment, so the channel does not exist in this one.
-    private static func forStoredID(_ answer: ChannelAnswer) -> ChannelAnswer {
-        if case .refused(let reason) = answer, blamesID(reason) { .missing } else { answer }
+    private static func forStoredID(_ response: ChannelAnswer) -> ChannelAnswer {
+        if case .refused(let reason) = response, blamesID(reason) { .missing } else { response }
     }
 
     // MARK: Making
 
-    private func created(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
-        switch answer {
+    private func created(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+        switch response {
         case .created(let id) where (1...ChannelEntry.channelIDBytesMax).contains(id.count):
             goLive(key, entry, id, .channelCreated(app: entry.app), now)
         case .created(let id):
@@ -140,17 +140,17 @@ extension ChannelCatalogue {
             // The next create would probably leak a channel too, and every event may ask for one.
             lines[entry.app]?.notBefore = now + settings.channelRetryMilliseconds.upperBound
         case .refused(let reason): giveUp(key, entry, reason, now)
-        case .unavailable: postpone(key, entry, answer, now)
-        default: unanswered(key, entry, answer, now)
+        case .unavailable: postpone(key, entry, response, now)
+        default: unanswered(key, entry, response, now)
         }
     }
 
     /// Handles a create whose outcome is unknown. The first retry is immediate because the caller is still waiting.
-    /// Later ones back off, because each lost answer may leak a channel.
-    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
+    /// Later ones back off, because each lost response may leak a channel.
+    private func unanswered(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
         if isExclusive(entry.app) { entries[key]?.mayExist = true } else { noteUnansweredCreates(app: entry.app) }
         guard lines[entry.app]?.failures == 0 else {
-            return postpone(key, entry, answer, now, mayHaveLeaked: true)
+            return postpone(key, entry, response, now, mayHaveLeaked: true)
         }
         lines[entry.app]?.failures = 1
         goOn(with: key, entry)
@@ -199,18 +199,18 @@ extension ChannelCatalogue {
         }
         effects.append(.notice(former.state == .replacing ? .channelReplaced(key) : notice))
         for waiter in former.waiters {
-            effects.append(.answer(origin: waiter.origin, .channel(entry.summary(of: key), isNew: true)))
+            effects.append(.response(origin: waiter.origin, .channel(entry.summary(of: key), isNew: true)))
         }
     }
 
     // MARK: Adopting, where all channels of the app are ours
 
-    private func listed(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
-        if case .refused = answer {
+    private func listed(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+        if case .refused = response {
             noteUnansweredCreates(app: entry.app)
             return createAnother(key, entry)
         }
-        guard case .listed(let ids) = answer else { return postpone(key, entry, answer, now) }
+        guard case .listed(let ids) = response else { return postpone(key, entry, response, now) }
         var known = Set(
             entries.values.compactMap(\.channelID) + formers.values.flatMap { $0.channels.map(\.id) })
         known.formUnion(unloaded.keys)
@@ -225,11 +225,12 @@ extension ChannelCatalogue {
         ask(.reading(key, candidate: candidate), .read(channelID: candidate), entry.app)
     }
 
-    private func read(_ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ answer: ChannelAnswer, _ now: Int64) {
-        switch answer {
+    private func read(_ key: Key, _ entry: ChannelEntry, _ candidate: [UInt8], _ response: ChannelAnswer, _ now: Int64)
+    {
+        switch response {
         case .policy(entry.policy): goLive(key, entry, candidate, .channelAdopted(app: entry.app), now)
         case .policy, .missing, .refused: createAnother(key, entry)
-        default: postpone(key, entry, answer, now)
+        default: postpone(key, entry, response, now)
         }
     }
 
@@ -241,8 +242,8 @@ extension ChannelCatalogue {
 
     // MARK: Deleting
 
-    private func deleted(_ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64) {
-        switch answer {
+    private func deleted(_ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64) {
+        switch response {
         case .deleted, .missing:
             finish(app: entry.app)
             deleteRest(of: key)
@@ -258,7 +259,7 @@ extension ChannelCatalogue {
             refuseAll(entry, reason, retry: false)
             restoreLive(key)
         default:
-            postpone(key, entry, answer, now)
+            postpone(key, entry, response, now)
         }
     }
 
@@ -273,7 +274,9 @@ extension ChannelCatalogue {
             return goOn(with: key, entry)
         }
         forget(key)
-        for waiter in entry.waiters { effects.append(.answer(origin: waiter.origin, .channelDeleted(wasKnown: true))) }
+        for waiter in entry.waiters {
+            effects.append(.response(origin: waiter.origin, .channelDeleted(wasKnown: true)))
+        }
     }
 
     private func restoreLive(_ key: Key) {
@@ -287,9 +290,9 @@ extension ChannelCatalogue {
 
     /// Gives the waiting callers a retryable refusal, and queues the operation again with a back-off.
     private func postpone(
-        _ key: Key, _ entry: ChannelEntry, _ answer: ChannelAnswer, _ now: Int64, mayHaveLeaked: Bool = false
+        _ key: Key, _ entry: ChannelEntry, _ response: ChannelAnswer, _ now: Int64, mayHaveLeaked: Bool = false
     ) {
-        refuseAll(entry, reason(answer), retry: true)
+        refuseAll(entry, reason(response), retry: true)
         entries[key]?.waiters = []
         guard var line = lines[entry.app] else { return }
         defer { lines[entry.app] = line }
@@ -322,8 +325,8 @@ extension ChannelCatalogue {
         for waiter in entry.waiters { refuse(waiter.origin, .channelFailed, reason, retry: retry) }
     }
 
-    func reason(_ answer: ChannelAnswer) -> String {
-        switch answer {
+    func reason(_ response: ChannelAnswer) -> String {
+        switch response {
         case .refused(let reason), .unavailable(let reason), .unusable(let reason): reason
         case .lost(let reason): "the outcome at APNs is unknown: \(reason)"
         case .created, .policy, .missing, .deleted, .listed: "unexpected response from APNs"

@@ -66,21 +66,21 @@ extension ChannelCatalogue {
     }
 
     /// Handles the list that was requested for `scope`.
-    func checkedScope(_ scope: ChannelScope, app: UInt16, _ answer: ChannelAnswer, now: Int64) {
+    func checkedScope(_ scope: ChannelScope, app: UInt16, _ response: ChannelAnswer, now: Int64) {
         // If the settings changed again meanwhile, the check is still due and runs again.
         guard scope == settings.channelScopes[app], var check = scopeChecks.removeValue(forKey: app) else { return }
         let deferred = check.deferred
-        if case .listed(let ids) = answer {
+        if case .listed(let ids) = response {
             moveNames(of: app, to: Set(ids), hasChanged: check.hasChanged, now: now)
             // Stored last, so that the next coordinator repeats an interrupted move.
             storeScope(scope.row, app: app)
         } else {
             check.deferred = []
-            check.failure = reason(answer)
+            check.failure = reason(response)
             check.dueAt = now + pause(after: check.failures)
             check.failures += 1
             scopeChecks[app] = check
-            effects.append(.notice(.channelTrouble(app: app, reason: reason(answer))))
+            effects.append(.notice(.channelTrouble(app: app, reason: reason(response))))
         }
         for input in deferred { handle(input, now: now) }
     }

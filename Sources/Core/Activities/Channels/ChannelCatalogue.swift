@@ -22,7 +22,7 @@ package final class ChannelCatalogue {
         /// The row of an app's `ChannelScope`.
         case writeScope(app: String, [UInt8])
         case manage(intent: UInt64, app: UInt16, ChannelOperation)
-        case answer(origin: UInt64, Reply)
+        case response(origin: UInt64, Reply)
         /// The channel's ID was given or taken away.
         case changed(Key)
         case notice(Notice)
@@ -230,7 +230,7 @@ package final class ChannelCatalogue {
             discard(origin: origin, app: app, channelID: channelID)
         case .restore(let origin, let app, let key, let channelID):
             restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
-        case .answered(let intent, let answer): answered(intent: intent, answer, now: now)
+        case .answered(let intent, let response): answered(intent: intent, response, now: now)
         case .lost(let key): doubt(key.base, now: now)
         case .over(let key): deleteEnded(key.base)
         case .wanted(let app, let key, let policy, let producer):
@@ -243,7 +243,7 @@ package final class ChannelCatalogue {
     }
 
     private func describe(_ keys: [Key], to origin: UInt64) {
-        effects.append(.answer(origin: origin, .channels(keys.compactMap { summary(of: $0) })))
+        effects.append(.response(origin: origin, .channels(keys.compactMap { summary(of: $0) })))
     }
 
     func create(origin: UInt64, app: UInt16, key: Key, policy: StoragePolicy, _ producer: ChannelProducer) {
@@ -256,7 +256,7 @@ package final class ChannelCatalogue {
         switch entry.state {
         case .live:
             keep(key)
-            effects.append(.answer(origin: origin, .channel(entry.summary(of: key), isNew: false)))
+            effects.append(.response(origin: origin, .channel(entry.summary(of: key), isNew: false)))
         case .deleting:
             refuse(origin, .channelFailed, "the channel is being deleted", retry: true)
         case .intended, .failed, .replacing:
@@ -305,7 +305,7 @@ package final class ChannelCatalogue {
 
     func delete(origin: UInt64, key: Key) {
         guard var entry = entries[key] else {
-            return effects.append(.answer(origin: origin, .channelDeleted(wasKnown: false)))
+            return effects.append(.response(origin: origin, .channelDeleted(wasKnown: false)))
         }
         switch entry.state {
         case .replacing where lines[entry.app]?.refused[key] != nil:
@@ -326,7 +326,7 @@ package final class ChannelCatalogue {
             refuse(origin, .channelFailed, "the channel is being created", retry: true)
         case .failed:
             forget(key)
-            effects.append(.answer(origin: origin, .channelDeleted(wasKnown: true)))
+            effects.append(.response(origin: origin, .channelDeleted(wasKnown: true)))
         case .live, .deleting:
             guard entry.waiters.count < settings.channelWaitersMax else {
                 return refuse(origin, .overloaded, "too many requests are waiting for this channel", retry: true)
@@ -407,6 +407,6 @@ package final class ChannelCatalogue {
     func refuse(_ origin: UInt64, _ code: Code, _ detail: String, at place: String = "", retry: Bool = false) {
         let milliseconds = retry ? settings.channelRetryMilliseconds.lowerBound : nil
         effects.append(
-            .answer(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: milliseconds)))
+            .response(origin: origin, .refused(Fault(code, detail, at: place), retryMilliseconds: milliseconds)))
     }
 }

@@ -84,21 +84,21 @@ final class DeviceEditor {
     }
 
     /// The sign-out is recorded even if no such device is registered, because update tokens need no registered device.
-    func signOut(_ pattern: DeviceName, ends: Bool) throws(Fault) -> DeviceAnswer {
+    func signOut(_ pattern: DeviceName, ends: Bool) throws(Fault) -> DeviceResponse {
         let known = try devices(matching: pattern)
         try checkRoomForSignOut(of: pattern)
         registry.noteSignOut(of: pattern, ends: ends)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
-    func erase(_ user: DeviceName) throws(Fault) -> DeviceAnswer {
+    func erase(_ user: DeviceName) throws(Fault) -> DeviceResponse {
         let known = try devices(matching: user)
         guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
         registry.noteErasure(of: user)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
-    func removeTokens(of pattern: DeviceName, kind: Destination.Kind, type: [UInt8]) throws(Fault) -> DeviceAnswer {
+    func removeTokens(of pattern: DeviceName, kind: Destination.Kind, type: [UInt8]) throws(Fault) -> DeviceResponse {
         let counts = try devices(matching: pattern).map { name in
             removeTokens(of: name) { $0.destination.kind == kind && (type.isEmpty || $0.attributesType == type) }
         }

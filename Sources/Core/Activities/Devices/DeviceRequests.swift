@@ -87,7 +87,7 @@ package final class DeviceRequests {
             } else {
                 do throws(Fault) {
                     guard let reply = try serve(request) else { return }
-                    context.buffer.answerAfterWrites(Shard.registry, request.origin, reply)
+                    context.buffer.respondAfterWrites(Shard.registry, request.origin, reply)
                 } catch {
                     context.outbox.refuseWithoutRetry(request.origin, error)
                 }
@@ -104,11 +104,11 @@ package final class DeviceRequests {
         switch request {
         case .register(let input): try register(input)
         case .unregister(let input): unregister(input)
-        case .devices(let input): try answer(input).map(Reply.devices)
+        case .devices(let input): try respond(input).map(Reply.devices)
         }
     }
 
-    private func answer(_ input: DeviceInput) throws(Fault) -> DeviceAnswer? {
+    private func respond(_ input: DeviceInput) throws(Fault) -> DeviceResponse? {
         guard context.featureLevel.supports(.deviceProfiles) else { throw Fault(.upgradeIncomplete) }
         switch input.operation {
         case .update(let updates): return try apply(updates, of: input)
@@ -125,7 +125,7 @@ package final class DeviceRequests {
         }
     }
 
-    private func apply(_ updates: [DeviceUpdate], of input: DeviceInput) throws(Fault) -> DeviceAnswer? {
+    private func apply(_ updates: [DeviceUpdate], of input: DeviceInput) throws(Fault) -> DeviceResponse? {
         guard updates.count <= DeviceInput.updatesMax else {
             throw Fault(.badField, "the batch has \(updates.count) devices; send at most \(DeviceInput.updatesMax)")
         }

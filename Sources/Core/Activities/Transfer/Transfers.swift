@@ -15,7 +15,7 @@ package final class Transfers {
 
     private struct Held {
         let origin: UInt64
-        let answer: TransferAnswer
+        let response: TransferResponse
         /// In milliseconds since boot.
         let deadline: Int64
         var commits: [Commit]
@@ -61,7 +61,7 @@ package final class Transfers {
         }
         hasServedInTurn = true
         var used: Set<UInt16> = []
-        let answer: TransferAnswer =
+        let response: TransferResponse =
             switch input.operation {
             case .export(let cursor):
                 .page(exporter.page(at: cursor, reading: &used))
@@ -72,7 +72,7 @@ package final class Transfers {
             (shard: $0, batch: context.shards[$0].written, adoption: context.shards[$0].adoption)
         }
         let deadline: Int64 = context.now.bootMilliseconds + Self.timeoutMilliseconds
-        held.append(Held(origin: input.origin, answer: answer, deadline: deadline, commits: commits))
+        held.append(Held(origin: input.origin, response: response, deadline: deadline, commits: commits))
         respond()
     }
 
@@ -95,7 +95,7 @@ package final class Transfers {
     package func respond() {
         while let origin = held.first?.origin {
             guard let commit = held[0].commits.last else {
-                context.outbox.emit(.reply(origin: origin, .transfer(held.removeFirst().answer)))
+                context.outbox.emit(.reply(origin: origin, .transfer(held.removeFirst().response)))
                 continue
             }
             if !context.shards.owns(commit.shard) || context.shards[commit.shard].adoption != commit.adoption {

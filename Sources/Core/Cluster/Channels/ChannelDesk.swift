@@ -62,7 +62,7 @@ struct ChannelDesk {
         _ = takeWanted()
         catalogue?.reset()
         lastIntent = catalogue?.lastIntent ?? lastIntent
-        for case .answer(let origin, let reply) in takeWanted() { effects.append(.reply(origin: origin, reply)) }
+        for case .response(let origin, let reply) in takeWanted() { effects.append(.reply(origin: origin, reply)) }
         for item in held.all {
             if case .reply(let origin, _) = item.effect { effects.append(Self.moved(origin)) }
         }
@@ -79,7 +79,7 @@ struct ChannelDesk {
         into effects: inout [NodeEffect]
     ) {
         stepDown(into: &effects)
-        for case .answer(let origin, _) in rest { effects.append(Self.moved(origin)) }
+        for case .response(let origin, _) in rest { effects.append(Self.moved(origin)) }
         resumesAt = index
     }
 

@@ -84,7 +84,7 @@ final class ChannelService {
                 }
             case .manage(let intent, let app, let operation):
                 emitWhenApplied(.manage(intent: intent, app: app, operation))
-            case .answer(let origin, let reply):
+            case .response(let origin, let reply):
                 emitWhenApplied(.reply(origin: origin, reply))
             case .changed: break
             case .notice(let notice): outbox.emit(.notice(notice))
@@ -165,7 +165,7 @@ final class ChannelService {
     }
 
     /// Answers events whose channel has not come.
-    func answerOverdue(now: Moment) {
+    func respondToOverdue(now: Moment) {
         guard let deadline = earlyEvents.nextDeadline, deadline <= now.bootMilliseconds else { return }
         serveEarlyEvents(now: now)
     }

@@ -120,7 +120,7 @@ final class DataDirectory {
     }
 
     /// Answers a starting node with its mark from the local log, or with `diverged` if it is a witness.
-    func answerDirectory(_ node: NodeID, now: Moment) {
+    func respondToDirectoryQuery(_ node: NodeID, now: Moment) {
         guard witnessesOfOldDirectory(now: now).contains(node) else { return tellDirectory(of: node) }
         peers.send(.coordination(.directoryKnown(Incarnation(generation: 0), .diverged)), to: node)
     }

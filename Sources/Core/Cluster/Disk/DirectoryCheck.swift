@@ -26,8 +26,8 @@ struct DirectoryCheck: Sendable {
     /// When each witness spoke last, in milliseconds since boot.
     private var witnessedAt: [NodeID: Int64] = [:]
     /// The last answer of each peer, and when the first of all came, in milliseconds since boot.
-    private var answers: [NodeID: DirectoryStanding] = [:]
-    private var firstAnswerAt: Int64?
+    private var responses: [NodeID: DirectoryStanding] = [:]
+    private var firstResponseAt: Int64?
     private var askAt = Int64.min
     /// The directory is accepted: it is the newest, or no peer is available to check it.
     private(set) var isDone: Bool
@@ -81,11 +81,11 @@ struct DirectoryCheck: Sendable {
     /// Notes an answer, and says whether answers may be acted on by now. Only a peer that runs on an old copy can tell
     /// that histories have diverged, so all `living` voters are heard first, and none may be saying so.
     mutating func collect(_ standing: DirectoryStanding, from node: NodeID, living: [NodeID], now: Int64) -> Bool {
-        answers[node] = standing
-        let first = firstAnswerAt ?? now
-        firstAnswerAt = first
-        guard !answers.values.contains(.diverged) else { return false }
-        return living.allSatisfy { answers[$0] != nil } || now - first >= Self.othersMilliseconds
+        responses[node] = standing
+        let first = firstResponseAt ?? now
+        firstResponseAt = first
+        guard !responses.values.contains(.diverged) else { return false }
+        return living.allSatisfy { responses[$0] != nil } || now - first >= Self.othersMilliseconds
     }
 
     /// Whether a peer's mark proves that this directory is old, whatever other peers may answer.
@@ -101,8 +101,8 @@ struct DirectoryCheck: Sendable {
         // are still waiting themselves.
         if kept.generation == 0, !isRestored { return standing != .unconfirmed }
         if isOutdated(by: known, standing) { return true }
-        answers[node] = standing
-        isDone = answers.values.contains { $0 != .unconfirmed } || answers.count >= wordsNeeded
+        responses[node] = standing
+        isDone = responses.values.contains { $0 != .unconfirmed } || responses.count >= wordsNeeded
         return false
     }
 

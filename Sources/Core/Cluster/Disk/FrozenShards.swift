@@ -52,7 +52,7 @@ final class FrozenShards: UnservedReplicas {
             cursor.position = poll.position(asking: next)
             return nil
         }
-        guard holders.count - poll.answers < entry.copiesNeeded else { return nil }
+        guard holders.count - poll.responses < entry.copiesNeeded else { return nil }
         cursor.position = poll.result
         return poll.best == own ? epoch : nil
     }

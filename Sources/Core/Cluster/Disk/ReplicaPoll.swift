@@ -9,14 +9,14 @@ struct ReplicaPoll {
     private static let pollingFlag: UInt64 = 1 << 62
     private static let holderShift: UInt64 = 56
 
-    private(set) var answers: Int = 0
+    private(set) var responses: Int = 0
     private(set) var best: Int = 0
     private var watermark: ShardVersion = .zero
 
     /// Continues the poll that has come to this holder, or begins one.
     init(at position: ExportCursor.Position, holder: Int) {
         guard Self.holder(named: position) == holder, position.epoch & Self.pollingFlag != 0 else { return }
-        (answers, best) = (Int(position.epoch & 0xFF), Int(position.instance))
+        (responses, best) = (Int(position.epoch & 0xFF), Int(position.instance))
         watermark = ShardVersion(epoch: position.section, count: UInt64(position.size) << 32 | UInt64(position.done))
     }
 
@@ -35,13 +35,13 @@ struct ReplicaPoll {
 
     /// Of equal copies the last wins, which saves a request.
     mutating func add(_ other: ShardVersion, of holder: Int) {
-        answers += 1
+        responses += 1
         if other >= watermark { (watermark, best) = (other, holder) }
     }
 
     func position(asking holder: Int) -> ExportCursor.Position {
         var position = ExportCursor.Position()
-        position.epoch = Self.epoch(of: holder, revision: UInt64(answers)) | Self.pollingFlag
+        position.epoch = Self.epoch(of: holder, revision: UInt64(responses)) | Self.pollingFlag
         (position.instance, position.section) = (UInt32(clamping: best), watermark.epoch)
         (position.size, position.done) = (UInt32(watermark.count >> 32), UInt32(truncatingIfNeeded: watermark.count))
         return position

@@ -76,7 +76,7 @@ final class ControlReceiver {
                 return outbox.counters.unheard += 1
             }
             log.consensus?.handle(message, from: header.sender, now: now.bootMilliseconds)
-        case .coordination(.directoryAsked): directory.answerDirectory(header.sender, now: now)
+        case .coordination(.directoryAsked): directory.respondToDirectoryQuery(header.sender, now: now)
         case .coordination(.directoryKnown(let mark, let standing)):
             guard directory.hearOfDirectory(mark, standing, from: header.sender, now: now) == .outdated else { return }
             membership.leave(now: now)

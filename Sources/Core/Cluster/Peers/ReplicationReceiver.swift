@@ -61,8 +61,8 @@ final class ReplicationReceiver {
         case .promise(let requests):
             let known = requests.filter { canBe($0.epoch, of: $0.shard) }
             return known.isEmpty ? nil : .promise(known)
-        case .promised(let answers):
-            let known = answers.filter { canBe($0.epoch, of: $0.shard) }
+        case .promised(let responses):
+            let known = responses.filter { canBe($0.epoch, of: $0.shard) }
             return known.isEmpty ? nil : .promised(known)
         case .rows(let piece):
             let isPossible = piece.to.epoch <= piece.epoch && piece.rows.allSatisfy { $0.version <= piece.to }

@@ -54,7 +54,7 @@ final class TurnScheduler {
         loop.settle(now: now)
         if lease.announce(now: now) { applier.noteMembers() }
         failover.adoptActivated(now: now)
-        channels.answerOverdue(now: now)
+        channels.respondToOverdue(now: now)
         serve(now: now)
         loop.settle(now: now)
         shards.endTurn(batch: outbox.disk.openBatch, now: now.bootMilliseconds)

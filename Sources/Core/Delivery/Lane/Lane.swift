@@ -147,7 +147,7 @@ final class Lane {
     var remembersTrouble: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
 
     /// APNs has answered.
-    func noteAnswer() { silences = 0 }
+    func noteResponse() { silences = 0 }
 
     /// Whether this is the request that is out.
     func isFlying(_ flight: UInt64) -> Bool {

@@ -155,7 +155,7 @@ public final class LaneTable {
         guard let lane = flying(id) else { return counters.ignored += 1 }
         // Remember the outlet now, because handling the answer may move the lane to another.
         let outlet = lane.outlet
-        lane.noteAnswer()
+        lane.noteResponse()
         trust.learn(verdict, from: lane, now)
         switch verdict.reaction {
         case _ where lane.key.isInOtherEnvironment && verdict.blamesEnvironment: abandon(lane)
@@ -164,8 +164,8 @@ public final class LaneTable {
             conclude(lane, .accepted)
             if !lane.key.isInOtherEnvironment { outlets[Outlet(lane.destination).index].refusals.accept(now) }
             if troubledCount > 0 { noteSuccess(outlet, now) }
-        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.answer)
-        case .fix, .channelLimit: refuse(lane, verdict.answer, now)
+        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
+        case .fix, .channelLimit: refuse(lane, verdict.response, now)
         case .unclear: doubt(lane, verdict, now)
         case .signAgain, .reconnect, .configuration, .later: postpone(lane, verdict, now)
         }
@@ -265,7 +265,7 @@ public final class LaneTable {
     /// Handles the answer for a withdrawn key. It matters only to other items that wait for the destination.
     private func endWithdrawn(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         switch verdict.reaction {
-        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.answer)
+        case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .later, .configuration:
             lane.current = nil
             guard lane.hasWaiting, let pace = backOff(verdict.pace) else { return goOnWithout(lane) }
@@ -280,9 +280,9 @@ public final class LaneTable {
     }
 
     /// The destination is dead.
-    private func dropDeadDestination(_ lane: Lane, _ answer: Answer) {
+    private func dropDeadDestination(_ lane: Lane, _ response: APNsResponse) {
         let outcome = LaneReport.Outcome.gone(
-            status: answer.status, reason: answer.text, sinceMilliseconds: answer.sinceMilliseconds)
+            status: response.status, reason: response.text, sinceMilliseconds: response.sinceMilliseconds)
         lane.finish(outcome, &reports)
         // A waiting item would get the same answer. The core knows whether the destination was registered again since.
         lane.finishWaiting(outcome, &reports)
@@ -295,42 +295,42 @@ public final class LaneTable {
         goOn(lane, again: false)
     }
 
-    private func refuse(_ lane: Lane, _ answer: Answer, _ now: Moment) {
-        noteRefused(lane, answer, now)
-        conclude(lane, .failed(status: answer.status, reason: answer.text))
+    private func refuse(_ lane: Lane, _ response: APNsResponse, _ now: Moment) {
+        noteRefused(lane, response, now)
+        conclude(lane, .failed(status: response.status, reason: response.text))
     }
 
     /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
     /// at fault instead, so the item is retried if it is the newest.
     private func doubt(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
-        guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.answer, now) }
-        noteRefused(lane, verdict.answer, now)
-        lane.current?.refusal = .failed(status: verdict.answer.status, reason: verdict.answer.text)
-        deferCurrent(lane, verdict.answer.text(now: now))
+        guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.response, now) }
+        noteRefused(lane, verdict.response, now)
+        lane.current?.refusal = .failed(status: verdict.response.status, reason: verdict.response.text)
+        deferCurrent(lane, verdict.response.text(now: now))
         sleep(lane, after: verdict, settings.serverError, now)
     }
 
     private func postpone(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
-        guard verdict.retryable else { return refuse(lane, verdict.answer, now) }
+        guard verdict.retryable else { return refuse(lane, verdict.response, now) }
         guard let pace = backOff(verdict.pace) else { return sendAgain(lane, now) }
         // Record a 429 here so that status shows it: the pool ignores it, and expired events never count as late.
-        if verdict.answer.status == 429 { noteRefused(lane, verdict.answer, now) }
-        deferCurrent(lane, verdict.answer.text(now: now))
+        if verdict.response.status == 429 { noteRefused(lane, verdict.response, now) }
+        deferCurrent(lane, verdict.response.text(now: now))
         sleep(lane, after: verdict, pace, now)
     }
 
     private func sleep(_ lane: Lane, after verdict: Verdict, _ pace: BackOff, _ now: Moment) {
         lane.failures = min(lane.failures + 1, 64)
         let wait = pace.delay(failures: lane.failures, random: &random)
-        if let asked = verdict.answer.waitMilliseconds {
+        if let asked = verdict.response.waitMilliseconds {
             // Nothing ends this rest early, so after anything but a 429 our own back-off must not make it long.
-            let own = verdict.answer.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
+            let own = verdict.response.status == 429 ? wait : min(wait, settings.newsWaitMilliseconds)
             return sleep(lane, milliseconds: max(own, asked), .asked, now)
         }
         switch verdict.reaction {
         case .configuration: sleep(lane, milliseconds: wait, .refusal, now)
         case .unclear: sleep(lane, milliseconds: wait, .unclear, now)
-        case _ where verdict.pace == .serverError || verdict.answer.status >= 500:
+        case _ where verdict.pace == .serverError || verdict.response.status >= 500:
             // The core offers nothing newer while an important update waits, so no news would shorten this rest.
             let holdsNews = lane.current.map { $0.item.important && $0.item.event == .update } ?? false
             sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverTrouble, now)
@@ -508,11 +508,11 @@ public final class LaneTable {
         outlet.index < outlets.count ? outlets[outlet.index].refusals : nil
     }
 
-    private func noteRefused(_ lane: Lane, _ answer: Answer, _ now: Moment) {
+    private func noteRefused(_ lane: Lane, _ response: APNsResponse, _ now: Moment) {
         guard let item = lane.current?.item, !lane.key.isInOtherEnvironment else { return }
         let destination = lane.destination
         // The outlet exists, because the lane has sent a request.
-        outlets[Outlet(destination).index].refusals.refuse(item, destination, answer, now)
+        outlets[Outlet(destination).index].refusals.refuse(item, destination, response, now)
     }
 
     private func flush() {

@@ -32,8 +32,8 @@ public struct RefusalRecord: Hashable, Sendable {
         if streak != nil { streak = nil }
     }
 
-    mutating func refuse(_ item: PushItem, _ destination: Destination, _ answer: Answer, _ now: Moment) {
-        let reason = answer.text(now: now)
+    mutating func refuse(_ item: PushItem, _ destination: Destination, _ response: APNsResponse, _ now: Moment) {
+        let reason = response.text(now: now)
         guard var known = streak else {
             streak = Streak(
                 since: now.bootMilliseconds, last: now.bootMilliseconds, reason: reason, destination: destination,

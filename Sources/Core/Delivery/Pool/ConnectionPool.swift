@@ -429,23 +429,23 @@ public final class ConnectionPool {
         if verdict.isServed {
             noteServed(at, now)
         } else if verdict.pace == .serverError {
-            blame(at, .serverErrors, verdict.answer, now)
+            blame(at, .serverErrors, verdict.response, now)
         } else {
             connections[at].health.end(now, settings)
         }
         if verdict.reaction == .signAgain {
-            noteTrouble("APNs refuses the provider token: \(verdict.answer.text)", now)
+            noteTrouble("APNs refuses the provider token: \(verdict.response.text)", now)
         }
         if verdict.closesConnection, connections[at].isOpen { drain(at, now) }
         if case .configuration(let reach) = verdict.reaction {
-            noteTrouble("APNs refuses: \(verdict.answer.text)", now)
-            if reach == .credentials { refuse(verdict.answer.text, now, atOnce: false) }
+            noteTrouble("APNs refuses: \(verdict.response.text)", now)
+            if reach == .credentials { refuse(verdict.response.text, now, atOnce: false) }
         }
     }
 
     /// APNs may report a bad certificate only in a GOAWAY (Docs/APNs.md 1.4), so its reason is classified too.
     private func considerGoAway(_ reason: Reason, _ now: Moment) {
-        let verdict = AnswerClassifier.classify(.device, Answer(status: 400, reason: reason))
+        let verdict = ResponseClassifier.classify(.device, APNsResponse(status: 400, reason: reason))
         guard case .configuration(.credentials) = verdict.reaction else { return }
         refuse(reason.text, now, atOnce: true)
     }
@@ -483,12 +483,12 @@ public final class ConnectionPool {
     }
 
     /// A request was not served, for which its connection may be to blame.
-    private func blame(_ at: Int, _ sickness: Sickness, _ answer: Answer?, _ now: Moment) {
+    private func blame(_ at: Int, _ sickness: Sickness, _ response: APNsResponse?, _ now: Moment) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)
-        noteTrouble(answer.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
-        examine(at, answer?.text, now)
+        noteTrouble(response.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
+        examine(at, response?.text, now)
     }
 
     private func noteTrouble(_ reason: String, _ now: Moment, metRequests: Bool = true) {
@@ -499,7 +499,7 @@ public final class ConnectionPool {
     }
 
     /// Finds out whether an open connection is sick, and replaces it if another may be opened now.
-    private func examine(_ at: Int, _ answer: String?, _ now: Moment) {
+    private func examine(_ at: Int, _ response: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
         guard let sickness = connections[at].diagnose(now, settings) else { return }
         noteTrouble(trouble?.reason ?? sickness.trouble, now)
@@ -508,7 +508,7 @@ public final class ConnectionPool {
         guard mayReplaceAt <= now.bootMilliseconds else { return }
         pauseReplacement(now)
         counters.replaced[Int(sickness.rawValue)] += 1
-        effects.append(.report(.replaced(connections[at].id, sickness, answer: answer)))
+        effects.append(.report(.replaced(connections[at].id, sickness, response: response)))
         connections[at].givenUpAt = now.bootMilliseconds
         drain(at, now)
         closeIfDrained(connections[at].id)

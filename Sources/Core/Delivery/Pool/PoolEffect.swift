@@ -73,8 +73,8 @@ public enum PoolReport: Hashable, Sendable {
     case trusted(ConnectionID)
     /// A connection is needed, but too many were opened lately.
     case churnLimited
-    /// A sick connection is being replaced; `answer` is its last answer, if any.
-    case replaced(ConnectionID, Sickness, answer: String?)
+    /// A sick connection is being replaced; `response` is its last answer, if any.
+    case replaced(ConnectionID, Sickness, response: String?)
 }
 
 /// A period in which all of a pool's attempts to connect or send have failed.

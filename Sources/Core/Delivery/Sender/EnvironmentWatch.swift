@@ -18,7 +18,7 @@ package struct EnvironmentWatch: Sendable {
 
     mutating func note(_ verdict: Verdict, now: Int64) {
         if verdict.blamesEnvironment {
-            noteFailure(verdict.answer.text, now: now)
+            noteFailure(verdict.response.text, now: now)
         } else if verdict.isServed {
             (failure, deadline) = (nil, nil)
         }

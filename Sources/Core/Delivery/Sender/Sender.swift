@@ -15,7 +15,7 @@ public final class Sender {
     /// Lanes whose rest is over need not be woken to the millisecond.
     private static let laneTickMilliseconds: Int64 = 10
     /// The verdict for 200, computed once because nearly all answers are 200.
-    private static let accepted = AnswerClassifier.classify(.device, Answer(status: 200))
+    private static let accepted = ResponseClassifier.classify(.device, APNsResponse(status: 200))
 
     /// How many consecutive requests of a large batch use the same connection, which saves system calls.
     private static let runLength: Int = 128
@@ -268,8 +268,8 @@ public final class Sender {
         _ now: Moment
     ) {
         guard let body = bodies.body(of: item) else {
-            let answer = Answer(status: 400, reason: Reason(AnswerClassifier.layoutMismatch))
-            return lanes.answered(send, AnswerClassifier.classify(.device, answer), now: now)
+            let response = APNsResponse(status: 400, reason: Reason(ResponseClassifier.layoutMismatch))
+            return lanes.answered(send, ResponseClassifier.classify(.device, response), now: now)
         }
         guard let link else { return lanes.failed(send, .unprocessed, now: now) }
         routes[link.route].pool.requestStarted(link.connection, now: now)
@@ -284,18 +284,20 @@ public final class Sender {
     /// APNs has answered a request. Returns what the answer means and how the request left; nil if the request is not
     /// under way.
     @discardableResult
-    public func answered(_ id: FlightID, _ answer: Answer, now: Moment) -> (verdict: Verdict, departure: Departure)? {
+    public func answered(_ id: FlightID, _ response: APNsResponse, now: Moment) -> (
+        verdict: Verdict, departure: Departure
+    )? {
         guard let flight = flights.remove(id) else { return nil }
         let route = routes[flight.link.route]
         if !sizeLimits.isEmpty, let limit = sizeLimits[route.app] {
             sizeLimits[route.app] = limit.arrived(flight.bytes)
             if sizeLimits[route.app] == nil { effects.append(.sizesArrive(route: flight.link.route)) }
         }
-        let verdict = answer.status == 200 ? Self.accepted : AnswerClassifier.classify(flight.operation, answer)
+        let verdict = response.status == 200 ? Self.accepted : ResponseClassifier.classify(flight.operation, response)
         if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
         if route.trust == .otherEnvironment {
             route.watch?.note(verdict, now: now.bootMilliseconds)
-        } else if answer.status == 429, answer.reason?.text != "TooManyProviderTokenUpdates",
+        } else if response.status == 429, response.reason?.text != "TooManyProviderTokenUpdates",
             let subject = flight.subject
         {
             let boot = now.bootMilliseconds

@@ -110,12 +110,12 @@ final class DeviceCall {
         }
     }
 
-    func response(to answer: DeviceAnswer) -> GatewayMessage {
-        GatewayMessage(devices: document(of: answer), sequence: request.sequence)
+    func response(to response: DeviceResponse) -> GatewayMessage {
+        GatewayMessage(devices: document(of: response), sequence: request.sequence)
     }
 
-    private func document(of answer: DeviceAnswer) -> JSONValue {
-        switch answer {
+    private func document(of response: DeviceResponse) -> JSONValue {
+        switch response {
         case .updated(let accepted, let created, let refusals):
             (result.accepted, result.created) = (accepted, created)
             for refusal in refusals { result.refuse(line: lineNumbers[refusal.index], refusal.fault) }

@@ -34,8 +34,8 @@ final class TransferCall {
         }
     }
 
-    func response(to answer: TransferAnswer, sequence: Int64) -> GatewayMessage {
-        switch answer {
+    func response(to response: TransferResponse, sequence: Int64) -> GatewayMessage {
+        switch response {
         case .page(let page): return .devices(sequence: sequence, document: page.document)
         case .restored(var result):
             result.remaining += withheld.remaining

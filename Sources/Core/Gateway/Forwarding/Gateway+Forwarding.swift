@@ -104,19 +104,20 @@ extension Gateway {
         refuse(request, Fault(.noAnswer, detail))
     }
 
-    /// An answer or a receipt has come back.
-    package mutating func take(_ answer: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
+    /// A response or a receipt has come back.
+    package mutating func take(_ response: Forwarded, _ header: MeshHeader, _ core: NodeCore, now: Moment) {
         guard isForThisRun(header, core) else { return counters.forwardsMisaddressed += 1 }
-        guard answer.isAnswer else { return passReceipt(answer) }
-        guard forwards.answered(answer.request, by: header.sender), let request = requests.take(answer.request) else {
+        guard response.isResponse else { return passReceipt(response) }
+        guard forwards.answered(response.request, by: header.sender), let request = requests.take(response.request)
+        else {
             counters.forwardsLate += 1
             return
         }
-        guard GatewayMessage.isAnswer(answer.frames, to: request.sequence) else {
+        guard GatewayMessage.isAnswer(response.frames, to: request.sequence) else {
             counters.forwardsMisanswered += 1
             return refuse(request, Fault(.noAnswer, "The shard's owner sent an unexpected response"))
         }
-        finish(request, .frames(answer.frames))
+        finish(request, .frames(response.frames))
     }
 
     /// Passes a receipt on towards its session. Receipts may arrive long after the answer; any other unsolicited
@@ -128,7 +129,7 @@ extension Gateway {
             effects.append(.receipt(.frames(receipt.frames), to: session.connection))
             if let report = GatewayMessage.movedReport(receipt.frames) { follow(report, for: session) }
         } else if let call = receiptRoutes[receipt.request] {
-            tell(call, .frames(receipt.frames), isAnswer: false)
+            tell(call, .frames(receipt.frames), isResponse: false)
         } else {
             counters.receiptsLost += 1
         }
@@ -241,11 +242,11 @@ extension Gateway {
         }
     }
 
-    /// Sends an answer or a receipt to the node that handed the request on.
-    mutating func tell(_ call: PeerCall, _ response: Response, isAnswer: Bool = true) {
-        let answer = Forwarded(
-            request: call.request, session: call.session, isAnswer: isAnswer, frames: response.frames)
-        effects.append(.tell(answer, to: call))
+    /// Sends a response or a receipt to the node that handed the request on.
+    mutating func tell(_ call: PeerCall, _ response: Response, isResponse: Bool = true) {
+        let reply = Forwarded(
+            request: call.request, session: call.session, isResponse: isResponse, frames: response.frames)
+        effects.append(.tell(reply, to: call))
     }
 }
 

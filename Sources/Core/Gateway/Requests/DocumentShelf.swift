@@ -21,8 +21,8 @@ package struct DocumentShelf {
     /// Makes an empty shelf with a full budget.
     package init() {}
 
-    /// The answer to a query that is not routed; `document` is nil if the budget was used up.
-    package static func answer(_ query: DocumentQuery, with document: [UInt8]?) -> GatewayMessage {
+    /// The response to a query that is not routed; `document` is nil if the budget was used up.
+    package static func response(_ query: DocumentQuery, with document: [UInt8]?) -> GatewayMessage {
         if let document { return .nodeStatus(sequence: query.sequence, document: document) }
         return .nack(Nack(noTime.code, sequence: query.sequence, detail: noTime.detail, retryMilliseconds: 500))
     }

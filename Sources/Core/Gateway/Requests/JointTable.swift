@@ -22,10 +22,10 @@ struct JointTable {
     /// The caller of the original event.
     func caller(of joint: UInt64) -> Caller? { joints[joint]?.request.caller }
 
-    /// Records the answer to one half. Returns the combined answer once both have arrived.
-    mutating func answer(
+    /// Records the response to one half. Returns the combined answer once both have arrived.
+    mutating func response(
         _ joint: UInt64, _ half: Caller.Half, _ message: GatewayMessage
-    ) -> (request: PendingRequest, answer: GatewayMessage)? {
+    ) -> (request: PendingRequest, response: GatewayMessage)? {
         switch half {
         case .channel: joints[joint]?.channel = message
         case .activity: joints[joint]?.activity = message

@@ -51,8 +51,8 @@ struct NewChannels {
 
     /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local
     /// log.
-    mutating func answered(_ key: Key, _ answer: GatewayMessage) {
-        if case .nack(let nack) = answer { channels[key]?.refusal = nack }
+    mutating func answered(_ key: Key, _ response: GatewayMessage) {
+        if case .nack(let nack) = response { channels[key]?.refusal = nack }
     }
 
     /// Removes and returns the events whose wait is over. `refusal` is nil if their channel now exists.

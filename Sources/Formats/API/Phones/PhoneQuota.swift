@@ -27,17 +27,17 @@ package struct PhoneQuota: Sendable {
     }
 
     /// Counts one use, or returns the refusal.
-    package mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPAnswer? {
+    package mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
         let (accounts, now): ([Account], Int64) = (accounts(of: phone), now * Self.unitsPerMillisecond)
         for account in accounts {
             guard fullAt.count < Self.accountsMax || fullAt[account.key] != nil else {
-                return HTTPAnswer(refusing: .overloaded)
+                return HTTPResponse(refusing: .overloaded)
             }
             let wait: Int64 = next(account, now: now) - now - account.count * cost(account)
             guard wait > 0 else { continue }
             let limit: String = account.count == count ? "" : "\(Self.devicesPerUser) times "
             let detail: String = "The \(account.subject) has reached \(limit)`limits.\(setting)` = \(count)"
-            return HTTPAnswer(
+            return HTTPResponse(
                 refusing: .phoneLimit, detail, field: setting, retryMilliseconds: wait / Self.unitsPerMillisecond + 1)
         }
         for account in accounts { fullAt[account.key] = next(account, now: now) }

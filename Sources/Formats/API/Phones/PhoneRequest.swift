@@ -52,7 +52,7 @@ package struct PhoneRequest {
         do throws(JSONFault) {
             if !body.isEmpty { json = try JSONValue(parsing: body.span) }
         } catch {
-            throw Refused(HTTPAnswer(invalidJSON: error, in: body))
+            throw Refused(HTTPResponse(invalidJSON: error, in: body))
         }
         guard var fields = json.object else { throw refusal(.malformed, "Expected one JSON object") }
         for (name, own) in [("user", claims.user), ("device", claims.device)] {
@@ -69,7 +69,7 @@ package struct PhoneRequest {
         _ fields: [JSONValue.Member], _ claims: PhoneClaims, sequence: Int64
     ) throws(Refused) -> ProducerMessage {
         if let name = call.query.first?.name {
-            throw Refused(HTTPAnswer(unknownMember: name, among: [], kind: "query parameter"))
+            throw Refused(HTTPResponse(unknownMember: name, among: [], kind: "query parameter"))
         }
         let scope = JSONValue.Member("topic_prefixes", .array(claims.topics.map(JSONValue.string)))
         let given: [JSONValue.Member] = fields.filter { $0.name != scope.name || $0.value.array != nil }
@@ -99,7 +99,7 @@ package struct PhoneRequest {
     private static func encode(_ fields: [JSONValue.Member]) -> [UInt8] { Array(JSONValue.object(fields).line.utf8) }
 
     private static func refusal(_ code: Code, _ detail: String, field: String = "") -> Refused {
-        Refused(HTTPAnswer(refusing: code, detail, field: field))
+        Refused(HTTPResponse(refusing: code, detail, field: field))
     }
 
     /// Why the cluster had no room for the request; nil if that is not what the response says.
@@ -114,30 +114,30 @@ package struct PhoneRequest {
     }
 
     /// The response for the phone.
-    package static func answer(_ message: GatewayMessage) -> HTTPAnswer {
+    package static func response(_ message: GatewayMessage) -> HTTPResponse {
         // A phone drops a request that is refused for good, and nobody would send it again once there is room.
         if let limit = sharedLimit(in: message) {
-            return HTTPAnswer(
+            return HTTPResponse(
                 refusing: limit.code == .producerLimit ? .overloaded : limit.code, limit.detail,
                 retryMilliseconds: ProducerProtocol.capacityRetryMilliseconds)
         }
         switch message {
         case .nack(let nack) where nack.known == .notAllowed || nack.known == .unknownApp:
             // The claims allow the request, so the owner's configuration is behind. The phone must not give up.
-            return HTTPAnswer(refusing: .overloaded, "Not every node has the app's `phone_keys` yet")
+            return HTTPResponse(refusing: .overloaded, "Not every node has the app's `phone_keys` yet")
         case .nack(let nack):
-            let answer = HTTPAnswer(refusing: nack)
+            let response = HTTPResponse(refusing: nack)
             // The details of server errors name nodes.
-            return answer.status < 500 || nack.field == "instance"
-                ? answer : HTTPAnswer(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
+            return response.status < 500 || nack.field == "instance"
+                ? response : HTTPResponse(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
         case .channel(let found):
             guard let channel = found.channels.first, channel.state == .active else {
-                guard found.channels.first?.state == .creating else { return HTTPAnswer(refusing: .unknownChannel) }
-                return HTTPAnswer(refusing: .overloaded, "The channel is still being created")
+                guard found.channels.first?.state == .creating else { return HTTPResponse(refusing: .unknownChannel) }
+                return HTTPResponse(refusing: .overloaded, "The channel is still being created")
             }
-            return HTTPAnswer(200, encode([JSONValue.Member("channel_id", .string(channel.channelID))]))
+            return HTTPResponse(200, encode([JSONValue.Member("channel_id", .string(channel.channelID))]))
         default:
-            return refusal(in: message).map { HTTPAnswer(refusing: $0) } ?? HTTPAnswer(200, encode([]))
+            return refusal(in: message).map { HTTPResponse(refusing: $0) } ?? HTTPResponse(200, encode([]))
         }
     }
 }

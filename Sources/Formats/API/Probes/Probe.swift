@@ -18,19 +18,19 @@ public enum Probe: String, Sendable, CaseIterable {
     /// Whether the node's whole status is needed for the answer.
     public var needsStatus: Bool { self == .health || self == .metrics }
 
-    /// The answer to any other path.
-    public static let unknown = HTTPAnswer(
+    /// The response to any other path.
+    public static let unknown = HTTPResponse(
         404, Array((allCases.map(\.rawValue).joined(separator: " ") + "\n").utf8),
         contentType: "text/plain; charset=utf-8")
 
-    /// The answer to `live` and `ready`: a word and a status.
-    public static func answer(_ isWell: Bool, _ text: String) -> HTTPAnswer {
-        HTTPAnswer(isWell ? 200 : 503, Array((text + "\n").utf8), contentType: "text/plain; charset=utf-8")
+    /// The response to `live` and `ready`: a word and a status.
+    public static func response(_ isWell: Bool, _ text: String) -> HTTPResponse {
+        HTTPResponse(isWell ? 200 : 503, Array((text + "\n").utf8), contentType: "text/plain; charset=utf-8")
     }
 
-    /// The answer to `health`, from the status document of the node: each kind of trouble that there can be, and
+    /// The response to `health`, from the status document of the node: each kind of trouble that there can be, and
     /// whether it is there. 503 when one of them is not just a warning.
-    public static func health(_ document: JSONValue) -> HTTPAnswer {
+    public static func health(_ document: JSONValue) -> HTTPResponse {
         var counts: [String: Int] = [:]
         for trouble in document["cluster"]?["troubles"]?.array ?? [] {
             counts[trouble["code"]?.string ?? "", default: 0] += 1
@@ -56,6 +56,6 @@ public enum Probe: String, Sendable, CaseIterable {
         }
         json.endObject()
         json.endObject()
-        return HTTPAnswer(fails ? 503 : 200, json.bytes, contentType: "application/health+json")
+        return HTTPResponse(fails ? 503 : 200, json.bytes, contentType: "application/health+json")
     }
 }

@@ -9,14 +9,14 @@ extension APIRequest {
     /// Decodes the request and replaces its `seq`, because all callers with the same token share a session.
     func unwrap(_ body: [UInt8], sequence: Int64) throws(Refused) -> ProducerMessage {
         guard var frames = FrameEnvelope.decode(body), frames.count >= 2, let fields = Self.fields(of: frames[1]) else {
-            throw Refused(HTTPAnswer(refusing: .malformed, "The body must hold the frames of one protocol request"))
+            throw Refused(HTTPResponse(refusing: .malformed, "The body must hold the frames of one protocol request"))
         }
         let header = JSONValue.object(fields.filter { $0.name != "seq" } + [.init("seq", .integer(sequence))])
         frames[1] = Array(header.line.utf8)
         let message = try read(frames).get()
         switch message {
         case .hello, .bye, .batch:
-            throw Refused(HTTPAnswer(refusing: .badField, "This command needs a ZeroMQ session", field: "command"))
+            throw Refused(HTTPResponse(refusing: .badField, "This command needs a ZeroMQ session", field: "command"))
         default: return message
         }
     }

@@ -16,7 +16,7 @@ public struct APIRequest: Sendable {
 
     /// Finds the route for a method and path. A failure carries the answer to send.
     public static func find(method: String, target: String) -> Result<APIRequest, Refused> {
-        guard let target = HTTPTarget(target) else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
+        guard let target = HTTPTarget(target) else { return .failure(Refused(HTTPResponse(refusing: .unknownPath))) }
         // HEAD is GET without the body, which the server leaves out.
         let method = method == "HEAD" ? "GET" : method
         var allowed: [String] = []
@@ -34,17 +34,17 @@ public struct APIRequest: Sendable {
             }
             if !allowed.contains(route.method.rawValue) { allowed.append(route.method.rawValue) }
         }
-        guard !allowed.isEmpty else { return .failure(Refused(HTTPAnswer(refusing: .unknownPath))) }
-        let allow = HTTPAnswer.Field("Allow", allowed.joined(separator: ", "))
-        return .failure(Refused(HTTPAnswer(refusing: .unknownMethod, header: [allow])))
+        guard !allowed.isEmpty else { return .failure(Refused(HTTPResponse(refusing: .unknownPath))) }
+        let allow = HTTPResponse.Field("Allow", allowed.joined(separator: ", "))
+        return .failure(Refused(HTTPResponse(refusing: .unknownMethod, header: [allow])))
     }
 
     /// A request that goes no further, with its answer.
     public struct Refused: Error {
         /// What the caller gets.
-        public let answer: HTTPAnswer
+        public let response: HTTPResponse
 
-        init(_ answer: HTTPAnswer) { self.answer = answer }
+        init(_ response: HTTPResponse) { self.response = response }
     }
 
     /// What is to be done.
@@ -61,8 +61,8 @@ public struct APIRequest: Sendable {
         case schema
         /// Collect the budgets of all nodes.
         case budget
-        /// The answer is already known.
-        case answer(HTTPAnswer)
+        /// The response is already known.
+        case response(HTTPResponse)
     }
 
     /// One request of a call, or why it cannot be read.
@@ -76,9 +76,9 @@ public struct APIRequest: Sendable {
         if let name = unknownQueryMember {
             if name == AudienceQuery.topic.name, route.takesEventID {
                 let text = "A channel event cannot have `topic`: publish the start to an activity"
-                return .failure(Refused(HTTPAnswer(refusing: .badField, text, field: name)))
+                return .failure(Refused(HTTPResponse(refusing: .badField, text, field: name)))
             }
-            return .failure(Refused(HTTPAnswer(unknownMember: name, among: route.query, kind: "query parameter")))
+            return .failure(Refused(HTTPResponse(unknownMember: name, among: route.query, kind: "query parameter")))
         }
         switch route.work {
         case .command("publish", _), .events:
@@ -86,27 +86,28 @@ public struct APIRequest: Sendable {
         case .command(let command, let fixed):
             return message(command, fixed, request, first).map { .ask([.success($0)]) }
         case .lint where request.body.isEmpty:
-            return .failure(Refused(HTTPAnswer(refusing: .malformed, "The body is empty; send a payload")))
+            return .failure(Refused(HTTPResponse(refusing: .malformed, "The body is empty; send a payload")))
         case .lint where !members.isEmpty: return target.map { .lint($0) }
         case .lint:
             let name = query.last?.value ?? RequestKind.broadcast.name
             guard let kind = RequestKind(name: name) else {
                 let all = RequestKind.allCases.map(\.name).joined(separator: ", ")
-                return .failure(Refused(HTTPAnswer(refusing: .badField, "`kind` must be one of \(all)", field: "kind")))
+                return .failure(
+                    Refused(HTTPResponse(refusing: .badField, "`kind` must be one of \(all)", field: "kind")))
             }
-            return .success(.answer(HTTPAnswer(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
+            return .success(.response(HTTPResponse(linting: request.body, as: kind, nowMilliseconds: nowMilliseconds)))
         case .schema: return .success(.schema)
         case .budget: return .success(.budget)
         case .envelope:
             return Result { () throws(Refused) in .ask([.success(try unwrap(request.body, sequence: first))]) }
         case .receipts: return .success(.receipts(after: request.header["last-event-id"] ?? ""))
         case .changes: return target.map { .changes($0, after: request.header["last-event-id"] ?? "") }
-        case .description: return .success(.answer(HTTPAnswer(200, Description.document)))
+        case .description: return .success(.response(HTTPResponse(200, Description.document)))
         case .code:
             guard let code = members.first.flatMap({ Code.named($0.value) }) else {
-                return .failure(Refused(HTTPAnswer(refusing: .unknownPath)))
+                return .failure(Refused(HTTPResponse(refusing: .unknownPath)))
             }
-            return .success(.answer(HTTPAnswer(200, Self.explained(code))))
+            return .success(.response(HTTPResponse(200, Self.explained(code))))
         }
     }
 
@@ -122,7 +123,7 @@ public struct APIRequest: Sendable {
         let target = Target(app: member("app") ?? "", kind: channel == nil ? .activity : .channel, name: name)
         guard let target else {
             return .failure(
-                Refused(HTTPAnswer(refusing: .badField, "App names have 1 to 128 bytes, other names 1 to 200")))
+                Refused(HTTPResponse(refusing: .badField, "App names have 1 to 128 bytes, other names 1 to 200")))
         }
         return .success(target)
     }
@@ -157,7 +158,7 @@ public struct APIRequest: Sendable {
             if route.takesEventID, audience.take(name, value) { continue }
             guard let member = route.query.first(where: { $0.name == name }) else { continue }
             guard query.count(where: { $0.0 == name }) == 1 else {
-                return .failure(Refused(HTTPAnswer(refusing: .malformed, "Give `\(name)` only once", field: name)))
+                return .failure(Refused(HTTPResponse(refusing: .malformed, "Give `\(name)` only once", field: name)))
             }
             if let refusal = member.write(value, into: &json) { return .failure(Refused(refusal)) }
         }
@@ -168,12 +169,12 @@ public struct APIRequest: Sendable {
         case .payload:
             guard let id = eventID(request) else {
                 let text = "The header Idempotency-Key is required: give each event an ID, and reuse it for retries"
-                return .failure(Refused(HTTPAnswer(refusing: .badField, text, field: "Idempotency-Key")))
+                return .failure(Refused(HTTPResponse(refusing: .badField, text, field: "Idempotency-Key")))
             }
             // Bytes that are not UTF-8 have become U+FFFD, so different keys would name one event.
             guard !id.unicodeScalars.contains("\u{FFFD}") else {
                 return .failure(
-                    Refused(HTTPAnswer(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
+                    Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
             }
             json.member("id", id)
         case .members(let known), .records(let known):
@@ -195,7 +196,7 @@ public struct APIRequest: Sendable {
         ProducerMessage.decode(frames).mapError { fault in
             let field = route.takesEventID && fault.field == "id" ? "Idempotency-Key" : fault.field
             let detail = field.isEmpty ? fault.detail : "`\(field)`: \(fault.detail)"
-            return Refused(HTTPAnswer(refusing: fault.code, detail, field: field))
+            return Refused(HTTPResponse(refusing: fault.code, detail, field: field))
         }
     }
 
@@ -205,10 +206,10 @@ public struct APIRequest: Sendable {
         let headers = try APNsHeaders(request)
         guard hasLines else { return [.success(headers.apply(to: try message("publish", [:], request, first).get()))] }
         let lines = try BatchBody.events(in: request.body)
-        guard !lines.isEmpty else { throw Refused(HTTPAnswer(refusing: .malformed, "The batch has no events")) }
+        guard !lines.isEmpty else { throw Refused(HTTPResponse(refusing: .malformed, "The batch has no events")) }
         guard lines.count <= Self.linesMax else {
             let text = "The batch exceeds the fixed limit of \(Self.linesMax) events"
-            throw Refused(HTTPAnswer(refusing: .bodyTooLong, text))
+            throw Refused(HTTPResponse(refusing: .bodyTooLong, text))
         }
         return lines.enumerated().map { event(Array($1), first + Int64($0)).map(headers.apply) }
     }
@@ -228,7 +229,7 @@ public struct APIRequest: Sendable {
         }
         if let refusal { return .failure(Refused(refusal)) }
         guard let payload else {
-            return .failure(Refused(HTTPAnswer(refusing: .badField, "`payload` is required", field: "payload")))
+            return .failure(Refused(HTTPResponse(refusing: .badField, "`payload` is required", field: "payload")))
         }
         json.endObject()
         return read([ProducerProtocol.tag, json.bytes, payload])

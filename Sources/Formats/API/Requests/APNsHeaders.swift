@@ -41,6 +41,6 @@ struct APNsHeaders {
 
     private static func refusal(_ name: String, _ value: String, _ expected: String) -> APIRequest.Refused {
         let text = "The header \(name) is '\(value.prefix(20))', but must be \(expected)"
-        return APIRequest.Refused(HTTPAnswer(refusing: .badField, text, field: name))
+        return APIRequest.Refused(HTTPResponse(refusing: .badField, text, field: name))
     }
 }

@@ -28,7 +28,7 @@ struct AudienceQuery {
     }
 
     /// Writes the fields, or returns a refusal.
-    func write(into json: inout JSONWriter) -> HTTPAnswer? {
+    func write(into json: inout JSONWriter) -> HTTPResponse? {
         guard !values.isEmpty else { return nil }
         let (topics, users, devices) = (values["topic"] ?? [], values["user"] ?? [], values["device"] ?? [])
         if topics.isEmpty, users.count <= 1, devices.count <= 1 {
@@ -37,13 +37,13 @@ struct AudienceQuery {
             return nil
         }
         for name in ["topic", "user", "device"] where values[name]?.contains("") == true {
-            return HTTPAnswer(refusing: .badField, "`\(name)` is empty: give a name, or omit it", field: name)
+            return HTTPResponse(refusing: .badField, "`\(name)` is empty: give a name, or omit it", field: name)
         }
         guard let audience = Audience(pairing: users, with: devices) else {
             let text: String =
                 "Cannot pair \(users.count) users with \(devices.count) devices: "
                 + "give one `user` for all devices, or one for each `device`"
-            return HTTPAnswer(refusing: .badField, text, field: "device")
+            return HTTPResponse(refusing: .badField, text, field: "device")
         }
         let pairs: [JSONValue] = audience.devices.map {
             ["user": $0.user.isEmpty ? JSONValue.null : .string($0.user), "device": .string($0.device)]

@@ -9,7 +9,7 @@ enum BatchBody {
             return elements.ranges.map { body[$0] }
         } catch {
             if elements.isArray, error.reason != .trailingBytes {
-                throw APIRequest.Refused(HTTPAnswer(invalidJSON: error, in: body))
+                throw APIRequest.Refused(HTTPResponse(invalidJSON: error, in: body))
             }
         }
         let separator = body.contains(UInt8(ascii: "\n")) ? UInt8(ascii: "\n") : UInt8(ascii: "\r")

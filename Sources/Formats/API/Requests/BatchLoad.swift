@@ -15,14 +15,14 @@ public struct BatchLoad: Sendable {
     public init() {}
 
     /// Why a name may not begin another batch; nil if it may. The batch need not have been parsed.
-    public func refusal(for name: String) -> HTTPAnswer? {
+    public func refusal(for name: String) -> HTTPResponse? {
         guard linesByName[name, default: 0] < Self.nameLinesMax else {
             let text = "This producer has reached the fixed limit of \(Self.nameLinesMax) batched events in flight"
-            return HTTPAnswer(refusing: .producerLimit, text, field: "batch_lines", retryMilliseconds: 1000)
+            return HTTPResponse(refusing: .producerLimit, text, field: "batch_lines", retryMilliseconds: 1000)
         }
         guard lines >= Self.linesMax else { return nil }
         let text = "The node has reached the fixed limit of \(Self.linesMax) batched events in flight"
-        return HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000)
+        return HTTPResponse(refusing: .overloaded, text, retryMilliseconds: 1000)
     }
 
     /// Counts the lines of a batch that was taken.

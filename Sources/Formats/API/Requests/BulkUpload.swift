@@ -65,10 +65,10 @@ package struct BulkUpload: Sendable {
     private static let timeout: Nack = Nack(.noAnswer, sequence: nil, retryMilliseconds: 1000)
 
     /// The response. Unanswered batches count as timed out.
-    package var answer: HTTPAnswer {
+    package var response: HTTPResponse {
         if let line = (inFlight.values.map { $0.numbers.first } + [failure?.line]).compactMap({ $0 }).min() {
             var nack = failure?.nack ?? Self.timeout
-            guard result.accepted + result.refused > 0 else { return HTTPAnswer(refusing: nack) }
+            guard result.accepted + result.refused > 0 else { return HTTPResponse(refusing: nack) }
             nack.text += " The lines before line \(line) were processed. Send the rest, or the whole body, again."
             return problem(nack, extra: [.init("resume_line", .count(line))])
         }
@@ -79,21 +79,21 @@ package struct BulkUpload: Sendable {
             return problem(Nack(line: first.fault), extra: [.init("resume_line", .count(first.line))])
         }
         guard result.accepted == 0, result.refused > 0 || !splitter.isArray else {
-            return HTTPAnswer(200, Array(result.json.line.utf8))
+            return HTTPResponse(200, Array(result.json.line.utf8))
         }
         guard let first = result.errors.first else {
-            return HTTPAnswer(refusing: .malformed, "The body is empty; send one JSON object per line")
+            return HTTPResponse(refusing: .malformed, "The body is empty; send one JSON object per line")
         }
         let place = result.refused == 1 ? "" : "All \(result.refused) lines were refused. Line \(first.line): "
         return problem(Nack(line: first.fault, prefix: place))
     }
 
     /// Problem details that also have the fields of the result.
-    private func problem(_ nack: Nack, extra: [JSONValue.Member] = []) -> HTTPAnswer {
-        var answer = HTTPAnswer(refusing: nack)
-        answer.body[answer.body.count - 1] = UInt8(ascii: ",")
-        answer.body += JSONValue.object(extra + (result.json.object ?? [])).line.utf8.dropFirst()
-        return answer
+    private func problem(_ nack: Nack, extra: [JSONValue.Member] = []) -> HTTPResponse {
+        var response = HTTPResponse(refusing: nack)
+        response.body[response.body.count - 1] = UInt8(ascii: ",")
+        response.body += JSONValue.object(extra + (result.json.object ?? [])).line.utf8.dropFirst()
+        return response
     }
 }
 

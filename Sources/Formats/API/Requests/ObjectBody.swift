@@ -8,15 +8,15 @@ enum ObjectBody {
     static func copy(
         _ body: [UInt8], _ known: [Member], into json: inout JSONWriter,
         takes: (_ name: String, _ value: [UInt8]) -> Bool = { _, _ in false }
-    ) -> HTTPAnswer? {
+    ) -> HTTPResponse? {
         var members: [JSONMember] = []
         do throws(JSONFault) {
             try JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: 1 << 16)) { members.append($0) }
         } catch {
             if error.reason == .tooLarge {
-                return HTTPAnswer(refusing: .malformed, "The object has \(body.count) bytes; the limit is 65536")
+                return HTTPResponse(refusing: .malformed, "The object has \(body.count) bytes; the limit is 65536")
             }
-            return HTTPAnswer(invalidJSON: error, in: body)
+            return HTTPResponse(invalidJSON: error, in: body)
         }
         var missing = Set(known.filter(\.isRequired).map(\.name))
         for member in members {
@@ -27,18 +27,18 @@ enum ObjectBody {
             let value = Array(body[member.value.lowerBound - quote..<member.value.upperBound + quote])
             if takes(name, value) { continue }
             guard known.contains(where: { $0.name == name }) else {
-                return HTTPAnswer(unknownMember: name, among: known, kind: "field")
+                return HTTPResponse(unknownMember: name, among: known, kind: "field")
             }
             missing.remove(name)
             json.name(name)
             json.raw(value)
         }
         guard let first = known.first(where: { missing.contains($0.name) }) else { return nil }
-        return HTTPAnswer(refusing: .badField, "`\(first.name)` is required", field: first.name)
+        return HTTPResponse(refusing: .badField, "`\(first.name)` is required", field: first.name)
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     /// Refuses JSON that cannot be parsed, and names the likely cause.
     init(invalidJSON fault: JSONFault, in bytes: [UInt8]) {
         let problem = fault.offset == 0 ? "Expected a JSON object" : "Invalid JSON"

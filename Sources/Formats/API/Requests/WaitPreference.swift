@@ -18,5 +18,5 @@ package struct WaitPreference: Sendable {
         seconds = min(Int64(digits) ?? .max, Self.secondsMax)
     }
 
-    package var applied: HTTPAnswer.Field { HTTPAnswer.Field("Preference-Applied", "wait=\(seconds)") }
+    package var applied: HTTPResponse.Field { HTTPResponse.Field("Preference-Applied", "wait=\(seconds)") }
 }

@@ -30,11 +30,11 @@ public struct WorkBudget: Sendable {
     public init() {}
 
     /// Why a name's request is not to be read; nil if it may be.
-    public func refusal(for name: String, now: Int64) -> HTTPAnswer? {
+    public func refusal(for name: String, now: Int64) -> HTTPResponse? {
         guard let clear = clearAt[name] else { return nil }
         let excess = clear - now * Self.forgivenPerMillisecond - Self.debtMax
         guard excess >= 0 else { return nil }
-        return HTTPAnswer(
+        return HTTPResponse(
             refusing: .producerLimit,
             "Invalid, expensive or rate-limited requests have used the fixed budget of 2 MiB per second",
             field: Self.limit, retryMilliseconds: 1000 + excess / Self.forgivenPerMillisecond)

@@ -39,24 +39,24 @@ struct Member: Sendable, Hashable {
     }
 
     /// Writes a query value as a member of the request's header. Returns a refusal if it has the wrong type.
-    func write(_ value: String, into json: inout JSONWriter) -> HTTPAnswer? {
+    func write(_ value: String, into json: inout JSONWriter) -> HTTPResponse? {
         switch kind {
-        case .array, .object: return HTTPAnswer(refusing: .badField, "`\(name)` belongs in the body", field: name)
+        case .array, .object: return HTTPResponse(refusing: .badField, "`\(name)` belongs in the body", field: name)
         case .text: json.member(name, value)
         case .integer:
             guard let number = Int64(value) else {
-                return HTTPAnswer(refusing: .badField, "`\(name)` must be an integer", field: name)
+                return HTTPResponse(refusing: .badField, "`\(name)` must be an integer", field: name)
             }
             json.member(name, number)
         case .flag:
             guard value == "true" || value == "false" else {
-                return HTTPAnswer(refusing: .badField, "`\(name)` must be true or false", field: name)
+                return HTTPResponse(refusing: .badField, "`\(name)` must be true or false", field: name)
             }
             json.member(name, value == "true")
         case .word(let words):
             guard words.contains(value) else {
                 let all = words.joined(separator: ", ")
-                return HTTPAnswer(refusing: .badField, "`\(name)` must be one of \(all)", field: name)
+                return HTTPResponse(refusing: .badField, "`\(name)` must be one of \(all)", field: name)
             }
             json.member(name, value)
         }
@@ -64,7 +64,7 @@ struct Member: Sendable, Hashable {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     /// Refuses an unknown member, because a misspelt name would otherwise be silently ignored.
     init(unknownMember name: String, among members: [Member], kind: String) {
         let guess = Suggestion.phrase(for: name, among: members.map(\.name))

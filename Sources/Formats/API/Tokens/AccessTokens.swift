@@ -86,7 +86,7 @@ public struct AccessTokens: Sendable {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     /// Refuses a request that failed authentication.
     public init(unauthorised fault: Fault) {
         let isToldHow = fault.code.httpStatus == 401

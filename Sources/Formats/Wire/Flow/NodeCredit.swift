@@ -33,7 +33,7 @@ public struct NodeCredit: Hashable, Sendable {
     }
 
     /// Call with every `ack` or `nack` of a publish that was taken.
-    public mutating func answerPublish() {
+    public mutating func notePublishResponse() {
         precondition(unanswered > 0, "more answers than publishes: \(self)")
         unanswered -= 1
     }
@@ -45,8 +45,8 @@ public struct NodeCredit: Hashable, Sendable {
         return true
     }
 
-    /// Call with every answer to another request that was taken.
-    public mutating func answerRequest() {
+    /// Call with every response to another request that was taken.
+    public mutating func noteRequestResponse() {
         precondition(unansweredRequests > 0, "more answers than requests: \(self)")
         unansweredRequests -= 1
     }

@@ -37,16 +37,16 @@ public struct Forwarded: Hashable, Sendable {
     public var request: UInt64
     /// The caller's session.
     public var session: UInt64
-    /// True for the answer, false for a receipt. Only receipts follow the answer.
-    public var isAnswer: Bool
+    /// True for the response, false for a receipt. Only receipts follow the response.
+    public var isResponse: Bool
     /// The frames for the producer.
     public var frames: [[UInt8]]
 
-    /// Makes an answer or a receipt.
-    public init(request: UInt64, session: UInt64, isAnswer: Bool, frames: [[UInt8]]) {
+    /// Makes a response or a receipt.
+    public init(request: UInt64, session: UInt64, isResponse: Bool, frames: [[UInt8]]) {
         self.request = request
         self.session = session
-        self.isAnswer = isAnswer
+        self.isResponse = isResponse
         self.frames = frames
     }
 }

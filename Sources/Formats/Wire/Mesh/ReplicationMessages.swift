@@ -50,7 +50,7 @@ public enum ReplicationMessage: Hashable, Sendable {
     /// New owners ask for promises.
     case promise([PromiseRequest])
     /// Promises made, durably.
-    case promised([PromiseAnswer])
+    case promised([PromiseResponse])
     /// Rows of a shard, towards a replica that is behind or to a new owner that asked. `from`…`to`; when `isWhole` the
     /// receiver drops every row that is not among the pieces. `piece` counts from 0.
     case rows(RowsPiece)
@@ -122,8 +122,8 @@ public struct PromiseRequest: Hashable, Sendable {
     }
 }
 
-/// A replica's answer to a `PromiseRequest`.
-public struct PromiseAnswer: Hashable, Sendable {
+/// A replica's response to a `PromiseRequest`.
+public struct PromiseResponse: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
     /// The promised epoch. One higher than the requested epoch means that the request is refused.

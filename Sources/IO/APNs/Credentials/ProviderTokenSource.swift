@@ -9,7 +9,7 @@ import Primitives
 /// Threads: any. Signing (about 20 µs every 45 minutes) holds the lock, so that two threads cannot both sign.
 final class ProviderTokenSource: Sendable {
     /// The token to use, or how long to wait for one.
-    enum Answer: Sendable {
+    enum Response: Sendable {
         case token(ProviderToken)
         /// Nothing before this boot time, in milliseconds: APNs refused the token and it may not be renewed yet.
         case hold(untilMilliseconds: Int64)
@@ -47,13 +47,13 @@ final class ProviderTokenSource: Sendable {
     var generation: UInt32 { state.withLock { $0.schedule.generation } }
 
     /// The token to send with now, signed anew when it is due.
-    func current(_ now: Moment) -> Answer {
-        let (answer, fault) = state.withLock { state in take(&state, now) }
+    func current(_ now: Moment) -> Response {
+        let (response, fault) = state.withLock { state in take(&state, now) }
         if let fault { notice(fault) }
-        return answer
+        return response
     }
 
-    private func take(_ state: inout State, _ now: Moment) -> (Answer, Fault?) {
+    private func take(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
         switch state.schedule.decide(bootMilliseconds: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds) {
         case .hold(let until): return (.hold(untilMilliseconds: until), nil)
         case .keep:
@@ -63,7 +63,7 @@ final class ProviderTokenSource: Sendable {
         }
     }
 
-    private func sign(_ state: inout State, _ now: Moment) -> (Answer, Fault?) {
+    private func sign(_ state: inout State, _ now: Moment) -> (Response, Fault?) {
         guard now.bootMilliseconds >= state.failedUntilMilliseconds else {
             return (.hold(untilMilliseconds: state.failedUntilMilliseconds), nil)
         }

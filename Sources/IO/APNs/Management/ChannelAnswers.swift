@@ -18,13 +18,13 @@ extension ChannelJob {
             }
             return .success(.created(channelID: channelID))
         case .read:
-            guard let number = AnswerBody.storagePolicy(in: response.body),
+            guard let number = ResponseBody.storagePolicy(in: response.body),
                 let policy = UInt8(exactly: number).flatMap(StoragePolicy.init)
             else { return unreadable("no message-storage-policy of 0 or 1") }
             return .success(.policy(policy))
         case .delete: return .success(response.status < 300 ? .deleted : .missing)
         case .list:
-            guard let channels = AnswerBody.channels(in: response.body) else {
+            guard let channels = ResponseBody.channels(in: response.body) else {
                 return unreadable("the list of channels is incomplete")
             }
             if case .read(let channelID) = operation {
@@ -37,24 +37,24 @@ extension ChannelJob {
 
     /// Whether a create may have been carried out although APNs reports an error. Apple does not say that a server
     /// which fails has done nothing. Only a 503 is taken so, because that server is not serving at all.
-    func mayHaveMadeChannel(despite answer: Answer) -> Bool {
-        !isIdempotent && answer.status >= 500 && answer.status != 503
+    func mayHaveMadeChannel(despite response: APNsResponse) -> Bool {
+        !isIdempotent && response.status >= 500 && response.status != 503
     }
 
     /// What a refusal means to the caller.
     func refusal(_ verdict: Verdict, _ context: AppContext) -> Fault {
-        var detail = "\(verdict.answer.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
-        if verdict.answer.reason?.isBroadcastDisabled == true {
+        var detail = "\(verdict.response.text) for \(context.app.bundleID) in \(context.app.environment.rawValue)"
+        if verdict.response.reason?.isBroadcastDisabled == true {
             detail += ": enable Broadcast Capability for this App ID in your Apple Developer account"
         }
         let place = context.app.manage.authority
-        if mayHaveMadeChannel(despite: verdict.answer) { return Fault(.apnsAnswerLost, detail, at: place) }
+        if mayHaveMadeChannel(despite: verdict.response) { return Fault(.apnsAnswerLost, detail, at: place) }
         return switch verdict.reaction {
         case .later: Fault(.apnsBusy, detail, at: place)
         case .signAgain, .configuration(.credentials): Fault(.providerTokenRefused, detail, at: place)
         // The cause is unclear, so report it as temporary: a final refusal would lose events waiting for the channel.
         case .reconnect, .unclear: Fault(.apnsBusy, detail, at: place)
-        case .configuration(.topic) where verdict.answer.reason == nil: Fault(.apnsBusy, detail, at: place)
+        case .configuration(.topic) where verdict.response.reason == nil: Fault(.apnsBusy, detail, at: place)
         case .accepted, .fix, .dropToken, .configuration(.topic), .channelGone, .channelLimit:
             Fault(.apnsRefused, detail, at: place)
         }

@@ -13,9 +13,9 @@ struct ChannelJob: Sendable {
     /// Resumed exactly once.
     let completion: Completion
     /// When the connection that it was handed to last must have answered, in milliseconds since boot.
-    var answerByMilliseconds = Int64.max
+    var respondByMilliseconds = Int64.max
     /// When it is given up on its connection, in milliseconds since boot.
-    var dueMilliseconds: Int64 { min(answerByMilliseconds, deadlineMilliseconds) }
+    var dueMilliseconds: Int64 { min(respondByMilliseconds, deadlineMilliseconds) }
     /// How often it was handed to a connection.
     var attempts = 0
     /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.
@@ -44,6 +44,6 @@ struct ChannelJob: Sendable {
         return true
     }
 
-    func succeed(_ answer: ChannelAnswer) { completion.resume(returning: .success(answer)) }
+    func succeed(_ response: ChannelAnswer) { completion.resume(returning: .success(response)) }
     func fail(_ fault: Fault) { completion.resume(returning: .failure(fault)) }
 }

@@ -304,7 +304,7 @@ final class ManagementSession {
         var job = job
         job.attempts += 1
         job.tokenGeneration = token.generation
-        job.answerByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
+        job.respondByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
         let requests = ManagementRequests(app: context(of: job).app, token: token)
         tag += 1
         let isTaken = connection.submit(requests.request(job.request, identifier: job.identifier), tag: tag)
@@ -362,7 +362,7 @@ final class ManagementSession {
         if let date = response.headers["date"] {
             context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
         }
-        let verdict = AnswerClassifier.classify(job.kind, AnswerReader.answer(response))
+        let verdict = ResponseClassifier.classify(job.kind, ResponseReader.read(response))
         context.judge(verdict, tokenGeneration: job.tokenGeneration, now)
         if verdict.provesCredentials {
             proven = true
@@ -393,11 +393,11 @@ final class ManagementSession {
                 // The answer to another request must not shorten a rest that has begun.
                 if end > restsUntil {
                     restsUntil = end
-                    restReason = "APNs requested a backoff: \(verdict.answer.text(now: now))"
+                    restReason = "APNs requested a backoff: \(verdict.response.text(now: now))"
                 }
             } else {
-                distrust("APNs responded \(verdict.answer.text)", now)
-                let again = job.attempts < Self.attemptsMax && !job.mayHaveMadeChannel(despite: verdict.answer)
+                distrust("APNs responded \(verdict.response.text)", now)
+                let again = job.attempts < Self.attemptsMax && !job.mayHaveMadeChannel(despite: verdict.response)
                 if endsAt != nil, again { return waiting.insert(job, at: 0) }
             }
         }

@@ -69,7 +69,7 @@ public final class ProbeConnection {
             case .response(let response) where response.tag == tag: return ProbeResponse(response)
             case .streamFailed(tag, _): isOver = true
             case .goAway(_, let code, let data):
-                cause = Fault(.apnsGoAway, "GOAWAY \(AnswerBody.reason(in: data).0 ?? code.description)")
+                cause = Fault(.apnsGoAway, "GOAWAY \(ResponseBody.reason(in: data).0 ?? code.description)")
             case .closed(let fault): cause = cause ?? fault
             default: break
             }

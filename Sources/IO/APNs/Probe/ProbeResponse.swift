@@ -6,7 +6,7 @@ import Primitives
 /// What APNs responded to a request of `APNsProbe`.
 public struct ProbeResponse: Sendable {
     /// Status and reason.
-    public var answer: Answer
+    public var response: APNsResponse
     /// The `apns-id` header.
     public var id: String?
     /// The `apns-unique-id` header, which only the sandbox sends.
@@ -20,13 +20,13 @@ public struct ProbeResponse: Sendable {
     public static var skewSecondsMin: Int64 { ClockSkew.skewSecondsMin }
 
     /// Creates a response without headers.
-    public init(answer: Answer) { self.answer = answer }
+    public init(response: APNsResponse) { self.response = response }
 
     init(_ response: ClientResponse) {
-        answer = AnswerReader.answer(response)
+        self.response = ResponseReader.read(response)
         id = response.headers.text("apns-id")
         uniqueID = response.headers.text("apns-unique-id")
-        channelCount = AnswerBody.channels(in: response.body)?.count
+        channelCount = ResponseBody.channels(in: response.body)?.count
         let date = response.headers["date"].flatMap { HTTPDate.seconds($0) }
         clockAheadSeconds = date.map { Clock.wallMilliseconds() / 1000 - $0 }
     }

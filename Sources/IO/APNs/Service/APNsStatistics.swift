@@ -11,8 +11,8 @@ public struct APNsStatistics: Sendable {
         public var streamsAllowed: Int
     }
 
-    /// How often an answer was given.
-    public struct AnswerCount: Sendable, Hashable {
+    /// How often a response was given.
+    public struct ResponseCount: Sendable, Hashable {
         /// The HTTP status.
         public var status: UInt16
         /// Apple's reason; empty when there was none.
@@ -82,11 +82,11 @@ public struct APNsStatistics: Sendable {
         /// Answers with 200.
         public var accepted: UInt64 = 0
         /// Other answers, by status and reason.
-        public var refused: [AnswerCount] = []
+        public var refused: [ResponseCount] = []
         /// Requests that APNs certainly did not process; they were sent again.
         public var unprocessed: UInt64 = 0
-        /// Requests whose answer was lost, time-outs among them.
-        public var answersLost: UInt64 = 0
+        /// Requests whose response was lost, time-outs among them.
+        public var responsesLost: UInt64 = 0
         /// Requests that were cancelled because no answer came in time.
         public var timeouts: UInt64 = 0
         /// Connections closed because the node's lease had ended before their bytes left.

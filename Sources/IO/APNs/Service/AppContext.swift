@@ -56,14 +56,14 @@ final class AppContext: Sendable {
         switch verdict.reaction {
         case .signAgain:
             tokens.expired(generation: tokenGeneration, now)
-            reporter.raise(.token, .warning, refusal(.providerTokenRefused, verdict.answer.text), app: index)
+            reporter.raise(.token, .warning, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.credentials):
             // No new token would cure that, unless the clock was wrong; the pool stops by itself.
             tokens.refused(generation: tokenGeneration)
-            reporter.raise(.token, .error, refusal(.providerTokenRefused, verdict.answer.text), app: index)
+            reporter.raise(.token, .error, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.topic):
-            reporter.raise(.token, .error, refusal(.apnsRefused, verdict.answer.text), app: index)
-        case .dropToken where verdict.answer.reason?.text == "BadDeviceToken":
+            reporter.raise(.token, .error, refusal(.apnsRefused, verdict.response.text), app: index)
+        case .dropToken where verdict.response.reason?.text == "BadDeviceToken":
             let detail =
                 "BadDeviceToken for \(app.bundleID) in \(app.environment.rawValue): the token may belong to "
                 + app.environment.other.rawValue

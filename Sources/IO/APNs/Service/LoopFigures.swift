@@ -15,14 +15,14 @@ struct AppFigures: Sendable {
     var requests: UInt64 = 0
     var accepted: UInt64 = 0
     var unprocessed: UInt64 = 0
-    var answersLost: UInt64 = 0
+    var responsesLost: UInt64 = 0
     var timeouts: UInt64 = 0
     var heldBack: UInt64 = 0
     var latency = LatencyHistogram()
     private var refused: [Refusal: UInt64] = [:]
 
-    mutating func countRefusal(_ answer: Answer) {
-        var refusal = Refusal(status: answer.status, reason: answer.reason?.text ?? "")
+    mutating func countRefusal(_ response: APNsResponse) {
+        var refusal = Refusal(status: response.status, reason: response.reason?.text ?? "")
         if refused[refusal] == nil, refused.count >= Self.refusalsMax { refusal = Refusal(status: 0, reason: "other") }
         refused[refusal, default: 0] += 1
     }
@@ -31,7 +31,7 @@ struct AppFigures: Sendable {
         requests += other.requests
         accepted += other.accepted
         unprocessed += other.unprocessed
-        answersLost += other.answersLost
+        responsesLost += other.responsesLost
         timeouts += other.timeouts
         heldBack += other.heldBack
         latency.merge(other.latency)
@@ -39,8 +39,8 @@ struct AppFigures: Sendable {
     }
 
     /// The refusals by status and reason.
-    var refusals: [APNsStatistics.AnswerCount] {
-        refused.map { APNsStatistics.AnswerCount(status: $0.key.status, reason: $0.key.reason, count: $0.value) }
+    var refusals: [APNsStatistics.ResponseCount] {
+        refused.map { APNsStatistics.ResponseCount(status: $0.key.status, reason: $0.key.reason, count: $0.value) }
             .sorted { ($0.status, $0.reason) < ($1.status, $1.reason) }
     }
 }

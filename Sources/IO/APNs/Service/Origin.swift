@@ -77,7 +77,7 @@ final class Origin {
             figures.accepted += 1
             hasAccepted = true
         } else {
-            figures.countRefusal(verdict.answer)
+            figures.countRefusal(verdict.response)
             context.judge(verdict, tokenGeneration: tokenGeneration, now)
         }
         if verdict.provesCredentials { believedGeneration = tokenGeneration }

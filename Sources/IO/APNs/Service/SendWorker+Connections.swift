@@ -44,7 +44,8 @@ extension SendWorker {
             guard let link = origins[id.route].link(id.connection) else { return }
             link.connection.ping()
             markForFlush(link)
-        case .tell(let route, .replaced(let id, let sickness, let answer)): noteReplaced(route, id, sickness, answer)
+        case .tell(let route, .replaced(let id, let sickness, let response)):
+            noteReplaced(route, id, sickness, response)
         case .tell(let route, let report): say(report, origins[route])
         case .sizesLost(let id, let finding): noteSizesLost(id, finding)
         case .sizesArrive(let route):
@@ -53,11 +54,11 @@ extension SendWorker {
     }
 
     /// Reports the replacement of a sick connection, and makes the next one prefer another address.
-    private func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ answer: String?) {
+    private func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ response: String?) {
         if let address = origins[index].link(id)?.address {
             resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
-        let reason = sickness.text + (answer.map { " (\($0))" } ?? "")
+        let reason = sickness.text + (response.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = APNsStatistics.Replacement(
             connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         let context = origins[index].context
@@ -176,7 +177,7 @@ extension SendWorker {
     }
 
     private func leave(_ code: ErrorCode, _ debugData: [UInt8], _ link: Link, _ at: Int) {
-        let reason = AnswerBody.reason(in: debugData).reason.map { Reason($0) }
+        let reason = ResponseBody.reason(in: debugData).reason.map { Reason($0) }
         if code != .noError || reason != nil, !origins[at].route.isDoubtful {
             let fault = Fault(.apnsGoAway, reason?.text ?? code.description, at: origins[at].endpoint.authority)
             let context = origins[at].context

@@ -41,9 +41,9 @@ extension SendWorker {
     }
 
     func answered(_ response: ClientResponse, _ origin: Origin) {
-        let answer = response.status == 200 ? Answer(status: 200) : AnswerReader.answer(response)
-        trace(response, answer)
-        guard let (verdict, departure) = sender.answered(FlightID(rawValue: response.tag), answer, now: now) else {
+        let reply = response.status == 200 ? APNsResponse(status: 200) : ResponseReader.read(response)
+        trace(response, reply)
+        guard let (verdict, departure) = sender.answered(FlightID(rawValue: response.tag), reply, now: now) else {
             return
         }
         turnCount += 1
@@ -55,12 +55,12 @@ extension SendWorker {
         }
     }
 
-    private func trace(_ response: ClientResponse, _ answer: Answer) {
+    private func trace(_ response: ClientResponse, _ reply: APNsResponse) {
         guard let subject = sender.subject(of: FlightID(rawValue: response.tag)),
-            sampler.keeps(subject, isAccepted: answer.status == 200)
+            sampler.keeps(subject, isAccepted: reply.status == 200)
         else { return }
         let traced = TracedResponse(
-            subject: subject, status: answer.status, reason: answer.reason?.text ?? "",
+            subject: subject, status: reply.status, reason: reply.reason?.text ?? "",
             atMilliseconds: now.wallMilliseconds, headers: response.headers)
         loop.responses.withLock { $0.append(traced) }
     }
@@ -73,7 +73,7 @@ extension SendWorker {
         else { return }
         turnCount += 1
         let origin = origins[link.id.route]
-        if mayHaveArrived { origin.figures.answersLost += 1 } else { origin.figures.unprocessed += 1 }
+        if mayHaveArrived { origin.figures.responsesLost += 1 } else { origin.figures.unprocessed += 1 }
     }
 
     func noteSizesLost(_ id: LinkID, _ finding: SizeLimit.Finding) {

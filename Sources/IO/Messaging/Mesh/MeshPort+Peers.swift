@@ -47,7 +47,7 @@ extension MeshPort {
     /// Sees to the connections: dials peers anew whose address may have changed, takes the resolver's answers and new
     /// keys. Call it every turn with the milliseconds since boot; mostly it does nothing.
     public func maintain(now: Int64) {
-        takeAnswers(now)
+        takeResponses(now)
         // libzmq blocks once a thousand monitor events are unread.
         for plane in [MeshPlane.control, .data] where !self[plane].monitor.takeCalm() { readMonitor(plane) }
         keepBounds(now: now)
@@ -124,7 +124,7 @@ extension MeshPort {
         hasAskedResolver = true
     }
 
-    private func takeAnswers(_ now: Int64) {
+    private func takeResponses(_ now: Int64) {
         // The resolver's signal may come after its answer was taken, and would end every wait until it is cleared.
         guard hasAskedResolver else { return }
         resolver.wakeup.clear()

@@ -24,9 +24,9 @@ struct GivenIdentities {
         defer { own.close() }
         let poll = SocketPoll()
         _ = poll.add(socket)
-        var answer = Multipart()
-        guard poll.wait(milliseconds: 10_000), socket.receive(into: &answer) == .received,
-            let number = Self.number(in: answer.identity)
+        var response = Multipart()
+        guard poll.wait(milliseconds: 10_000), socket.receive(into: &response) == .received,
+            let number = Self.number(in: response.identity)
         else { throw Fault(.badEndpoint, "the socket failed its in-process self-test", at: place) }
         first = number
     }

@@ -138,7 +138,7 @@ public final class Authenticator: Sendable {
             while true {
                 let result = socket.receive(into: &request)
                 if result == .empty { break }
-                if result == .received { answer(request, socket) } else { count(\.malformed) }
+                if result == .received { respond(request, socket) } else { count(\.malformed) }
             }
         }
     }
@@ -160,7 +160,7 @@ public final class Authenticator: Sendable {
     }
 
     /// Frames after the identity: empty, version, request id, domain, address, identity, mechanism, key.
-    private func answer(_ request: Multipart, _ socket: Socket) {
+    private func respond(_ request: Multipart, _ socket: Socket) {
         let frames = request.frames
         guard frames.count >= 7, frames[0].isEmpty, frames[1] == Array("1.0".utf8) else {
             count(\.malformed)

@@ -40,9 +40,9 @@ final class PhoneSite: HTTPHandler {
     /// The JWT is checked when the request is complete, so a slow body cannot outlast its expiry or its key.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { .read(bytesMax: PhoneRequest.bodyBytesMax) }
 
-    func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
+    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         let call: PhoneRequest
-        do { call = try PhoneRequest(exchange.request) } catch { return error.answer }
+        do { call = try PhoneRequest(exchange.request) } catch { return error.response }
         let claims: PhoneClaims
         do throws(Fault) {
             let current: PhoneKeys = keys.withLock { $0 }
@@ -51,7 +51,7 @@ final class PhoneSite: HTTPHandler {
         } catch {
             exchange.isKnown = false
             node.refused(error, exchange.address)
-            return HTTPAnswer(unauthorised: error)
+            return HTTPResponse(unauthorised: error)
         }
         exchange.isKnown = true
         let now: Int64 = Clock.bootMilliseconds()
@@ -60,12 +60,12 @@ final class PhoneSite: HTTPHandler {
 
     private func submit(
         _ call: PhoneRequest, of claims: PhoneClaims, _ exchange: HTTPExchange, now: Int64
-    ) -> HTTPAnswer? {
-        do { try exchange.decodeBody() } catch { return HTTPAnswer(refusing: error.code, error.detail) }
+    ) -> HTTPResponse? {
+        do { try exchange.decodeBody() } catch { return HTTPResponse(refusing: error.code, error.detail) }
         lastNumber += 1
         let message: ProducerMessage
         do { message = try call.message(body: exchange.request.body, claims, sequence: lastNumber) } catch {
-            return error.answer
+            return error.response
         }
         let charged: PhoneClaims? = call.registersUpdateToken ? claims : nil
         if let charged, let refusal = newTokens.charge(charged, now: now) { return refusal }
@@ -76,7 +76,7 @@ final class PhoneSite: HTTPHandler {
             if let charged { newTokens.refund(charged) }
             if call.signsOut { signOuts.refund(claims) }
             exchange.noteTurnedAway("too many requests are waiting")
-            return HTTPAnswer(refusing: .overloaded)
+            return HTTPResponse(refusing: .overloaded)
         }
         exchange.isCharged = true
         let deadline: Int64 = now + APICall.patienceMilliseconds
@@ -93,11 +93,11 @@ final class PhoneSite: HTTPHandler {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         if let charged = request.charged, !Self.mayHaveAddedToken(response) { newTokens.refund(charged) }
         if let phone = request.signingOut, case .nack = response { signOuts.refund(phone) }
-        let answer: HTTPAnswer = PhoneRequest.answer(response)
-        if answer.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
+        let reply: HTTPResponse = PhoneRequest.response(response)
+        if reply.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
             request.exchange.noteTurnedAway(limit.detail)
         }
-        request.exchange.answer(answer)
+        request.exchange.respond(reply)
     }
 
     private static func mayHaveAddedToken(_ response: GatewayMessage) -> Bool {
@@ -112,7 +112,7 @@ final class PhoneSite: HTTPHandler {
     func look(now: Int64) {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil
-            request.exchange.answer(HTTPAnswer(refusing: .noAnswer))
+            request.exchange.respond(HTTPResponse(refusing: .noAnswer))
         }
         guard now >= sweepAt else { return }
         sweepAt = now + Self.sweepMilliseconds

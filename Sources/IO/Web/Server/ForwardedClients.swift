@@ -23,7 +23,7 @@ struct ForwardedClients {
     }
 
     /// Counts the current request of a proxy's connection. Call `end` for it, even if it is refused.
-    mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPAnswer?) {
+    mutating func begin(_ connection: OpaquePointer, peer: String) -> (client: String, refusal: HTTPResponse?) {
         // Some proxies add a line instead of extending the client's.
         let client: String = trust.client(forwardedFor: listField("x-forwarded-for", of: connection)) ?? peer
         inProgress[client, default: 0] += 1
@@ -31,7 +31,7 @@ struct ForwardedClients {
         let detail: String =
             "\(client) has reached `limits.http_connections_per_address` = \(limit) requests in progress"
         return (
-            client, HTTPAnswer(refusing: Nack(.producerLimit, sequence: 0, detail: detail, retryMilliseconds: 1000))
+            client, HTTPResponse(refusing: Nack(.producerLimit, sequence: 0, detail: detail, retryMilliseconds: 1000))
         )
     }
 

@@ -13,8 +13,8 @@ public final class HTTPExchange {
         case reading
         /// The library waits until there is an answer.
         case waiting
-        /// The answer is ready and is sent in the library's next callback.
-        case answering(HTTPAnswer)
+        /// The response is ready and is sent in the library's next callback.
+        case responding(HTTPResponse)
         /// A stream is ready and is opened in the library's next callback.
         case opening(HTTPStream, contentType: String)
         case answered
@@ -30,14 +30,14 @@ public final class HTTPExchange {
     /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
     var isCharged = false
     /// Called with the size that a body is about to reach. It returns a refusal if there is no room.
-    var reserve: ((Int) -> HTTPAnswer?)?
+    var reserve: ((Int) -> HTTPResponse?)?
     private unowned let server: HTTPServer
     private let pointer: OpaquePointer
     private let connection: HTTPConnection?
     private var phase = Phase.begun
     private var bytesMax = 0
     /// The refusal to send once the body has been read and discarded.
-    private var refusal: HTTPAnswer?
+    private var refusal: HTTPResponse?
     private var unwantedBytes = 0
     /// The client, if the request came through a trusted proxy.
     private var forwardedClient: String?
@@ -80,12 +80,12 @@ public final class HTTPExchange {
         case .reading:
             connection?.deadline = .max
             if let refusal { return send(refusal) }
-            if let answer = server.handler.take(self) { return send(answer) }
+            if let response = server.handler.take(self) { return send(response) }
             if stream != nil { return true }
             phase = .waiting
             MHD_suspend_connection(pointer)
             return true
-        case .answering(let answer): return send(answer)
+        case .responding(let response): return send(response)
         case .opening(let stream, let contentType):
             open(stream, contentType)
             return true
@@ -107,12 +107,12 @@ public final class HTTPExchange {
         else {
             isKnown = false
             let text = "The request needs one valid Content-Length or Transfer-Encoding, not both"
-            refusal = HTTPAnswer(refusing: .malformed, text)
+            refusal = HTTPResponse(refusing: .malformed, text)
             return true
         }
         bodyLength = length
         switch admit() {
-        case .refuse(let answer): refusal = answer
+        case .refuse(let response): refusal = response
         case .read(let bytesMax):
             self.bytesMax = bytesMax
             if case .bytes(let announced) = length, announced > bytesMax { refuseLength() }
@@ -138,7 +138,7 @@ public final class HTTPExchange {
     }
 
     private func refuseLength() {
-        refusal = HTTPAnswer(refusing: .bodyTooLong, "The body exceeds this route's limit of \(bytesMax) bytes")
+        refusal = HTTPResponse(refusing: .bodyTooLong, "The body exceeds this route's limit of \(bytesMax) bytes")
         request.body = []
     }
 
@@ -146,8 +146,8 @@ public final class HTTPExchange {
     /// while sending would not see the refusal.
     private func read(_ bytes: UnsafeRawBufferPointer) -> Bool {
         if refusal == nil, request.body.count + bytes.count > bytesMax { refuseLength() }
-        if refusal == nil, let answer = reserve?(request.body.count + bytes.count) {
-            (refusal, request.body) = (answer, [])
+        if refusal == nil, let response = reserve?(request.body.count + bytes.count) {
+            (refusal, request.body) = (response, [])
         }
         guard refusal != nil else {
             request.body.append(contentsOf: bytes)
@@ -157,15 +157,15 @@ public final class HTTPExchange {
         return unwantedBytes <= Self.unwantedBytesMax + (reserve == nil ? 0 : bytesMax)
     }
 
-    private func send(_ answer: HTTPAnswer) -> Bool {
+    private func send(_ response: HTTPResponse) -> Bool {
         phase = .answered
-        server.counts.withLock { $0.responses[answer.status, default: 0] += 1 }
+        server.counts.withLock { $0.responses[response.status, default: 0] += 1 }
         connection?.wait(HTTPServer.transferMilliseconds)
-        var fields = [("Content-Type", answer.contentType)] + answer.header.map { ($0.name, $0.value) }
+        var fields = [("Content-Type", response.contentType)] + response.header.map { ($0.name, $0.value) }
         if !isKnown || !server.keepsAlive { fields.append(("Connection", "close")) }
-        return answer.body.withUnsafeBytes { body in
+        return response.body.withUnsafeBytes { body in
             withFields(fields) { fields in
-                crl_http_answer(pointer, UInt32(answer.status), body.baseAddress, body.count, fields) != 0
+                crl_http_answer(pointer, UInt32(response.status), body.baseAddress, body.count, fields) != 0
             }
         }
     }
@@ -193,9 +193,9 @@ public final class HTTPExchange {
     }
 
     /// Answers a suspended request; does nothing in any other phase.
-    public func answer(_ answer: HTTPAnswer) {
+    public func respond(_ response: HTTPResponse) {
         guard case .waiting = phase else { return }
-        phase = .answering(answer)
+        phase = .responding(response)
         resume()
     }
 
@@ -230,7 +230,7 @@ public final class HTTPExchange {
 
     /// Ends a suspended request or stream, which must happen before the library is stopped.
     func abandon() {
-        if case .waiting = phase { answer(HTTPAnswer(refusing: .draining)) }
+        if case .waiting = phase { respond(HTTPResponse(refusing: .draining)) }
         stream?.end()
     }
 }

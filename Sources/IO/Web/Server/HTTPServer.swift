@@ -9,8 +9,8 @@ public import Loops
 public protocol HTTPHandler: AnyObject {
     /// The header of a request has come; says how long its body may be, or refuses it unread.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening
-    /// Handles a complete request. Return nil to answer with `HTTPExchange.answer` or `startStream` instead.
-    func take(_ exchange: HTTPExchange) -> HTTPAnswer?
+    /// Handles a complete request. Return nil to answer with `HTTPExchange.respond` or `startStream` instead.
+    func take(_ exchange: HTTPExchange) -> HTTPResponse?
     /// Called when the request was answered, or its client is gone.
     func end(_ exchange: HTTPExchange)
 }
@@ -20,7 +20,7 @@ public enum HTTPOpening {
     /// The body is read, up to `bytesMax` bytes.
     case read(bytesMax: Int)
     /// The request is answered at once.
-    case refuse(HTTPAnswer)
+    case refuse(HTTPResponse)
 }
 
 /// HTTP/1.1 on one listener, by GNU libmicrohttpd (Docs/Decisions/0011). It only works inside of `run`.

@@ -14,7 +14,7 @@ final class APICall {
     /// Takes the place of `items` for many devices or update tokens.
     var upload: BulkUpload?
     var items: [APIRequest.Item] = []
-    var answers: [HTTPAnswer?] = []
+    var responses: [HTTPResponse?] = []
     /// Answers that are missing.
     var left = 0
     /// The number of its first item.
@@ -42,18 +42,18 @@ final class APICall {
     /// Records the core's answer to the item with this number.
     func record(_ message: GatewayMessage, _ number: Int64) {
         let item: Int = Int(number - first)
-        answers[item] = call.answer(message)
+        responses[item] = call.response(message)
         guard preference != nil, !call.hasEnvelope, case .ack(let ack) = message,
             case .publish(let publish) = request(number)
         else { return }
         for query in OutcomeQuery.all(for: publish, ack) { outcomeQueries.append((item, query)) }
     }
 
-    /// The combined answer. Items without an answer are reported as timed out.
-    var answer: HTTPAnswer {
-        if let upload { return upload.answer }
-        let answers = answers.map { $0 ?? HTTPAnswer(refusing: .noAnswer) }
-        if call.hasLines { return call.answer(Array(zip(items, answers)).map { (item: $0, answer: $1) }) }
-        return answers.first ?? HTTPAnswer(refusing: .noAnswer)
+    /// The combined answer. Items without a response are reported as timed out.
+    var response: HTTPResponse {
+        if let upload { return upload.response }
+        let responses = responses.map { $0 ?? HTTPResponse(refusing: .noAnswer) }
+        if call.hasLines { return call.response(Array(zip(items, responses)).map { (item: $0, response: $1) }) }
+        return responses.first ?? HTTPResponse(refusing: .noAnswer)
     }
 }

@@ -84,7 +84,7 @@ final class APISite: HTTPHandler {
         }
         let call: APIRequest
         switch APIRequest.find(method: exchange.request.method, target: exchange.request.target) {
-        case .failure(let refused): return .refuse(refused.answer)
+        case .failure(let refused): return .refuse(refused.response)
         case .success(let found): call = found
         }
         guard !call.isOpen else {
@@ -95,7 +95,7 @@ final class APISite: HTTPHandler {
         case .failure(let fault):
             exchange.isKnown = false
             node.refused(fault, exchange.address)
-            return .refuse(HTTPAnswer(unauthorised: fault))
+            return .refuse(HTTPResponse(unauthorised: fault))
         case .success(let owner):
             exchange.isKnown = true
             return open(exchange, call, owner)
@@ -150,29 +150,29 @@ final class APISite: HTTPHandler {
     }
 
     /// Raises the charge for a body to `size`, or returns the refusal.
-    private func reserve(_ size: Int, for work: APICall) -> HTTPAnswer? {
+    private func reserve(_ size: Int, for work: APICall) -> HTTPResponse? {
         guard size > work.bytes, let name = work.owner?.name else { return nil }
         if let refusal = charge(name, requests: 0, bytes: size - work.bytes) { return refusal }
         work.bytes = size
         return nil
     }
 
-    private func charge(_ name: String, requests: Int, bytes size: Int) -> HTTPAnswer? {
+    private func charge(_ name: String, requests: Int, bytes size: Int) -> HTTPResponse? {
         var account = accounts[name] ?? Account()
         account.connections += requests
         account.bytes += size
         if let limit = node.limitReached(name, requests == 0 ? 0 : account.connections, account.bytes) {
-            return HTTPAnswer(refusing: limit.code, limit.detail, field: limit.place, retryMilliseconds: 1000)
+            return HTTPResponse(refusing: limit.code, limit.detail, field: limit.place, retryMilliseconds: 1000)
         }
         guard bytes + size <= Self.bytesMax else {
             let text = "The node has reached the fixed limit of \(Self.bytesMax >> 20) MiB of request bodies"
-            return HTTPAnswer(refusing: .overloaded, text, retryMilliseconds: 1000)
+            return HTTPResponse(refusing: .overloaded, text, retryMilliseconds: 1000)
         }
         if account.bytes > FrameEnvelope.bytesMax, (bytes + size) >> 20 != bytes >> 20,
             let used = ProcessMemory.resident, used + 2 * account.bytes > ProcessMemory.limit
         {
             let text: String = "The node has no memory for \(account.bytes >> 20) MiB of bodies; send smaller ones"
-            return HTTPAnswer(
+            return HTTPResponse(
                 refusing: .memoryLimit, text, retryMilliseconds: ProducerProtocol.capacityRetryMilliseconds)
         }
         accounts[name] = account
@@ -181,22 +181,22 @@ final class APISite: HTTPHandler {
     }
 
     /// Counts and returns the refusal of a caller who has used up its budget of work.
-    private func overspent(_ name: String) -> HTTPAnswer? {
+    private func overspent(_ name: String) -> HTTPResponse? {
         guard let refusal = budget.refusal(for: name, now: arrivals.turnBegan) else { return nil }
         node.workRefused(name)
         return refusal
     }
 
-    func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
+    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         if let visit = exchange.note as? ConsoleSite.Visit {
             let fault = recheck(AccessTokens.password(in: exchange.request), of: visit.owner, exchange)
-            if let refusal = fault.map({ HTTPAnswer(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
+            if let refusal = fault.map({ HTTPResponse(page: $0) }) ?? overspent(visit.owner.name) { return refusal }
             budget.chargePage(to: visit.owner.name, now: arrivals.turnBegan)
             return console.take(exchange, visit)
         }
-        guard let work = exchange.note as? APICall else { return HTTPAnswer(refusing: .internalTrouble) }
+        guard let work = exchange.note as? APICall else { return HTTPResponse(refusing: .internalTrouble) }
         if let owner = work.owner, let fault = recheck(AccessTokens.token(in: exchange.request), of: owner, exchange) {
-            return HTTPAnswer(unauthorised: fault)
+            return HTTPResponse(unauthorised: fault)
         }
         // Many requests may have begun while the budget still had room.
         if let name = work.owner?.name, let refusal = overspent(name) { return refusal }
@@ -217,23 +217,23 @@ final class APISite: HTTPHandler {
             budget.charge(order, of: work.call, bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
         }
         switch order {
-        case .failure(let refused): return refused.answer
-        case .success(.answer(let answer)): return answer
+        case .failure(let refused): return refused.response
+        case .success(.response(let response)): return response
         case .success(.receipts(let after)):
             // Receipts reveal what was published under the caller's name, which readers may not see.
-            guard work.owner?.role != "reader" else { return HTTPAnswer(refusing: .notAllowed) }
+            guard work.owner?.role != "reader" else { return HTTPResponse(refusing: .notAllowed) }
             follow(exchange, work, after: after)
             return nil
         case .success(.changes(let target, let after)):
-            guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+            guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
             changes.follow(exchange, target, as: owner, after: after)
             return nil
         case .success(.lint(let target)):
-            guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+            guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
             switch node.linter(owner, target) {
-            case .failure(let fault): return HTTPAnswer(refusing: fault.code, fault.detail, field: fault.place)
+            case .failure(let fault): return HTTPResponse(refusing: fault.code, fault.detail, field: fault.place)
             case .success(let linter):
-                return HTTPAnswer(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
+                return HTTPResponse(linting: exchange.request.body, for: target, linter, nowMilliseconds: now)
             }
         case .success(.schema): return schemas.take(exchange)
         case .success(.budget): return collectBudgets(exchange, work)
@@ -242,21 +242,21 @@ final class APISite: HTTPHandler {
     }
 
     /// Hands the request to the console, which queries all nodes and has limits of its own.
-    private func collectBudgets(_ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
-        guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+    private func collectBudgets(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
+        guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         end(exchange)
         budget.chargePage(to: owner.name, now: arrivals.turnBegan)
         return console.takeBudgetRequest(exchange, of: owner)
     }
 
     /// Decodes the body and charges its growth to the caller's account. Returns the refusal if that fails.
-    private func decodeBody(of exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
+    private func decodeBody(of exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let name = work.owner?.name else { return nil }
         do throws(Fault) {
             try exchange.decodeBody(isText: !work.call.hasEnvelope)
         } catch {
             budget.chargeUndecodable(bytes: min(work.call.bodyBytesMax, 4 << 20), to: name, now: arrivals.turnBegan)
-            return HTTPAnswer(refusing: error.code, error.detail)
+            return HTTPResponse(refusing: error.code, error.detail)
         }
         if work.call.takesRecords, let refusal = reserve(exchange.request.body.count, for: work) {
             budget.chargeFailedUpload(bytes: exchange.request.body.count, to: name, now: arrivals.turnBegan)
@@ -285,9 +285,9 @@ final class APISite: HTTPHandler {
         return fault
     }
 
-    /// Passes requests to the core. Returns an answer only if there is nothing to wait for.
-    private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
-        guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+    /// Passes requests to the core. Returns a response only if there is nothing to wait for.
+    private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
+        guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
@@ -301,21 +301,21 @@ final class APISite: HTTPHandler {
                 let isQueued = mayHold(owner.name) && held.queue(message, now: work.askedAt)
                 if !isQueued { requests.append(.message(message, caller)) }
                 work.left += 1
-                work.answers.append(nil)
-            case .failure(let refused): work.answers.append(refused.answer)
+                work.responses.append(nil)
+            case .failure(let refused): work.responses.append(refused.response)
             }
         }
-        guard work.left > 0 else { return work.answer }
-        guard node.asked.post(requests) else { return HTTPAnswer(refusing: .overloaded, retryMilliseconds: 1000) }
-        for (index, answer) in work.answers.enumerated() where answer == nil {
+        guard work.left > 0 else { return work.response }
+        guard node.asked.post(requests) else { return HTTPResponse(refusing: .overloaded, retryMilliseconds: 1000) }
+        for (index, response) in work.responses.enumerated() where response == nil {
             waiting[work.first + Int64(index)] = exchange
         }
         return nil
     }
 
     /// Passes the next batches of an upload to the core. Returns the response once it is finished.
-    private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPAnswer? {
-        guard let owner = work.owner else { return HTTPAnswer(refusing: .internalTrouble) }
+    private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
+        guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         work.deadline = arrivals.turnBegan + APICall.patienceMilliseconds
         while let message = work.upload?.next(sequence: lastNumber + 1, now: arrivals.turnBegan) {
@@ -328,11 +328,11 @@ final class APISite: HTTPHandler {
             }
         }
         guard work.upload?.isFinished == true else { return nil }
-        let answer = work.answer
-        if (400..<500).contains(answer.status) {
+        let response = work.response
+        if (400..<500).contains(response.status) {
             budget.chargeFailedUpload(bytes: work.bytes, to: owner.name, now: arrivals.turnBegan)
         }
-        return answer
+        return response
     }
 
     func end(_ exchange: HTTPExchange) {
@@ -353,7 +353,7 @@ final class APISite: HTTPHandler {
 
     private func forget(_ work: APICall) {
         for number in work.upload?.awaited ?? [] { waiting[number] = nil }
-        for index in work.answers.indices where work.answers[index] == nil {
+        for index in work.responses.indices where work.responses[index] == nil {
             waiting[work.first + Int64(index)] = nil
         }
     }
@@ -372,7 +372,7 @@ final class APISite: HTTPHandler {
         guard let exchange = waiting.removeValue(forKey: number), let work = exchange.note as? APICall else { return }
         if work.upload != nil {
             work.upload?.take(message, now: arrivals.turnBegan)
-            if let answer = advanceUpload(exchange, work) { exchange.answer(answer) }
+            if let response = advanceUpload(exchange, work) { exchange.respond(response) }
             return
         }
         let arrivedAt: Int64? = !isFinal && mayHold(name) ? work.askedAt : nil
@@ -453,7 +453,7 @@ final class APISite: HTTPHandler {
         for exchange in late {
             guard let work = exchange.note as? APICall else { continue }
             forget(work)
-            exchange.answer(work.answer)
+            exchange.respond(work.response)
         }
         let isPulse = now >= pulseAt
         if isPulse { pulseAt = now + Self.pulseMilliseconds }

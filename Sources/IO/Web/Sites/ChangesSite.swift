@@ -85,7 +85,7 @@ final class ChangesSite {
         case .nack(let nack) where nack.known == .unknownKey: tell(nil, to: subject)
         case .nack(let nack) where nack.retryMilliseconds == nil && nack.known?.retryable != true: refuse(nack, subject)
         // Open streams survive a retryable refusal; the next `look` polls again.
-        case .nack(let nack): refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
+        case .nack(let nack): refuseWhoWaits(subject, HTTPResponse(refusing: nack))
         default: break
         }
     }
@@ -109,7 +109,7 @@ final class ChangesSite {
     }
 
     private func refuse(_ nack: Nack, _ subject: Subject) {
-        refuseWhoWaits(subject, HTTPAnswer(refusing: nack))
+        refuseWhoWaits(subject, HTTPResponse(refusing: nack))
         for watcher in all[subject]?.watchers ?? [] { watcher.stream?.end() }
     }
 
@@ -130,17 +130,17 @@ final class ChangesSite {
             if let askedAt = followed.askedAt, now - askedAt > Self.patienceMilliseconds {
                 questions = questions.filter { $0.value != subject }
                 all[subject]?.askedAt = nil
-                refuseWhoWaits(subject, HTTPAnswer(refusing: .noAnswer))
+                refuseWhoWaits(subject, HTTPResponse(refusing: .noAnswer))
             }
             ask(subject, now: now)
-            if all[subject]?.askedAt == nil { refuseWhoWaits(subject, HTTPAnswer(refusing: .overloaded)) }
+            if all[subject]?.askedAt == nil { refuseWhoWaits(subject, HTTPResponse(refusing: .overloaded)) }
         }
     }
 
     /// Refuses the watchers whose stream has not started yet.
-    private func refuseWhoWaits(_ subject: Subject, _ answer: HTTPAnswer) {
+    private func refuseWhoWaits(_ subject: Subject, _ response: HTTPResponse) {
         for watcher in all[subject]?.watchers ?? [] where watcher.stream == nil {
-            watcher.exchange.answer(answer)
+            watcher.exchange.respond(response)
         }
         // A state that comes before the refusal has left must not begin a stream.
         all[subject]?.watchers.removeAll { $0.stream == nil }

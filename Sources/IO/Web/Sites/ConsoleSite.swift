@@ -19,7 +19,7 @@ final class ConsoleSite {
         /// The serving node's status. It is fetched first, because it lists the other nodes.
         var own: JSONValue?
         var names: [String] = []
-        var answers: [Question: Knowledge.Answer] = [:]
+        var responses: [Question: Knowledge.Response] = [:]
         /// Numbers of the questions under way.
         var waiting: [Int64: Question] = [:]
 
@@ -27,8 +27,8 @@ final class ConsoleSite {
             (self.page, self.owner, self.deadline) = (page, owner, deadline)
         }
 
-        func refusal(_ fault: Fault) -> HTTPAnswer {
-            page == nil ? HTTPAnswer(refusing: fault.code, fault.detail) : HTTPAnswer(page: fault)
+        func refusal(_ fault: Fault) -> HTTPResponse {
+            page == nil ? HTTPResponse(refusing: fault.code, fault.detail) : HTTPResponse(page: fault)
         }
     }
 
@@ -68,21 +68,21 @@ final class ConsoleSite {
     /// Begins a request for a console URL. `owner` authenticates the caller.
     func begin(_ exchange: HTTPExchange, owner: () -> Result<AccessTokens.Owner, Fault>) -> HTTPOpening {
         guard ["GET", "HEAD"].contains(exchange.request.method) else {
-            var answer = HTTPAnswer(page: Fault(.unknownMethod))
-            answer.header.append(HTTPAnswer.Field("Allow", "GET"))
-            return .refuse(answer)
+            var response = HTTPResponse(page: Fault(.unknownMethod))
+            response.header.append(HTTPResponse.Field("Allow", "GET"))
+            return .refuse(response)
         }
-        if let asset = Asset.answer(exchange.request.target) { return .refuse(asset) }
+        if let asset = Asset.response(exchange.request.target) { return .refuse(asset) }
         switch owner() {
         case .failure(let fault):
             exchange.isKnown = false
             // A browser's first request has no token, so that is not reported as a refusal.
             if fault.code != .tokenMissing { node.refused(fault, exchange.address) }
-            return .refuse(HTTPAnswer(page: fault))
+            return .refuse(HTTPResponse(page: fault))
         case .success(let owner):
             exchange.isKnown = true
             guard let page = Page(exchange.request.target) else {
-                return .refuse(HTTPAnswer(page: Fault(.unknownPath)))
+                return .refuse(HTTPResponse(page: Fault(.unknownPath)))
             }
             exchange.note = Visit(page, owner, deadline: Clock.bootMilliseconds() + Self.patienceMilliseconds)
             return .read(bytesMax: 0)
@@ -90,14 +90,14 @@ final class ConsoleSite {
     }
 
     /// Serves `GET /v1/budget` for an authenticated caller.
-    func takeBudgetRequest(_ exchange: HTTPExchange, of owner: AccessTokens.Owner) -> HTTPAnswer? {
+    func takeBudgetRequest(_ exchange: HTTPExchange, of owner: AccessTokens.Owner) -> HTTPResponse? {
         let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.patienceMilliseconds)
         exchange.note = visit
         return take(exchange, visit)
     }
 
     /// The whole request has come.
-    func take(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPAnswer? {
+    func take(_ exchange: HTTPExchange, _ visit: Visit) -> HTTPResponse? {
         let own = visits.values.count { ($0.note as? Visit)?.owner.name == visit.owner.name }
         guard visits.count < Self.visitsMax, own < Self.ownVisitsMax,
             node.limitReached(visit.owner.name, own + 1, 0) == nil
@@ -134,7 +134,7 @@ final class ConsoleSite {
             let message = question.message(sequence: lastNumber)
             // The question is built from an untrusted URL, and the core relies on the decoder's limits.
             guard case .success = ProducerMessage.decode(message.frames()) else {
-                visit.answers[question] = .failure(Fault(.malformed))
+                visit.responses[question] = .failure(Fault(.malformed))
                 continue
             }
             visit.waiting[lastNumber] = question
@@ -144,7 +144,7 @@ final class ConsoleSite {
         guard !requests.isEmpty, !node.asked.post(requests) else { return }
         for (number, question) in visit.waiting where questions.contains(question) {
             (visit.waiting[number], numbers[number]) = (nil, nil)
-            visit.answers[question] = .failure(Fault(.overloaded))
+            visit.responses[question] = .failure(Fault(.overloaded))
         }
     }
 
@@ -155,21 +155,21 @@ final class ConsoleSite {
         guard let exchange = numbers.removeValue(forKey: number), let visit = exchange.note as? Visit,
             let question = visit.waiting.removeValue(forKey: number)
         else { return }
-        let answer = Self.read(message)
-        if case .failure(let fault) = answer, visit.own == nil { return exchange.answer(visit.refusal(fault)) }
-        visit.answers[question] = answer
-        if case .success(let document) = answer {
+        let response = Self.read(message)
+        if case .failure(let fault) = response, visit.own == nil { return exchange.respond(visit.refusal(fault)) }
+        visit.responses[question] = response
+        if case .success(let document) = response {
             if question.isShared {
                 shared[Asked(question: question, role: visit.owner.role)] = (document, Clock.bootMilliseconds())
             }
             if visit.own == nil { meet(document, exchange, visit) }
         }
-        if visit.waiting.isEmpty { exchange.answer(page(visit)) }
+        if visit.waiting.isEmpty { exchange.respond(page(visit)) }
     }
 
-    private static func read(_ message: GatewayMessage) -> Knowledge.Answer {
+    private static func read(_ message: GatewayMessage) -> Knowledge.Response {
         switch message {
-        case .nodeStatus(_, let bytes): NodeAnswer.read(bytes)
+        case .nodeStatus(_, let bytes): NodeResponse.read(bytes)
         case .nack(let nack): .failure(Fault(nack))
         default: .failure(Fault(.internalTrouble))
         }
@@ -187,29 +187,29 @@ final class ConsoleSite {
         let statuses = visit.names.dropFirst().filter(living.contains).map { Question(.status, of: $0) }
         ask(
             (questions + statuses).filter { question in
-                visit.answers[question] = recent(question, for: visit).map { .success($0) }
-                return visit.answers[question] == nil
+                visit.responses[question] = recent(question, for: visit).map { .success($0) }
+                return visit.responses[question] == nil
             }, exchange, visit)
     }
 
-    private func page(_ visit: Visit) -> HTTPAnswer {
+    private func page(_ visit: Visit) -> HTTPResponse {
         guard let own = visit.own else { return visit.refusal(Fault(.noAnswer)) }
         let now = Clock.bootMilliseconds()
         var earlier: [String: JSONValue] = [:]
-        let nodes = visit.names.map { name -> NodeAnswer in
+        let nodes = visit.names.map { name -> NodeResponse in
             let isOwn = name == ownName
-            let answer =
-                isOwn ? .success(own) : visit.answers[Question(.status, of: name)] ?? .failure(Fault(.noAnswer))
-            if case .success(let document) = answer {
+            let response =
+                isOwn ? .success(own) : visit.responses[Question(.status, of: name)] ?? .failure(Fault(.noAnswer))
+            if case .success(let document) = response {
                 earlier[name] = histories[name, default: History()].note(document, at: now)
             }
-            return NodeAnswer(name: name, result: answer)
+            return NodeResponse(name: name, result: response)
         }
-        guard let page = visit.page else { return HTTPAnswer(200, Array(BudgetReport.document(nodes).line.utf8)) }
+        guard let page = visit.page else { return HTTPResponse(200, Array(BudgetReport.document(nodes).line.utf8)) }
         var known = Knowledge(
-            own: ownName, nodes: nodes, answers: visit.answers, earlier: earlier, now: Clock.wallMilliseconds())
+            own: ownName, nodes: nodes, responses: visit.responses, earlier: earlier, now: Clock.wallMilliseconds())
         known.mergeTraffic(with: &traffic)
-        return page.answer(known)
+        return page.response(known)
     }
 
     // MARK: Time
@@ -220,7 +220,7 @@ final class ConsoleSite {
             guard let visit = exchange.note as? Visit, visit.deadline < now, !visit.waiting.isEmpty else { continue }
             for number in visit.waiting.keys { numbers[number] = nil }
             visit.waiting = [:]
-            exchange.answer(page(visit))
+            exchange.respond(page(visit))
         }
         histories = histories.filter { !$0.value.isOld(at: now) }
         shared = shared.filter { now - $0.value.at < Self.freshMilliseconds }

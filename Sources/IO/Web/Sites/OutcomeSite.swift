@@ -26,9 +26,9 @@ final class OutcomeSite {
 
         func respond() {
             remaining = 0
-            var answer: HTTPAnswer = work.answer
-            answer.header.append(preference.applied)
-            exchange.answer(answer)
+            var response: HTTPResponse = work.response
+            response.header.append(preference.applied)
+            exchange.respond(response)
         }
     }
 
@@ -58,10 +58,10 @@ final class OutcomeSite {
 
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 
-    /// Sends the response of a request that has all its answers: now, or after the wait that it prefers.
+    /// Sends the response of a request that has all its responses: now, or after the wait that it prefers.
     func respond(_ exchange: HTTPExchange, _ work: APICall, now: Int64) {
         guard let preference = work.preference, let caller = work.caller, !work.outcomeQueries.isEmpty, !isStopped
-        else { return exchange.answer(work.answer) }
+        else { return exchange.respond(work.response) }
         let wait = Wait(exchange, work, caller, preference)
         for (item, query) in work.outcomeQueries {
             schedule(Poll(wait: wait, item: item, query: query, dueAt: now), after: 0, now: now)
@@ -74,7 +74,7 @@ final class OutcomeSite {
         let pause: Int64 = (now - work.askedAt) / 4
         switch message {
         case .outcome(_, let report) where report.outcome.isFinal:
-            work.answers[poll.item] = work.answers[poll.item].map { poll.query.adding(report, to: $0) }
+            work.responses[poll.item] = work.responses[poll.item].map { poll.query.adding(report, to: $0) }
         case .outcome: return schedule(poll, after: pause, now: now)
         case .nack(let nack) where nack.retryMilliseconds != nil || nack.known?.retryable == true:
             return schedule(poll, after: max(pause, nack.retryMilliseconds ?? 0), now: now)

@@ -36,7 +36,7 @@ final class ProbeSite: HTTPHandler {
         return .read(bytesMax: 0)
     }
 
-    func take(_ exchange: HTTPExchange) -> HTTPAnswer? {
+    func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         guard let probe = Probe(target: exchange.request.target) else { return Probe.unknown }
         let now = Clock.bootMilliseconds()
         let question = Question(probe: probe, exchange: exchange, askedAt: now)
@@ -46,7 +46,7 @@ final class ProbeSite: HTTPHandler {
             questions[lastNumber] = [question]
             return nil
         }
-        if let status, now - status.at < Self.freshMilliseconds { return answer(probe, status.document) }
+        if let status, now - status.at < Self.freshMilliseconds { return response(probe, status.document) }
         if let statusNumber {
             questions[statusNumber, default: []].append(question)
             return nil
@@ -60,12 +60,12 @@ final class ProbeSite: HTTPHandler {
 
     func end(_ exchange: HTTPExchange) {}
 
-    private static let silence = Probe.answer(false, "the core loop is not responding")
+    private static let silence = Probe.response(false, "the core loop is not responding")
 
-    private func answer(_ probe: Probe, _ document: JSONValue) -> HTTPAnswer {
+    private func response(_ probe: Probe, _ document: JSONValue) -> HTTPResponse {
         probe == .health
             ? Probe.health(document)
-            : HTTPAnswer(
+            : HTTPResponse(
                 200, Array(node.figures(document).utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     }
 
@@ -75,7 +75,7 @@ final class ProbeSite: HTTPHandler {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping
             let trouble =
                 question.probe == .live ? "an APNs loop is stalled" : "the node is joining, stopping or excluded"
-            question.exchange.answer(Probe.answer(isWell, isWell ? "yes" : trouble))
+            question.exchange.respond(Probe.response(isWell, isWell ? "yes" : trouble))
         }
     }
 
@@ -86,7 +86,7 @@ final class ProbeSite: HTTPHandler {
         guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 16 << 20)) else { return }
         let waiting = questions.removeValue(forKey: number) ?? []
         status = (document, Clock.bootMilliseconds())
-        for question in waiting { question.exchange.answer(answer(question.probe, document)) }
+        for question in waiting { question.exchange.respond(response(question.probe, document)) }
     }
 
     /// Fails the probes that the core has not answered in time.
@@ -95,7 +95,7 @@ final class ProbeSite: HTTPHandler {
         for (number, waiting) in late {
             questions[number] = nil
             if statusNumber == number { statusNumber = nil }
-            for question in waiting { question.exchange.answer(Self.silence) }
+            for question in waiting { question.exchange.respond(Self.silence) }
         }
         // Release the stale document, because it is large.
         if let status, now - status.at > Self.freshMilliseconds { self.status = nil }

@@ -18,8 +18,8 @@ public struct SimulatorSettings: Sendable, Hashable {
     public var controlSocket = "data/simulator/control.sock"
     /// Directory of its certificate authority and provider keys.
     public var credentialsDirectory = "data/simulator"
-    /// Milliseconds between a request and its answer.
-    public var answerDelayMilliseconds = 50
+    /// Milliseconds between a request and its response.
+    public var responseDelayMilliseconds = 50
     /// What a device does with an equal timestamp.
     public var timestampReading = TimestampReading.strict
     /// Seconds by which a timestamp may lie in the past and still be shown; 0: any.
@@ -54,7 +54,7 @@ extension SimulatorSettings: SettingsSection {
         .path(
             "credentials_dir", \.credentialsDirectory,
             "Directory for the simulator's CA (ca.pem) and APNs keys, created at its first start."),
-        .integer("answer_delay_ms", \.answerDelayMilliseconds, 0...60_000, "Delay before each response."),
+        .integer("answer_delay_ms", \.responseDelayMilliseconds, 0...60_000, "Delay before each response."),
         .word(
             "stamp_reading", \.timestampReading,
             """

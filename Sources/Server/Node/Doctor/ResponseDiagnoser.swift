@@ -25,7 +25,7 @@ struct ResponseDiagnoser {
             return abs(ahead) < ProbeResponse.skewSecondsMin
                 ? Diagnosis(.clock, .ok, detail) : Diagnosis(.clock, .failed, detail, remedy: Self.setClock)
         }
-        if response.answer.reason?.text == "ExpiredProviderToken" {
+        if response.response.reason?.text == "ExpiredProviderToken" {
             return Diagnosis(.clock, .failed, "APNs considers a new provider token expired", remedy: Self.setClock)
         }
         guard isAuthenticated(response) else { return Diagnosis(.clock, .skipped, "APNs sent no Date header") }
@@ -35,7 +35,7 @@ struct ResponseDiagnoser {
 
     /// Judges the response to a request for all channels.
     func broadcast(_ response: ProbeResponse) -> Diagnosis {
-        guard response.answer.status == 200, let count = response.channelCount else {
+        guard response.response.status == 200, let count = response.channelCount else {
             return refusal(.broadcast, response)
         }
         let detail = "APNs lists the channels of \(app.bundleID): \(count) of \(Self.channelsMax) in use"
@@ -46,7 +46,7 @@ struct ResponseDiagnoser {
 
     /// Judges the response to the test update.
     func push(_ response: ProbeResponse, hasContent: Bool) -> Diagnosis {
-        guard response.answer.status == 200 else { return refusal(.push, response) }
+        guard response.response.status == 200 else { return refusal(.push, response) }
         var remedy: String = """
             APNs also accepts an update for a push-to-start token, but the phone then shows nothing. Use the token \
             from Activity.pushTokenUpdates.
@@ -56,8 +56,8 @@ struct ResponseDiagnoser {
     }
 
     private func isAuthenticated(_ response: ProbeResponse) -> Bool {
-        switch AnswerClassifier.classify(.device, response.answer).reaction {
-        case .dropToken: response.answer.reason != nil
+        switch ResponseClassifier.classify(.device, response.response).reaction {
+        case .dropToken: response.response.reason != nil
         // Any web server can say 200.
         case .accepted: response.id != nil
         default: false
@@ -65,12 +65,12 @@ struct ResponseDiagnoser {
     }
 
     private func refusal(_ check: Diagnosis.Check, _ response: ProbeResponse) -> Diagnosis {
-        result(check, .failed, summary(response), response, remedy: remedy(response.answer))
+        result(check, .failed, summary(response), response, remedy: remedy(response.response))
     }
 
     private func summary(_ response: ProbeResponse) -> String {
-        var text = "APNs responded \(response.answer.status)"
-        if let reason = response.answer.reason { text += " \(reason.text)" }
+        var text = "APNs responded \(response.response.status)"
+        if let reason = response.response.reason { text += " \(reason.text)" }
         if let id = response.id { text += ", apns-id \(id)" }
         if let id = response.uniqueID { text += ", apns-unique-id \(id)" }
         return text
@@ -83,17 +83,17 @@ struct ResponseDiagnoser {
         func json(_ text: String?) -> JSONValue { text.map { .string($0) } ?? .null }
         var result = Diagnosis(check, status, detail, remedy: remedy)
         result.response = .object([
-            .init("status", .integer(Int64(response.answer.status))),
-            .init("reason", json(response.answer.reason?.text)),
+            .init("status", .integer(Int64(response.response.status))),
+            .init("reason", json(response.response.reason?.text)),
             .init("apns_id", json(response.id)), .init("apns_unique_id", json(response.uniqueID)),
         ])
         return result
     }
 
-    private func remedy(_ answer: Answer) -> String {
+    private func remedy(_ response: APNsResponse) -> String {
         let (section, environment) = ("[app.\(app.name)]", app.environment.rawValue)
-        return switch answer.reason?.text {
-        case _ where answer.reason?.isBroadcastDisabled == true:
+        return switch response.reason?.text {
+        case _ where response.reason?.isBroadcastDisabled == true:
             "Enable Broadcast Capability under Push Notifications for the App ID \(app.bundleID) in your Apple "
                 + "Developer account. If the app uses no channels, add --skip broadcast."
         case "InvalidProviderToken":
@@ -113,7 +113,8 @@ struct ResponseDiagnoser {
             "Use the token from Activity.pushTokenUpdates in \(app.bundleID), not the device's notification token."
         case "Unregistered", "ExpiredToken": "The token is no longer valid. Start a new activity and use its token."
         case "TooManyProviderTokenUpdates": "Each run signs a new provider token. Wait 20 minutes and try again."
-        case _ where answer.status == 429 || answer.status >= 500: "Try again later, and check Apple's system status."
+        case _ where response.status == 429 || response.status >= 500:
+            "Try again later, and check Apple's system status."
         case nil, "BadPath", "MethodNotAllowed", "MissingProviderToken":
             "Check the hosts and ports in [environment.\(environment)], and any proxy on the route."
         default: "Look up the reason in Docs/APNs.md, section 3.4."

@@ -280,7 +280,7 @@ struct ActivityDocuments {
         }
     }
 
-    private func write(_ activity: ActivityAnswer, _ json: inout JSONWriter) {
+    private func write(_ activity: ActivityResponse, _ json: inout JSONWriter) {
         json.count("tokens", activity.tokenCount)
         let hasQuarantined: Bool = activity.tokens.contains { $0.fault != nil }
         json.member("has_quarantined", hasQuarantined)

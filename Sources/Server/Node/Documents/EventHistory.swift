@@ -18,7 +18,7 @@ final class EventHistory {
     private(set) var eventLog: EventLog = EventLog()
     private(set) var traffic: TrafficHistory = TrafficHistory()
     private(set) var sentStates = SentStates()
-    private(set) var answerNanoseconds = LatencyHistogram()
+    private(set) var responseNanoseconds = LatencyHistogram()
 
     init(core: NodeCore, apns: APNsService) {
         self.core = core
@@ -38,7 +38,7 @@ final class EventHistory {
     }
 
     /// Records the latency of a request that arrived at `nanoseconds` on the monotonic clock.
-    func noteServed(since nanoseconds: Int64) { answerNanoseconds.record(Clock.monotonicNanoseconds() - nanoseconds) }
+    func noteServed(since nanoseconds: Int64) { responseNanoseconds.record(Clock.monotonicNanoseconds() - nanoseconds) }
 
     func note(_ id: TraceID, _ stage: TraceStage, now: Moment) {
         if case .accepted(let record, let ticket) = stage {
@@ -65,7 +65,7 @@ final class EventHistory {
         var totals = TrafficHistory.Totals(events: core.owner.counters.accepted)
         for app in apns.statistics().apps {
             totals.pushes += app.accepted
-            totals.errors += app.answersLost + UInt64(app.failedConnects)
+            totals.errors += app.responsesLost + UInt64(app.failedConnects)
             for refusal in app.refused { totals.errors += refusal.count }
         }
         return totals

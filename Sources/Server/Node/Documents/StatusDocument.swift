@@ -144,9 +144,9 @@ struct StatusDocument {
     /// Why the app's sends fail, what APNs has refused, and which connection was replaced last.
     private func writeTrouble(of app: APNsStatistics.App, _ json: inout JSONWriter) {
         if let trouble = app.trouble { json.member("failing_reason", trouble.reason) }
-        Figures.appRefusals.write(each: app.refused, &json) { answer, json in
-            json.count("status", answer.status)
-            json.member("reason", answer.reason)
+        Figures.appRefusals.write(each: app.refused, &json) { response, json in
+            json.count("status", response.status)
+            json.member("reason", response.reason)
         }
         guard let last = app.lastReplaced else { return }
         json.object("last_replaced") { json in
@@ -175,7 +175,7 @@ struct StatusDocument {
             owner: core.owner.counters, held: Readings.Held(core.owner), heldBack: core.heldBackCount,
             admission: core.owner.status.admissionCounters, node: core.counters, membership: core.membershipCounters,
             consensus: core.consensusCounters, shards: core.shardCounters, loop: counters,
-            ackNanoseconds: history.answerNanoseconds, apns: dispatcher.statistics(), store: store.statistics(),
+            ackNanoseconds: history.responseNanoseconds, apns: dispatcher.statistics(), store: store.statistics(),
             lostLogLines: log.droppedLines)
     }
 }

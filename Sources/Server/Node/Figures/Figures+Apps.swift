@@ -6,7 +6,7 @@ internal import Telemetry
 extension Figures {
     private static let eachApp = FigureStep(each: "apps", by: [("app", "app")])
 
-    private static func answers(_ labels: MetricLabel...) -> Series {
+    private static func responses(_ labels: MetricLabel...) -> Series {
         Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
@@ -26,13 +26,13 @@ extension Figures {
             .counter("requests", "Requests submitted to APNs connections.") { $0.apns.requests },
             .counter(
                 "accepted", "Requests that APNs accepted.",
-                metric: answers(MetricLabel("status", "200"), MetricLabel("reason", ""))
+                metric: responses(MetricLabel("status", "200"), MetricLabel("reason", ""))
             ) { $0.apns.accepted },
             .counter("goaways", "GOAWAY frames received.", metric: "carillon_apns_goaways_total") { $0.apns.goAways },
             .counter(
                 "timeouts", "APNs requests that timed out.", metric: "carillon_apns_timeouts_total"
             ) { $0.apns.timeouts },
-            .counter("answers_lost", "Requests with no response, including timeouts.") { $0.apns.answersLost },
+            .counter("answers_lost", "Requests with no response, including timeouts.") { $0.apns.responsesLost },
             .gauge("latency_p50_us", "APNs request latency, p50.") { $0.apns.latencyNanosecondsP50 / 1000 },
             .gauge("latency_p99_us", "APNs request latency, p99.") { $0.apns.latencyNanosecondsP99 / 1000 },
             .histogram(
@@ -57,10 +57,10 @@ extension Figures {
         app.replaced.map { ($0.reason, $0.count) } + [("management", app.managementReplaced.count)]
     }
 
-    static let appRefusals = FigureSection<APNsStatistics.AnswerCount>(
+    static let appRefusals = FigureSection<APNsStatistics.ResponseCount>(
         [eachApp, FigureStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
-            .counter("count", "Requests that APNs rejected with this status and reason.", metric: answers()) {
+            .counter("count", "Requests that APNs rejected with this status and reason.", metric: responses()) {
                 $0.count
             }
         ])

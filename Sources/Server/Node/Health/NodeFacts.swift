@@ -60,7 +60,7 @@ struct NodeFacts {
         /// Names that have lacked their newest state for too long.
         var late = 0
         /// What the name that has been late longest waits for.
-        var delay = Delay.answer
+        var delay = Delay.response
         /// How many of the late names are channels, which many devices follow.
         var lateChannels = 0
         /// The destinations that wait for the late names.

@@ -27,7 +27,7 @@ extension NodeHealth {
         guard var failing = app.failing else { return nil }
         if blamesCredentials(failing.reason) {
             // The duration ends at the last attempt, and rejected credentials are rarely retried.
-            if app.late > 0, app.delay == .apns || app.delay == .answer {
+            if app.late > 0, app.delay == .apns || app.delay == .response {
                 failing.milliseconds = max(failing.milliseconds, app.first.milliseconds)
             }
         } else if let fault = app.connectFault {
@@ -39,7 +39,9 @@ extension NodeHealth {
     /// Whether `text` quotes an APNs reason that concerns the app's key, team or topic, and so not a single device.
     static func blamesCredentials(_ text: String) -> Bool {
         text.split { !$0.isLetter }.contains { word in
-            switch AnswerClassifier.classify(.device, Answer(status: 400, reason: Reason(String(word)))).reaction {
+            switch ResponseClassifier.classify(.device, APNsResponse(status: 400, reason: Reason(String(word))))
+                .reaction
+            {
             case .configuration, .signAgain: true
             default: false
             }

@@ -426,7 +426,7 @@ struct NodeHealth {
         case .move: return "the shard is moving to another node"
         case .lanes: return "the APNs send queue is full"
         case .channel: return "the channel does not exist at APNs"
-        case .apns, .answer: return app.failing?.reason ?? app.refused?.reason ?? "APNs has not responded yet"
+        case .apns, .response: return app.failing?.reason ?? app.refused?.reason ?? "APNs has not responded yet"
         }
     }
 

@@ -29,7 +29,7 @@ package final class CarillonNode: Sendable {
     /// The longest wait for HTTP requests in progress after the handoff, in milliseconds.
     private static let requestsMilliseconds: Int64 = 3_000
     /// The longest time that a healthy thread takes to answer or to end, in milliseconds.
-    static let answerMilliseconds: Int64 = 20_000
+    static let responseMilliseconds: Int64 = 20_000
 
     let loop: CoreLoop
     let store: Store
@@ -155,10 +155,10 @@ package final class CarillonNode: Sendable {
     /// Stops at once without a hand-over, because an outdated data directory must not be used. Returns false when a
     /// thread is stuck; no other node may then start in this process.
     package func abandon() -> Bool {
-        let hasEnded = endLoop(within: 0, patience: Self.answerMilliseconds)
+        let hasEnded = endLoop(within: 0, patience: Self.responseMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
         guard hasEnded else { return giveUp("core") }
-        guard endOtherThreads(patience: Self.answerMilliseconds) else { return false }
+        guard endOtherThreads(patience: Self.responseMilliseconds) else { return false }
         log.notice("node restarting")
         return true
     }
@@ -172,7 +172,7 @@ package final class CarillonNode: Sendable {
     /// A summary of the stored data of the shards that the node has served since its start; nil until it serves any.
     package func recovery() -> RecoveryReport? {
         let found = Lock<RecoveryReport?>(nil)
-        tasks.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        tasks.wait(milliseconds: Self.responseMilliseconds) { [loop] in
             let report = await loop.recovery
             found.withLock { $0 = report }
         }
@@ -186,7 +186,7 @@ package final class CarillonNode: Sendable {
     @discardableResult
     package func reload() -> ReloadReport {
         let done = Lock(ReloadReport())
-        loop.handle.reloads.wait(milliseconds: Self.answerMilliseconds) { [loop] in
+        loop.handle.reloads.wait(milliseconds: Self.responseMilliseconds) { [loop] in
             let report = await loop.reloadBySignal()
             done.withLock { $0 = report }
         }
@@ -213,7 +213,7 @@ package final class CarillonNode: Sendable {
     /// Returns false when a thread is stuck. The process must then exit to end it, which is safe.
     @discardableResult
     package func stop(withinMilliseconds milliseconds: Int64 = 10_000, isFinal: Bool = false) -> Bool {
-        stop(withinMilliseconds: milliseconds, isFinal: isFinal, patience: Self.answerMilliseconds)
+        stop(withinMilliseconds: milliseconds, isFinal: isFinal, patience: Self.responseMilliseconds)
     }
 
     /// `patience`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.

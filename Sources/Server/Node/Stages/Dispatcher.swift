@@ -21,7 +21,7 @@ final class Dispatcher {
     /// Where the sending threads post their results.
     let reports: Mailbox<[LaneReport]>
     private let tasks: TaskThread
-    private let channelAnswers: Mailbox<ChannelResult>
+    private let channelResponses: Mailbox<ChannelResult>
     private var queueLimit: Int
     private var released = OfferBacklog()
     /// The next piece of `released` to hand to the APNs loops.
@@ -39,7 +39,7 @@ final class Dispatcher {
         self.apns = apns
         self.reports = reports
         self.tasks = tasks
-        channelAnswers = Mailbox(capacity: 65_536, wakeup: wakeup)
+        channelResponses = Mailbox(capacity: 65_536, wakeup: wakeup)
         queueLimit = settings.limits.dispatchQueue
     }
 
@@ -103,15 +103,15 @@ final class Dispatcher {
 
     /// Asks APNs about a channel, off this thread; the answer comes back through a mailbox.
     func manage(_ intent: UInt64, _ app: UInt16, _ operation: ChannelOperation) {
-        let (apns, answers) = (apns, channelAnswers)
+        let (apns, responses) = (apns, channelResponses)
         Task.detached(executorPreference: tasks) {
-            let answer: ChannelAnswer
+            let response: ChannelAnswer
             do throws(Fault) {
-                answer = try await apns.manage(operation, app: app)
+                response = try await apns.manage(operation, app: app)
             } catch {
-                answer = ChannelAnswer(error, to: operation)
+                response = ChannelAnswer(error, to: operation)
             }
-            answers.post(ChannelResult(intent: intent, answer: answer))
+            responses.post(ChannelResult(intent: intent, response: response))
         }
     }
 
@@ -122,9 +122,9 @@ final class Dispatcher {
     }
 
     /// Gives the core what APNs said about channels.
-    func takeChannelAnswers(_ handle: (NodeInput) -> Void) {
-        channelAnswers.take(into: &channelBatch)
-        for result in channelBatch { handle(.channel(.answered(intent: result.intent, answer: result.answer))) }
+    func takeChannelResponses(_ handle: (NodeInput) -> Void) {
+        channelResponses.take(into: &channelBatch)
+        for result in channelBatch { handle(.channel(.answered(intent: result.intent, response: result.response))) }
     }
 
     /// Tells the core when APNs becomes unreachable or reachable. Checking once a turn is enough, because lease
@@ -140,5 +140,5 @@ final class Dispatcher {
 /// What APNs said to a `manage` effect.
 private struct ChannelResult: Sendable {
     let intent: UInt64
-    let answer: ChannelAnswer
+    let response: ChannelAnswer
 }

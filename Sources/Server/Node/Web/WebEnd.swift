@@ -15,7 +15,7 @@ internal import Wire
 final class WebEnd {
     private let service: WebService
     private let asked: Mailbox<DoorRequest>
-    private let answers: Mailbox<DoorAnswer>
+    private let responses: Mailbox<ListenerResponse>
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
     private var batch: [DoorRequest] = []
@@ -33,7 +33,7 @@ final class WebEnd {
 
     init(_ service: WebService) {
         self.service = service
-        (asked, answers) = (service.asked, service.answers)
+        (asked, responses) = (service.asked, service.responses)
         mark = (0..<16).map { _ in UInt8.random(in: 0...255) }
     }
 
@@ -47,11 +47,11 @@ final class WebEnd {
             case .message(let message, let caller): waiting.append((message, caller), from: caller.owner.name)
             case .pulse(let number):
                 let (isReady, isLive) = probe()
-                answers.post(.pulse(number: number, isReady: isReady, isLive: isLive))
+                responses.post(.pulse(number: number, isReady: isReady, isLive: isLive))
             case .endingTokens(let tokens): endingTokens = tokens
             case .identityFault(let fault): identityFault = fault.map { $0.detail }
             case .certificateValidity(let validity): certificateValidity = validity
-            case .status(let number): answers.post(.status(number: number, document: status()))
+            case .status(let number): responses.post(.status(number: number, document: status()))
             }
         }
         batch.removeAll(keepingCapacity: true)
@@ -79,8 +79,8 @@ final class WebEnd {
 
     /// Sends a response to a caller; returns false if the web thread's mailbox is full.
     func send(_ frames: [[UInt8]], to name: String) -> Bool {
-        let phones: Mailbox<DoorAnswer>? = name == ProducerProtocol.phoneCaller ? service.phoneAnswers : nil
-        return (phones ?? answers).post(.frames(frames, to: name))
+        let phones: Mailbox<ListenerResponse>? = name == ProducerProtocol.phoneCaller ? service.phoneResponses : nil
+        return (phones ?? responses).post(.frames(frames, to: name))
     }
 
     func use(_ keys: PhoneKeys) { service.use(keys) }

@@ -6,14 +6,14 @@ internal import Wire
 /// The data from which a page is rendered.
 public struct Knowledge: Sendable {
     /// The document that answers a question, or why there is none.
-    public typealias Answer = Result<JSONValue, Fault>
+    public typealias Response = Result<JSONValue, Fault>
 
     /// The name of the node that serves the page.
     let own: String
     /// The status of the cluster's nodes, the serving one first.
-    let nodes: [NodeAnswer]
-    /// The answers to the page's own questions.
-    let answers: [Question: Answer]
+    let nodes: [NodeResponse]
+    /// The responses to the page's own questions.
+    let responses: [Question: Response]
     /// Earlier status documents by node name, for computing rates.
     let earlier: [String: JSONValue]
     /// In milliseconds since 1970.
@@ -21,11 +21,12 @@ public struct Knowledge: Sendable {
     private(set) var traffic: Traffic = Traffic()
 
     /// Collects the nodes' answers.
-    public init(own: String, nodes: [NodeAnswer], answers: [Question: Answer], earlier: [String: JSONValue], now: Int64)
-    {
+    public init(
+        own: String, nodes: [NodeResponse], responses: [Question: Response], earlier: [String: JSONValue], now: Int64
+    ) {
         self.own = own
         self.nodes = nodes
-        self.answers = answers
+        self.responses = responses
         self.earlier = earlier
         self.now = now
     }
@@ -33,7 +34,7 @@ public struct Knowledge: Sendable {
     /// Adds the nodes' traffic reports to `history` and uses it for the charts. A visitor who was refused these
     /// reports does not see the history either.
     public mutating func mergeTraffic(with history: inout Traffic) {
-        let reports = answers { $0.subject == .waiting }
+        let reports = responses { $0.subject == .waiting }
         guard !reports.isEmpty else { return }
         history.add(reports, now: now)
         traffic = history
@@ -43,22 +44,22 @@ public struct Knowledge: Sendable {
     var documents: [JSONValue] { nodes.compactMap(\.document) }
 
     /// The successful answers to the matching questions, sorted by node name.
-    func answers(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
-        answers.filter { isMeant($0.key) }.compactMap { question, answer in
-            (try? answer.get()).map { (question.node ?? own, $0) }
+    func responses(where isMeant: (Question) -> Bool) -> [(node: String, document: JSONValue)] {
+        responses.filter { isMeant($0.key) }.compactMap { question, response in
+            (try? response.get()).map { (question.node ?? own, $0) }
         }.sorted { $0.node < $1.node }
     }
 
     /// The nodes that answered none of the matching questions, so their data is missing.
     func silent(where isMeant: (Question) -> Bool) -> [String] {
-        let heard = answers(where: isMeant).map(\.node)
+        let heard = responses(where: isMeant).map(\.node)
         return nodes.map(\.name).filter { !heard.contains($0) }
     }
 
     /// Whether a node has refused a question because queries have used up their share of its time.
     func isBusy(_ node: String) -> Bool {
-        answers.contains { question, answer in
-            guard case .failure(let fault) = answer else { return false }
+        responses.contains { question, response in
+            guard case .failure(let fault) = response else { return false }
             return question.node == node && fault.code == .overloaded
         }
     }
@@ -74,8 +75,8 @@ public struct Knowledge: Sendable {
     /// A counter's growth per second, summed over all nodes; nil until there are two samples.
     func rate(_ path: String...) -> Double? {
         var total: Double?
-        for answer in nodes {
-            guard let document = answer.document, let before = earlier[answer.name] else { continue }
+        for response in nodes {
+            guard let document = response.document, let before = earlier[response.name] else { continue }
             let milliseconds = document.figure(["uptime_ms"]) - before.figure(["uptime_ms"])
             guard milliseconds > 0 else { continue }
             let growth = max(0, document.figure(path) - before.figure(path))

@@ -19,8 +19,8 @@ public struct Traffic: Sendable {
     /// Creates an empty history.
     public init() {}
 
-    mutating func add(_ answers: [(node: String, document: JSONValue)], now: Int64) {
-        for (node, document) in answers {
+    mutating func add(_ responses: [(node: String, document: JSONValue)], now: Int64) {
+        for (node, document) in responses {
             for interval in document["traffic"]?.array ?? [] {
                 let values: [Int64] = (interval.array ?? []).compactMap(\.integer)
                 if values.count > Series.errors.rawValue { intervals[values[0], default: [:]][node] = values }

@@ -35,7 +35,7 @@ struct APNsPage {
             \(verdict)
             \(connections)
             <div class="pair">
-            <section><h2>Responses</h2>\(APNsAnswers(known).table)</section>
+            <section><h2>Responses</h2>\(APNsResponses(known).table)</section>
             <div>\(channels)\(starts)</div>
             </div>
             """

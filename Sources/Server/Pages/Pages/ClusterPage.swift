@@ -12,7 +12,7 @@ struct ClusterPage {
         health = ClusterHealth(known.nodes)
     }
 
-    private var nodes: [NodeAnswer] { known.nodes.sorted { $0.name < $1.name } }
+    private var nodes: [NodeResponse] { known.nodes.sorted { $0.name < $1.name } }
 
     var body: HTML {
         let cluster = known.documents.first { $0["cluster"]?["coordinator"]?.string != nil }?["cluster"]
@@ -76,10 +76,10 @@ struct ClusterPage {
 
     /// What each node thinks of each other one.
     private var matrix: HTML {
-        let answering = nodes.filter { $0.document != nil }
+        let responding = nodes.filter { $0.document != nil }
         guard nodes.count > 1, nodes.count <= 32 else { return "" }
         let heads = nodes.map { "<th scope=\"col\"><bdi>\($0.name)</bdi></th>" as HTML }
-        let rows = answering.map { node -> HTML in
+        let rows = responding.map { node -> HTML in
             let members = node.document?["members"]?.array ?? []
             let cells = nodes.map { other -> HTML in
                 guard other.name != node.name else { return "<td class=\"none\">–</td>" }

@@ -11,12 +11,12 @@ struct EventPage {
 
     init(_ known: Knowledge, _ id: EventID, key: String) {
         self.id = id
-        let answers = known.answers { $0.subject == .trace(id) }
-            .map { NodeAnswer(name: $0.node, result: .success($0.document)) }
-        traces = TraceStep.byKey(answers, key: key)
+        let responses = known.responses { $0.subject == .trace(id) }
+            .map { NodeResponse(name: $0.node, result: .success($0.document)) }
+        traces = TraceStep.byKey(responses, key: key)
         let absence: String = known.absence(of: known.silent { $0.subject == .trace(id) })
         let gap: String? = absence.isEmpty ? nil : absence + "Steps may be missing."
-        warnings = [gap, TraceStep.omission(answers)].compactMap(\.self)
+        warnings = [gap, TraceStep.omission(responses)].compactMap(\.self)
     }
 
     var body: HTML {

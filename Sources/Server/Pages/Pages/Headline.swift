@@ -34,7 +34,7 @@ struct Headline {
         } else if let worst {
             (mood, word, sentence) = (.late, "Updates are delayed", worst.delaySentence)
         } else if !silent.isEmpty {
-            let others: String = known.answers { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
+            let others: String = known.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
             (mood, word) = (.late, others.isEmpty ? "Unknown" : "Partly unknown")
             sentence = "\(known.absence(of: silent))\(others.isEmpty ? "" : "No updates are delayed on \(others).")"
         } else if let warning = health.troubles.first(where: { Self.lacking.contains($0.code) }) {
@@ -61,7 +61,7 @@ struct Headline {
 
     private static func upToDate(_ known: Knowledge, refused: Int64) -> (String, HTML) {
         let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
-        let earlier: Int64 = known.answers { $0.subject == .waiting }
+        let earlier: Int64 = known.responses { $0.subject == .waiting }
             .reduce(0) { $0 + $1.document.figure("missed_earlier_count") }
         var words: HTML = "Only updates from the last 3 s and scheduled updates can still be pending."
         let lost: Int64 = apps.reduce(0) { $0 + $1.figure("answers_lost") }

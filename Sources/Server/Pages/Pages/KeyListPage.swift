@@ -14,18 +14,18 @@ struct KeyListPage {
 
     init(_ known: Knowledge, text: String) {
         self.text = text
-        let answers = known.answers {
+        let responses = known.responses {
             if case .names = $0.subject { true } else { false }
         }
-        rows = answers.flatMap { node, document in (document["names"]?.array ?? []).map { KeyRow($0, node: node) } }
+        rows = responses.flatMap { node, document in (document["names"]?.array ?? []).map { KeyRow($0, node: node) } }
             .sorted { ($0.app, $0.name, $0.kind) < ($1.app, $1.name, $1.kind) }
         // A later page skips the nodes that have no more names, so only failures count as missing.
-        let failed: [String] = known.answers.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
+        let failed: [String] = known.responses.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
         let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
         let absence: String = known.absence(of: Array(Set(failed + down)))
         warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
-        count = answers.reduce(0) { $0 + $1.document.figure("known") }
-        next = answers.compactMap { node, document in document["next"]?.integer.map { "\(node):\($0)" } }
+        count = responses.reduce(0) { $0 + $1.document.figure("known") }
+        next = responses.compactMap { node, document in document["next"]?.integer.map { "\(node):\($0)" } }
             .joined(separator: ",")
     }
 

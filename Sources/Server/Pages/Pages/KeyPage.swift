@@ -12,13 +12,13 @@ struct KeyPage {
     /// What is looked for among its subscribers, and where their page begins.
     private let text: String
     private let after: Int64
-    private let result: Knowledge.Answer
+    private let result: Knowledge.Response
 
     init(_ known: Knowledge, _ target: Target, at time: Int64? = nil, text: String = "", after: Int64 = 0) {
         (self.known, self.target, self.time) = (known, target, time)
         (self.text, self.after) = (text, after)
         let question = Question(.name(target, at: time, holding: text, after: after))
-        result = known.answers[question] ?? .failure(Fault(.noAnswer))
+        result = known.responses[question] ?? .failure(Fault(.noAnswer))
     }
 
     private var command: String {
@@ -27,15 +27,15 @@ struct KeyPage {
         return "carillon activity show --app \(app) \(ShellWord.argument(target.name.name))"
     }
 
-    var answer: HTTPAnswer {
+    var response: HTTPResponse {
         switch result {
-        case .failure(let fault): return HTTPAnswer(page: fault)
+        case .failure(let fault): return HTTPResponse(page: fault)
         case .success(let document):
             guard let row = document["name"].map({ KeyRow($0, node: document.text("node")) }) else {
-                return HTTPAnswer(
+                return HTTPResponse(
                     page: Fault(.unknownKey, "\(target.name.app), \(target.name.kind.name) \(target.name.name)"))
             }
-            return Frame(known, .names, title: row.name, command: command).answer(body(document, row))
+            return Frame(known, .names, title: row.name, command: command).response(body(document, row))
         }
     }
 

@@ -15,12 +15,12 @@ struct NowPage {
     init(_ known: Knowledge) {
         self.known = known
         health = ClusterHealth(known.nodes)
-        let answers = known.answers { $0.subject == .waiting }
-        waiting = answers.flatMap { node, document in
+        let responses = known.responses { $0.subject == .waiting }
+        waiting = responses.flatMap { node, document in
             (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }.sorted { ($0.unsent ?? 0, $1.name) > ($1.unsent ?? 0, $0.name) }
         var stages: [String: Times] = [:]
-        for stage in answers.flatMap({ $0.document["stages"]?.object ?? [] }) {
+        for stage in responses.flatMap({ $0.document["stages"]?.object ?? [] }) {
             stages[stage.name, default: Times()].add(stage.value)
         }
         self.stages = stages
@@ -133,9 +133,9 @@ struct NowPage {
     }
 
     private var answers: HTML {
-        let answers = APNsAnswers(known)
+        let responses = APNsResponses(known)
         return """
-            <section><h2>APNs responses</h2>\(answers.table)
+            <section><h2>APNs responses</h2>\(responses.table)
             <p class="after"><a href="/console/apns">APNs details</a></p></section>
             """
     }

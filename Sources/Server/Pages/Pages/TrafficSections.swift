@@ -13,7 +13,7 @@ struct TrafficSections {
             Chart(title: "Delivery lag", points: points(.lag)) { Figure.duration(Int64($0)) },
             Chart(title: "APNs errors/s", points: points(.errors), isAlarming: true, format: Figure.rate),
         ]
-        let reporting: [String] = answers.filter { $0.document["traffic"] != nil }.map(\.node)
+        let reporting: [String] = responses.filter { $0.document["traffic"] != nil }.map(\.node)
         let missing: String = known.silent { $0.subject == .waiting && reporting.contains($0.node ?? known.own) }
             .joined(separator: ", ")
         let note: HTML = missing.isEmpty ? "" : "<p class=\"after\">The charts may lack the traffic of \(missing).</p>"
@@ -23,14 +23,14 @@ struct TrafficSections {
             """
     }
 
-    private var answers: [(node: String, document: JSONValue)] { known.answers { $0.subject == .waiting } }
+    private var responses: [(node: String, document: JSONValue)] { known.responses { $0.subject == .waiting } }
 
     var busiest: HTML {
         func rank(_ row: JSONValue) -> (Double, Int64, String) {
             let rate = Double(row.figure("events")) / Double(max(1, row.figure("window_ms")))
             return (rate, row.figure("tokens"), row.text("name"))
         }
-        let all: [JSONValue] = answers.flatMap { $0.document["busiest"]?.array ?? [] }
+        let all: [JSONValue] = responses.flatMap { $0.document["busiest"]?.array ?? [] }
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
             let row = KeyRow(document, node: "")
             let audience: String =

@@ -14,7 +14,7 @@ struct Undelivered {
     init(_ known: Knowledge, _ kind: Kind) {
         var total: Int64 = 0
         var found: [KeyRow] = []
-        for (node, document) in known.answers(where: { $0.subject == .waiting }) {
+        for (node, document) in known.responses(where: { $0.subject == .waiting }) {
             total += document.figure(kind.rawValue + "_count")
             for row in document[kind.rawValue]?.array ?? [] { found.append(KeyRow(row, node: node)) }
         }

@@ -17,24 +17,24 @@ struct WhyPage {
     /// `timeline` fetches the recent events of an activity that has no update token.
     init(_ known: Knowledge, text: String, timeline: (KeyRow) -> [JSONValue] = { _ in [] }) {
         self.text = text
-        let answers = known.answers { $0.subject == .phone(text) }
-        let rows = answers.flatMap { $0.document["found"]?.array ?? [] }
+        let responses = known.responses { $0.subject == .phone(text) }
+        let rows = responses.flatMap { $0.document["found"]?.array ?? [] }
         silence = known.absence(of: known.silent { $0.subject == .phone(text) })
         // A node of an older version does not say what it serves.
-        let shards = answers.compactMap { $0.document["shards"] }
-        let total = shards.count == answers.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
+        let shards = responses.compactMap { $0.document["shards"] }
+        let total = shards.count == responses.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
         unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.figure("active"))) }
-        let keyRows: [KeyRow] = answers.flatMap { node, document in
+        let keyRows: [KeyRow] = responses.flatMap { node, document in
             (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }
         // Keys and update tokens are found by index, however large the tables are.
         let isUpdateToken: Bool =
             rows.count == 1 && rows[0]["name"] != nil
             && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
-        let isScanned: Bool = answers.allSatisfy { $0.document["is_whole"]?.bool == true }
+        let isScanned: Bool = responses.allSatisfy { $0.document["is_whole"]?.bool == true }
         isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
         keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
-        let now: Int64 = answers.map { $0.document.figure("time_ms") }.max() ?? 0
+        let now: Int64 = responses.map { $0.document.figure("time_ms") }.max() ?? 0
         // The most recent activity comes first, and tokens without an activity last.
         let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
         let found: [Finding] =

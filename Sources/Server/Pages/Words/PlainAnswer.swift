@@ -7,12 +7,12 @@ public enum PlainAnswer {
     /// Why a phone is wrong, from what the nodes have answered to `phone`. `activity` fetches the document of an
     /// activity from its owner, which has the outcome of an earlier start.
     public static func why(
-        _ text: String, _ nodes: [NodeAnswer],
+        _ text: String, _ nodes: [NodeResponse],
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil }
     ) -> (isWell: Bool, text: String, json: JSONValue) {
-        var answers: [Question: Knowledge.Answer] = [:]
-        for node in nodes { answers[Question(.phone(text), of: node.name)] = node.result }
-        let page = WhyPage(Knowledge(own: "", nodes: nodes, answers: answers, earlier: [:], now: 0), text: text) {
+        var responses: [Question: Knowledge.Response] = [:]
+        for node in nodes { responses[Question(.phone(text), of: node.name)] = node.result }
+        let page = WhyPage(Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0), text: text) {
             activity($0.node, $0.app, $0.name)?["events"]?.array ?? []
         }
         let (mood, fact, advice) = page.verdict

@@ -79,9 +79,9 @@ struct ControlServer {
         return Array(client.input[..<end])
     }
 
-    /// Queues an answer and sends as much as possible. Returns false if the client has disconnected or left too much
+    /// Queues a response and sends as much as possible. Returns false if the client has disconnected or left too much
     /// unread.
-    mutating func answer(_ number: UInt64, _ value: JSONValue) -> Bool {
+    mutating func respond(_ number: UInt64, _ value: JSONValue) -> Bool {
         var writer = JSONWriter()
         writer.value(value)
         clients[number]?.output.append(contentsOf: writer.bytes)

@@ -15,7 +15,7 @@ public final class SimulatorControl {
     public var timeoutMilliseconds: Int64
     private let descriptor: Int32
     private var received: [UInt8] = []
-    private static let answerBytesMax = 256 << 20
+    private static let responseBytesMax = 256 << 20
 
     /// Connects, and while nobody listens tries again for `waitMilliseconds`. Throws `simulator-unreachable`.
     public init(path: String, timeoutMilliseconds: Int64 = 10_000, waitMilliseconds: Int64 = 0) throws(Fault) {
@@ -87,10 +87,10 @@ public final class SimulatorControl {
         ]
         if let schema { members.append(JSONValue.Member("schema", .string(schema))) }
         if let ios { members.append(JSONValue.Member("ios", .count(ios))) }
-        let answer = try send("add-devices", members + Self.members(of: way))
-        let first = Int(answer["first"]?.integer ?? 0)
+        let response = try send("add-devices", members + Self.members(of: way))
+        let first = Int(response["first"]?.integer ?? 0)
         return (
-            first..<first + Int(answer["count"]?.integer ?? 0), (answer["tokens"]?.array ?? []).compactMap(\.string)
+            first..<first + Int(response["count"]?.integer ?? 0), (response["tokens"]?.array ?? []).compactMap(\.string)
         )
     }
 
@@ -222,15 +222,15 @@ public final class SimulatorControl {
         writer.value(.object([JSONValue.Member("command", .string(command))] + members))
         try sendAll(writer.bytes + [UInt8(ascii: "\n")])
         let line = try receiveLine(Clock.bootMilliseconds() + (timeoutMilliseconds ?? self.timeoutMilliseconds))
-        let limits = JSONLimits(bytesMax: Self.answerBytesMax, keysPerObjectMax: 4096)
-        guard let answer = try? JSONValue(parsing: line.span, limits: limits) else {
+        let limits = JSONLimits(bytesMax: Self.responseBytesMax, keysPerObjectMax: 4096)
+        guard let response = try? JSONValue(parsing: line.span, limits: limits) else {
             throw Fault(.simulatorUnreachable, "the response is not JSON", at: path)
         }
-        guard answer["ok"]?.bool == true else {
-            let code = Code.named(answer["code"]?.string ?? "") ?? .simulatorCommand
-            throw Fault(code, answer["detail"]?.string ?? "", at: answer["place"]?.string ?? "")
+        guard response["ok"]?.bool == true else {
+            let code = Code.named(response["code"]?.string ?? "") ?? .simulatorCommand
+            throw Fault(code, response["detail"]?.string ?? "", at: response["place"]?.string ?? "")
         }
-        return answer
+        return response
     }
 
     private func sendAll(_ bytes: [UInt8]) throws(Fault) {
@@ -255,7 +255,7 @@ public final class SimulatorControl {
             if ready < 0 { continue }
             let count = recv(descriptor, &buffer, buffer.count, 0)
             if count < 0, crl_errno() == EINTR { continue }
-            guard count > 0, received.count + count <= Self.answerBytesMax else {
+            guard count > 0, received.count + count <= Self.responseBytesMax else {
                 throw Fault(.simulatorUnreachable, "the simulator closed the connection", at: path)
             }
             let end = buffer[..<count].firstIndex(of: UInt8(ascii: "\n"))

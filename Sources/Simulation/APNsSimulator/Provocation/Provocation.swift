@@ -6,8 +6,8 @@ internal import SimulatedAPNs
 struct Provocation: Sendable {
     /// Where the client receives the reason.
     enum Arrival: Sendable {
-        /// In the answer to the request.
-        case answer
+        /// In the response to the request.
+        case response
         /// In the debug data of a GOAWAY.
         case goAway
     }
@@ -20,7 +20,7 @@ struct Provocation: Sendable {
     let steps: [Step]
     let arrival: Arrival
 
-    init(_ reason: Reason, _ kinds: [Operation], _ steps: [Step], arrival: Arrival = .answer) {
+    init(_ reason: Reason, _ kinds: [Operation], _ steps: [Step], arrival: Arrival = .response) {
         self.reason = reason
         self.kinds = kinds
         self.steps = steps

@@ -15,7 +15,7 @@ extension SimulatorLoop {
         /// The last `authorization` field and the result of verifying it.
         var authorization: [UInt8] = []
         var credential = Credential.missing
-        /// How many answers of this connection are in the `AnswerQueue`.
+        /// How many answers of this connection are in the `ResponseQueue`.
         var pending = 0
         /// With the illness `crawl`, when the last queued answer is due, in milliseconds since boot.
         var busyUntil: Int64 = 0
@@ -139,14 +139,14 @@ extension SimulatorLoop {
         swap(&batch, &effects)
         for effect in batch {
             switch effect {
-            case .answer(let id, let answer):
-                let due = due(answer, id)
+            case .response(let id, let response):
+                let due = due(response, id)
                 guard due > 0 else {
-                    respond(answer, to: id)
+                    respond(response, to: id)
                     continue
                 }
                 connections[id.connection]?.pending += 1
-                answers.add(.answer(id, answer), due: due)
+                responses.add(.response(id, response), due: due)
             case .reset(let id, let isRefused):
                 let code = isRefused ? ErrorCode.refusedStream : .internalError
                 connections[id.connection]?.http.reset(stream: id.stream, code: code)
@@ -159,10 +159,10 @@ extension SimulatorLoop {
                     setStreams(number, count)
                     continue
                 }
-                answers.add(
-                    .streams(connection: number, count), due: Clock.bootMilliseconds() + answerDelayMilliseconds)
+                responses.add(
+                    .streams(connection: number, count), due: Clock.bootMilliseconds() + responseDelayMilliseconds)
             case .goAway(let number, let lastStream, let debugData):
-                letAnswersOut(number)
+                letResponsesOut(number)
                 connections[number]?.http.goAway(
                     lastStreamID: lastStream == .max ? nil : lastStream, debugData: Array(debugData.utf8))
                 connections[number]?.leavingSince = Clock.bootMilliseconds()
@@ -173,13 +173,13 @@ extension SimulatorLoop {
         swap(&batch, &effects)
     }
 
-    /// When an answer is to leave, in milliseconds since boot; 0: at once.
-    private func due(_ answer: Answer, _ id: RequestID) -> Int64 {
-        // Frame headers and the fields that every answer has.
-        let bytes = 60 + answer.body.count
+    /// When a response is to leave, in milliseconds since boot; 0: at once.
+    private func due(_ response: SimulatedResponse, _ id: RequestID) -> Int64 {
+        // Frame headers and the fields that every response has.
+        let bytes = 60 + response.body.count
         let crawl = world.crawlMilliseconds(connection: id.connection, bytes: bytes)
         guard crawl > 0 else {
-            return answerDelayMilliseconds > 0 ? Clock.bootMilliseconds() + answerDelayMilliseconds : 0
+            return responseDelayMilliseconds > 0 ? Clock.bootMilliseconds() + responseDelayMilliseconds : 0
         }
         let due = max(connections[id.connection]?.busyUntil ?? 0, Clock.bootMilliseconds()) + crawl
         connections[id.connection]?.busyUntil = due
@@ -187,41 +187,41 @@ extension SimulatorLoop {
     }
 
     /// Sends a delayed answer or stream limit that is now due.
-    func release(_ item: AnswerQueue.Item) {
+    func release(_ item: ResponseQueue.Item) {
         switch item {
-        case .answer(let id, let answer): respond(answer, to: id)
+        case .response(let id, let response): respond(response, to: id)
         case .streams(let number, let count): setStreams(number, count)
         }
     }
 
     private func setStreams(_ number: UInt64, _ count: Int) {
-        letAnswersOut(number)
+        letResponsesOut(number)
         connections[number]?.http.setMaxConcurrentStreams(count)
         touched.insert(number)
     }
 
     /// Flushes queued answers, because nghttp2 would send SETTINGS and GOAWAY ahead of them. Some clients ignore
     /// answers after a GOAWAY, and APNs raises the stream limit only after the first answer (Docs/APNs.md 1.3).
-    private func letAnswersOut(_ number: UInt64) {
+    private func letResponsesOut(_ number: UInt64) {
         guard let http = connections[number]?.http else { return }
         http.flush(into: &events)
         if !events.isEmpty { handleEvents(number) }
     }
 
-    func respond(_ answer: Answer, to id: RequestID) {
+    func respond(_ response: SimulatedResponse, to id: RequestID) {
         guard let http = connections[id.connection]?.http else { return }
         if let pending = connections[id.connection]?.pending, pending > 0 {
             connections[id.connection]?.pending = pending - 1
         }
         var headers = HeaderBlock()
-        for field in answer.fields { append(field, to: &headers) }
+        for field in response.fields { append(field, to: &headers) }
         // The result is ignored: false only means that the client has cancelled the stream.
-        http.respond(stream: id.stream, status: answer.status, headers: headers, body: answer.body)
+        http.respond(stream: id.stream, status: response.status, headers: headers, body: response.body)
         touched.insert(id.connection)
     }
 
     /// Names are static so that none is copied per answer.
-    private func append(_ field: Answer.Field, to headers: inout HeaderBlock) {
+    private func append(_ field: SimulatedResponse.Field, to headers: inout HeaderBlock) {
         switch field.name {
         case "apns-id": headers.append("apns-id", field.value)
         case "apns-request-id": headers.append("apns-request-id", field.value)

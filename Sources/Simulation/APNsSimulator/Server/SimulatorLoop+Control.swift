@@ -23,12 +23,12 @@ extension SimulatorLoop {
         while let line = control?.nextLine(number) {
             let now = Clock.wallMilliseconds()
             world.advance(toMilliseconds: now, into: &effects)
-            let answer: JSONValue?
+            let response: JSONValue?
             do throws(Fault) {
-                answer = try execute(try ControlCommand(line), from: number, now: now)
-            } catch { answer = .failure(error) }
-            guard let answer else { continue }
-            guard control?.answer(number, answer) == true else { return dropControl(number) }
+                response = try execute(try ControlCommand(line), from: number, now: now)
+            } catch { response = .failure(error) }
+            guard let response else { continue }
+            guard control?.respond(number, response) == true else { return dropControl(number) }
             updateInterest(number)
         }
         carryOut()
@@ -57,11 +57,11 @@ extension SimulatorLoop {
             let state = world.state(of: wait.condition)
             guard state.isMet || wait.until <= boot else { continue }
             self.control?.clients[number]?.wait = nil
-            let answer: JSONValue =
+            let response: JSONValue =
                 state.isMet
                 ? .success(ControlReport.condition(state))
                 : .failure(Fault(.simulatorWait, "\(state.fulfilled) of \(state.total) activities"))
-            guard self.control?.answer(number, answer) == true else {
+            guard self.control?.respond(number, response) == true else {
                 dropControl(number)
                 continue
             }
@@ -101,9 +101,9 @@ extension SimulatorLoop {
             }
             return .success([])
         case .fault(let change):
-            change.apply(to: &world.faults, delay: &answerDelayMilliseconds)
+            change.apply(to: &world.faults, delay: &responseDelayMilliseconds)
             world.announceStreams(into: &effects)
-            return .success(ControlReport.faults(world.faults, answerDelayMilliseconds))
+            return .success(ControlReport.faults(world.faults, responseDelayMilliseconds))
         case .rules(let change):
             change.apply(to: &world.rules, initial: initialRules)
             world.announceStreams(into: &effects)

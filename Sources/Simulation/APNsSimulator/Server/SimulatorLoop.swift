@@ -30,8 +30,8 @@ actor SimulatorLoop {
     let credentials: SimulatorCredentials
     /// The rules from the settings, which a `rules` command with `clear` restores.
     let initialRules: Rules
-    var answers = AnswerQueue()
-    var answerDelayMilliseconds: Int64
+    var responses = ResponseQueue()
+    var responseDelayMilliseconds: Int64
     var control: ControlServer?
     /// Whether the conditions of waiting control clients need to be evaluated again.
     var isChanged = false
@@ -75,7 +75,7 @@ actor SimulatorLoop {
         }
         world.faults = settings.faults
         self.world = world
-        answerDelayMilliseconds = settings.answerDelayMilliseconds
+        responseDelayMilliseconds = settings.responseDelayMilliseconds
         sendListener = try HTTP2.Listener(host: settings.host, port: settings.sendPort)
         manageListener = try HTTP2.Listener(host: settings.host, port: settings.managePort)
         sendPort = sendListener.port
@@ -141,7 +141,7 @@ actor SimulatorLoop {
     /// Handles due answers, deliveries and sweeps, once per iteration of the loop.
     private func turn() {
         let boot = Clock.bootMilliseconds()
-        while let waiting = answers.next(dueBy: boot) { release(waiting.item) }
+        while let waiting = responses.next(dueBy: boot) { release(waiting.item) }
         if let due = world.nextArrivalMilliseconds, due <= Clock.wallMilliseconds() {
             world.advance(toMilliseconds: Clock.wallMilliseconds(), into: &effects)
             isChanged = true
@@ -157,7 +157,7 @@ actor SimulatorLoop {
     /// How long the poller may block before something is due.
     private func waitMilliseconds() -> Int32 {
         var wait: Int64 = connections.isEmpty && control?.hasWaits != true ? 1000 : sweepInterval
-        if let due = answers.nextDue { wait = min(wait, due - Clock.bootMilliseconds()) }
+        if let due = responses.nextDue { wait = min(wait, due - Clock.bootMilliseconds()) }
         if let due = world.nextArrivalMilliseconds { wait = min(wait, due - Clock.wallMilliseconds()) }
         return Int32(max(0, wait))
     }

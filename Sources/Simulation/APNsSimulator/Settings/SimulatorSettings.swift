@@ -34,8 +34,8 @@ public struct SimulatorSettings: Sendable {
     public var seed = UInt64.random(in: .min ... .max)
     /// The most devices, up to `Limits.devices`.
     public var devicesMax = Limits.devices
-    /// How long an answer takes, in milliseconds from 0; may be changed while it runs.
-    public var answerDelayMilliseconds: Int64 = 0
+    /// How long a response takes, in milliseconds from 0; may be changed while it runs.
+    public var responseDelayMilliseconds: Int64 = 0
     /// What goes wrong from the start.
     public var faults = Faults()
     /// Path of the control socket; nil: none.

@@ -94,7 +94,8 @@ extension SimulatedAPNs {
             return true
         }
         if illness == .strange {
-            effects.append(.answer(request.id, Answer(status: 400, body: Array(#"{"reason":"SomethingNew"}"#.utf8))))
+            effects.append(
+                .response(request.id, SimulatedResponse(status: 400, body: Array(#"{"reason":"SomethingNew"}"#.utf8))))
             return true
         }
         guard illness == .silent else { return false }

@@ -1,7 +1,7 @@
 /// What the shell has to do on the wire.
 public enum Effect: Hashable, Sendable {
     /// Answer a request.
-    case answer(RequestID, Answer)
+    case response(RequestID, SimulatedResponse)
     /// Reset a request in the place of an answer: with REFUSED_STREAM when it was not carried out, otherwise with
     /// INTERNAL_ERROR.
     case reset(RequestID, isRefused: Bool)

@@ -2,8 +2,8 @@ internal import LiveActivity
 
 /// Carries out the pushes, broadcasts and channel requests that have passed all checks.
 extension SimulatedAPNs {
-    /// Carries out a valid request and returns its answer.
-    mutating func carryOut(_ inquiry: inout Inquiry) throws(Refusal) -> Answer {
+    /// Carries out a valid request and returns its response.
+    mutating func carryOut(_ inquiry: inout Inquiry) throws(Refusal) -> SimulatedResponse {
         let fields = identity(of: &inquiry)
         switch inquiry.route {
         case .device: return push(inquiry, fields)
@@ -21,15 +21,16 @@ extension SimulatedAPNs {
 
     // MARK: - Device pushes
 
-    private mutating func push(_ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
+    private mutating func push(_ inquiry: Inquiry, _ fields: [SimulatedResponse.Field]) -> SimulatedResponse {
         noteMessageID(inquiry.fields.messageID)
         if var token = tokens[inquiry.token] {
             token.accepted += 1
             deliver(inquiry, to: &token)
             tokens[inquiry.token] = token
         }
-        guard rules.environment == .sandbox else { return Answer(status: 200, fields: fields) }
-        return Answer(status: 200, fields: fields + [Answer.Field("apns-unique-id", random.uuid().lowercased())])
+        guard rules.environment == .sandbox else { return SimulatedResponse(status: 200, fields: fields) }
+        return SimulatedResponse(
+            status: 200, fields: fields + [SimulatedResponse.Field("apns-unique-id", random.uuid().lowercased())])
     }
 
     private mutating func deliver(_ inquiry: Inquiry, to token: inout PushToken) {
@@ -80,7 +81,7 @@ extension SimulatedAPNs {
 
     // MARK: - Broadcasts
 
-    private mutating func broadcast(_ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
+    private mutating func broadcast(_ inquiry: Inquiry, _ fields: [SimulatedResponse.Field]) -> SimulatedResponse {
         noteMessageID(inquiry.fields.requestID ?? inquiry.fields.messageID)
         if let id = inquiry.fields.channelID {
             if let reading = PayloadReading(inquiry.request.body) {
@@ -89,7 +90,8 @@ extension SimulatedAPNs {
                 counters.unreadable += 1
             }
         }
-        return Answer(status: 200, fields: fields + [Answer.Field("apns-unique-id", random.uuid().lowercased())])
+        return SimulatedResponse(
+            status: 200, fields: fields + [SimulatedResponse.Field("apns-unique-id", random.uuid().lowercased())])
     }
 
     private mutating func noteMessageID(_ text: String?) {
@@ -162,20 +164,24 @@ extension SimulatedAPNs {
 
     // MARK: - Channels
 
-    private mutating func createChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
+    private mutating func createChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [SimulatedResponse.Field])
+        -> SimulatedResponse
+    {
         let added = try? addChannel(bundleID: bundle, policy: inquiry.policy, nowMilliseconds: inquiry.now)
         guard let id = added else { return .failure(Refusal(.cannotCreateChannelConfig), fields: fields) }
-        return Answer(status: 201, fields: fields + [Answer.Field("apns-channel-id", id)])
+        return SimulatedResponse(status: 201, fields: fields + [SimulatedResponse.Field("apns-channel-id", id)])
     }
 
-    private func readChannel(_ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
+    private func readChannel(_ inquiry: Inquiry, _ fields: [SimulatedResponse.Field]) -> SimulatedResponse {
         let policy = channels[inquiry.fields.channelID ?? ""]?.policy ?? StoragePolicy.none
         return .json("{\"message-storage-policy\":\(policy.rawValue),\"push-type\":\"LiveActivity\"}", fields)
     }
 
-    private mutating func deleteChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [Answer.Field]) -> Answer {
+    private mutating func deleteChannel(_ bundle: String, _ inquiry: Inquiry, _ fields: [SimulatedResponse.Field])
+        -> SimulatedResponse
+    {
         remove(channel: inquiry.fields.channelID ?? "", of: bundle)
-        return Answer(status: 204, fields: fields)
+        return SimulatedResponse(status: 204, fields: fields)
     }
 
     /// Forgets a channel that its owner has not deleted.
@@ -189,14 +195,15 @@ extension SimulatedAPNs {
         channelIDs[bundle]?.removeAll { $0 == id }
     }
 
-    private func listChannels(_ bundle: String, _ fields: [Answer.Field]) -> Answer {
+    private func listChannels(_ bundle: String, _ fields: [SimulatedResponse.Field]) -> SimulatedResponse {
         let list = (channelIDs[bundle] ?? []).map { "\"\($0)\"" }.joined(separator: ",")
         return .json("{\"channels\":[\(list)]}", fields)
     }
 }
 
-extension Answer {
-    fileprivate static func json(_ text: String, _ fields: [Field]) -> Answer {
-        Answer(status: 200, fields: fields + [Field("content-type", "application/json")], body: Array(text.utf8))
+extension SimulatedResponse {
+    fileprivate static func json(_ text: String, _ fields: [Field]) -> SimulatedResponse {
+        SimulatedResponse(
+            status: 200, fields: fields + [Field("content-type", "application/json")], body: Array(text.utf8))
     }
 }

@@ -20,7 +20,7 @@ extension SimulatedAPNs {
         } else if applyIllness(request, &effects) {
             return
         }
-        let (answer, refusal) = answer(to: request, idle: idle, now)
+        let (response, refusal) = response(to: request, idle: idle, now)
         if connections[number]?.illness == .reset {
             counters.resets += 1
             effects.append(.reset(request.id, isRefused: false))
@@ -31,7 +31,7 @@ extension SimulatedAPNs {
             connections[number]?.phase = .leaving
             effects.append(.cut(connection: number))
         } else {
-            effects.append(.answer(request.id, answer))
+            effects.append(.response(request.id, response))
         }
         settle(request.id, refusal, &effects)
         if connections[number]?.illness == .noStreams { setStreams(number, 0, &effects) }
@@ -41,16 +41,16 @@ extension SimulatedAPNs {
     /// Whether a fault that hits one request in `oneIn` hits this one.
     private func isChosen(_ oneIn: Int) -> Bool { oneIn > 0 && requestCount % UInt64(oneIn) == 0 }
 
-    private mutating func answer(to request: Request, idle: Int64, _ now: Int64) -> (Answer, Refusal?) {
+    private mutating func response(to request: Request, idle: Int64, _ now: Int64) -> (SimulatedResponse, Refusal?) {
         let connection = connections[request.id.connection]
         var inquiry = Inquiry(request, listener: connection?.listener ?? .send, now)
         inquiry.certificate = connection?.certificate
         inquiry.idleMilliseconds = idle
         do throws(Refusal) {
             try judge(&inquiry)
-            let answer = try carryOut(&inquiry)
+            let response = try carryOut(&inquiry)
             counters.accepted += 1
-            return (answer, nil)
+            return (response, nil)
         } catch {
             counters.refuse(error.reason)
             return (.failure(error, fields: identity(of: &inquiry)), error)
@@ -85,15 +85,15 @@ extension SimulatedAPNs {
         sendGoAway(number, lastStream: id.stream, reason: nil, into: &effects)
     }
 
-    /// The field that identifies the request in its answer: `apns-id` for device pushes, otherwise `apns-request-id`. A
-    /// client's own ID is returned unchanged, since the widely used aioapns matches answers by it. Generated IDs are in
-    /// upper case, as observed at APNs.
-    mutating func identity(of inquiry: inout Inquiry) -> [Answer.Field] {
+    /// The field that identifies the request in its response: `apns-id` for device pushes, otherwise `apns-request-id`.
+    /// A client's own ID is returned unchanged, since the widely used aioapns matches answers by it. Generated IDs are
+    /// in upper case, as observed at APNs.
+    mutating func identity(of inquiry: inout Inquiry) -> [SimulatedResponse.Field] {
         let fields = inquiry.request.fields
         if inquiry.isDevicePush {
-            return [Answer.Field("apns-id", fields.messageID ?? random.uuid())]
+            return [SimulatedResponse.Field("apns-id", fields.messageID ?? random.uuid())]
         }
-        return [Answer.Field("apns-request-id", fields.requestID ?? fields.messageID ?? random.uuid())]
+        return [SimulatedResponse.Field("apns-request-id", fields.requestID ?? fields.messageID ?? random.uuid())]
     }
 
     /// Streams of a connection whose token was accepted.

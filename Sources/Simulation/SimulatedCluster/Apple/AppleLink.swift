@@ -5,7 +5,7 @@ struct AppleLink: Sendable {
     /// How a connection fails its requests while it stays open and answers PING.
     enum Sickness: CaseIterable, Sendable {
         case swallows
-        case answers500
+        case responds500
         case resets
         case refuses
     }

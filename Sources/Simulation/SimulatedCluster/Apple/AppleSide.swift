@@ -1,8 +1,8 @@
 internal import LiveActivity
 internal import SimulatedAPNs
 
-/// An answer of APNs as the node's shell reads it.
-struct AppleAnswer: Sendable {
+/// A response of APNs as the node's shell reads it.
+struct AppleResponse: Sendable {
     var status: Int
     var reason: String?
     var sinceMilliseconds: Int64?
@@ -13,7 +13,7 @@ struct AppleAnswer: Sendable {
 
 /// What APNs does on the connections.
 enum AppleEffect: Sendable {
-    case answer(connection: UInt64, stream: Int32, AppleAnswer)
+    case response(connection: UInt64, stream: Int32, AppleResponse)
     case reset(connection: UInt64, stream: Int32, isRefused: Bool)
     case streams(connection: UInt64, Int)
     case cut(connection: UInt64)
@@ -225,7 +225,7 @@ struct AppleSide: Sendable {
             connection: foreignConnection, stream: foreignRequests - 1, app: app, method: "POST", all: false,
             channelID: nil,
             body: body, now: now)
-        for case .answer(_, _, let answer) in effects where answer.channelID != nil { return answer.channelID }
+        for case .response(_, _, let response) in effects where response.channelID != nil { return response.channelID }
         foreignConnection = 0
         return nil
     }
@@ -242,7 +242,7 @@ struct AppleSide: Sendable {
 
     private static func translate(_ effect: Effect) -> AppleEffect {
         switch effect {
-        case .answer(let id, let answer): .answer(connection: id.connection, stream: id.stream, read(answer))
+        case .response(let id, let response): .response(connection: id.connection, stream: id.stream, read(response))
         case .reset(let id, let isRefused):
             .reset(connection: id.connection, stream: id.stream, isRefused: isRefused)
         case .setMaxConcurrentStreams(let connection, let count): .streams(connection: connection, count)
@@ -254,10 +254,10 @@ struct AppleSide: Sendable {
         }
     }
 
-    private static func read(_ answer: Answer) -> AppleAnswer {
-        var read = AppleAnswer(status: answer.status)
-        read.channelID = answer.value(of: "apns-channel-id").map { Array($0.utf8) }
-        guard !answer.body.isEmpty, let body = try? JSONValue(parsing: answer.body.span) else { return read }
+    private static func read(_ response: SimulatedResponse) -> AppleResponse {
+        var read = AppleResponse(status: response.status)
+        read.channelID = response.value(of: "apns-channel-id").map { Array($0.utf8) }
+        guard !response.body.isEmpty, let body = try? JSONValue(parsing: response.body.span) else { return read }
         read.reason = body["reason"]?.string
         read.sinceMilliseconds = body["timestamp"]?.integer
         read.isStored = body["message-storage-policy"]?.integer == 1

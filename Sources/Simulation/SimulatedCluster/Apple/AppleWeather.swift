@@ -6,7 +6,7 @@ struct AppleWeather: Sendable {
     var latePerMille: Int64 = 0
     var lateMilliseconds: Int64 = 0
     /// Answers that do not come back.
-    var lostAnswersPerMille: Int64 = 0
+    var lostResponsesPerMille: Int64 = 0
     /// Requests after which the connection is lost.
     var cutsPerMille: Int64 = 0
     /// Until this time APNs resets every stream, whether or not it has processed the request.

@@ -55,8 +55,8 @@ struct ReceiptChecks: Sendable {
     private var pushed: Set<EventMark> = []
     /// Starts that APNs has accepted for a late device. That changes their status, without a second receipt.
     private var startedLate: Set<EventMark> = []
-    /// The first owners' requests of `pushed` whose answers are on their way.
-    private var answering: [Request: EventMark] = [:]
+    /// The first owners' requests of `pushed` whose responses are on their way.
+    private var responding: [Request: EventMark] = [:]
     /// The part of `pushed` whose answers have reached that owner.
     private var confirmed: Set<EventMark> = []
     /// What any node has written to APNs, or offered to a late follower, whose answer no receipt waits for.
@@ -93,12 +93,12 @@ struct ReceiptChecks: Sendable {
         guard push.item.offer.counts, let owner = owners[mark], owner.node == push.node, owner.run == push.run else {
             return
         }
-        answering[Request(node: push.node, run: push.run, id: push.id)] = mark
+        responding[Request(node: push.node, run: push.run, id: push.id)] = mark
     }
 
     /// A node has read the answer to a request that it still waited for.
     mutating func read(_ id: FlightID, node: Int, run: Int) {
-        if let mark = answering.removeValue(forKey: Request(node: node, run: run, id: id)) { confirmed.insert(mark) }
+        if let mark = responding.removeValue(forKey: Request(node: node, run: run, id: id)) { confirmed.insert(mark) }
     }
 
     mutating func written(_ mark: EventMark) {
@@ -141,7 +141,7 @@ struct ReceiptChecks: Sendable {
         guard let told = outcomes[mark], told == .superseded || told == .expired, pushed.contains(mark) else {
             return nil
         }
-        return (.answersAreTrue, "\(mark) was said to be \(told.rawValue), and APNs has taken it since")
+        return (.responsesAreTrue, "\(mark) was said to be \(told.rawValue), and APNs has taken it since")
     }
 
     /// Checks a receipt as it reaches its producer. `newest` is the producer's latest event. `isForgotten` says that
@@ -150,12 +150,12 @@ struct ReceiptChecks: Sendable {
         _ mark: EventMark, _ report: EventReport, newest: EventMark, mayHaveExpired: Bool = false,
         isForgotten: Bool = false
     ) -> Checks.Problem? {
-        guard Self.areWanted(mark) else { return (.answersAreTrue, "nobody wanted a receipt of \(mark)") }
+        guard Self.areWanted(mark) else { return (.responsesAreTrue, "nobody wanted a receipt of \(mark)") }
         guard report.outcome.isFinal else { return nil }
         // A retry that was under way when its name was forgotten is a new event, with an outcome of its own.
         if let before = outcomes.updateValue(report.outcome, forKey: mark), !isForgotten {
             return (
-                .answersAreTrue,
+                .responsesAreTrue,
                 "\(mark) has two final outcomes: \(before.rawValue) and \(report.outcome.rawValue)"
             )
         }
@@ -164,7 +164,7 @@ struct ReceiptChecks: Sendable {
         guard !isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness) else {
             return nil
         }
-        return (.answersAreTrue, "\(mark) is said to be \(report.outcome.rawValue) \(report.reason), and it is not")
+        return (.responsesAreTrue, "\(mark) is said to be \(report.outcome.rawValue) \(report.reason), and it is not")
     }
 
     /// Checks a final outcome that `status` gives. `isWitness` says that it comes from the owner that acknowledged the
@@ -177,10 +177,10 @@ struct ReceiptChecks: Sendable {
         let isRepaired = report.key.kind == .channel && outcomes[mark] == .failed && report.outcome == .apnsAccepted
         let isCorrected = startedLate.contains(mark) && report.outcome == .apnsAccepted
         if isWitness, !isRepaired, !isCorrected, let told = outcomes[mark] {
-            return told == report.outcome ? nil : (.answersAreTrue, "\(said), and its receipt said \(told.rawValue)")
+            return told == report.outcome ? nil : (.responsesAreTrue, "\(said), and its receipt said \(told.rawValue)")
         }
         let holds = isTrue(report, of: mark, newest: newest, mayHaveExpired: mayHaveExpired, isWitness: isWitness)
-        return holds ? nil : (.answersAreTrue, "\(said), and that is not true")
+        return holds ? nil : (.responsesAreTrue, "\(said), and that is not true")
     }
 
     /// Only a witness knows what was sent and answered. A later owner may say `unknown`, but nothing false.

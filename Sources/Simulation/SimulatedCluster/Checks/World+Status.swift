@@ -31,7 +31,7 @@ extension World {
         let end = time + Self.questionsMilliseconds
         while violation == nil, !openQuestions.isEmpty, time < end { advance(to: time + 50) }
         guard let open = openQuestions.min(by: { $0.key < $1.key }) else { return awaitMovedReceipts() }
-        fail(.answersAreTrue, nil, "\(open.key) was acknowledged, and at rest its status is still \(open.value)")
+        fail(.responsesAreTrue, nil, "\(open.key) was acknowledged, and at rest its status is still \(open.value)")
     }
 
     /// A moved event whose status is final gets its receipt, if the connection over which `moved` came has lasted.
@@ -39,7 +39,7 @@ extension World {
         let end = time + Self.movedReceiptMilliseconds
         while violation == nil, let mark = movedWithoutReceipt {
             guard time < end else {
-                return fail(.answersAreTrue, nil, "\(mark) has moved and is settled, and no receipt says so")
+                return fail(.responsesAreTrue, nil, "\(mark) has moved and is settled, and no receipt says so")
             }
             advance(to: time + 250)
         }
@@ -54,12 +54,12 @@ extension World {
         }.keys.min()
     }
 
-    /// Judges an answer to `status`, or asks again if a better one may yet come.
-    mutating func heardStatus(of mark: EventMark, _ answer: ClientAnswer, from node: SimulatedNode) {
+    /// Judges a response to `status`, or asks again if a better one may yet come.
+    mutating func heardStatus(of mark: EventMark, _ response: ProducerResponse, from node: SimulatedNode) {
         let isAtRest = openQuestions.removeValue(forKey: mark) != nil
-        switch answer {
+        switch response {
         case .outcome(let said) where said.id.bytes != whole(mark).eventID:
-            fail(.answersAreTrue, node, "the status of \(mark) is that of another event")
+            fail(.responsesAreTrue, node, "the status of \(mark) is that of another event")
         case .outcome(let said) where said.outcome.isFinal: checkStatus(of: mark, said, node)
         case .outcome where !isAtRest, .later where !isAtRest: followUp(mark)
         case .outcome(let said): if !mayStayOpen(mark) { askAgain(mark, after: said.outcome.rawValue) }
@@ -68,14 +68,14 @@ extension World {
             let later = producer(of: whole(mark)).number - mark.number
             guard later < Producer.rememberedMax, !mayBeGone(mark) else { return }
             fail(
-                .answersAreTrue, node,
+                .responsesAreTrue, node,
                 "\(mark) was acknowledged, \(later) events followed, and `status` does not know it")
-        default: fail(.answersAreTrue, node, "`status` of \(mark) is answered with \(answer)")
+        default: fail(.responsesAreTrue, node, "`status` of \(mark) is answered with \(response)")
         }
     }
 
-    private mutating func askAgain(_ mark: EventMark, after answer: String) {
-        openQuestions[mark] = answer
+    private mutating func askAgain(_ mark: EventMark, after response: String) {
+        openQuestions[mark] = response
         plan(.retry(.status(mark)), after: 500)
     }
 

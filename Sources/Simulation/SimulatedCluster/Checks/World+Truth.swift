@@ -147,10 +147,12 @@ extension World {
         }
     }
 
-    /// I14: a node that names an epoch in an answer refuses the copies of earlier ones.
-    mutating func checkPromises(_ answers: [PromiseAnswer], by node: SimulatedNode) {
-        guard let answer = answers.first(where: { node.core.promised(of: $0.shard) < $0.epoch }) else { return }
-        fail(.acknowledgedIsCopied, node, "names epoch \(answer.epoch) of shard \(answer.shard) without promising it")
+    /// I14: a node that names an epoch in a response refuses the copies of earlier ones.
+    mutating func checkPromises(_ responses: [PromiseResponse], by node: SimulatedNode) {
+        guard let response = responses.first(where: { node.core.promised(of: $0.shard) < $0.epoch }) else { return }
+        fail(
+            .acknowledgedIsCopied, node, "names epoch \(response.epoch) of shard \(response.shard) without promising it"
+        )
     }
 
     /// Checks that a shard's epoch is open on W replicas when a node starts to serve it.

@@ -124,7 +124,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.stampFromClockOnly, .none, [.timestampsGrow, .deviceNeverGoesBack], hint: 1),
         MutantHunt(.staleStampSent, .none, [.timestampsGrow], hint: 1),
         MutantHunt(
-            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives, .answersAreTrue],
+            .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives, .responsesAreTrue],
             hint: 1),
         MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(
@@ -146,10 +146,10 @@ package struct MutantHunt: Sendable {
         MutantHunt(.sickConnectionKept, .none, faults: [.sickConnections], [.lastStateArrives], hint: 1),
         MutantHunt(.startNotPutBack, .drains, faults: [.offline], [.lastStateArrives], hint: 1),
         MutantHunt(.nextEpochRestarts, .drains, nodes: 5, faults: [.offline], [.lastStateArrives], hint: 1),
-        MutantHunt(.receiptWithheld, .none, [.answersAreTrue], hint: 2),
-        MutantHunt(.receiptUntrue, .none, [.answersAreTrue], hint: 1),
-        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.answersAreTrue], hint: 15),
-        MutantHunt(.formerSendsDenied, .expiry, [.answersAreTrue], hint: 2),
+        MutantHunt(.receiptWithheld, .none, [.responsesAreTrue], hint: 2),
+        MutantHunt(.receiptUntrue, .none, [.responsesAreTrue], hint: 1),
+        MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 15),
+        MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
         MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 3),
@@ -158,9 +158,9 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let gateway = [
-        MutantHunt(.creditKept, .none, [.answersAreTrue], hint: 1),
-        MutantHunt(.receiptToldTwice, .none, [.answersAreTrue], hint: 1),
+        MutantHunt(.creditKept, .none, [.responsesAreTrue], hint: 1),
+        MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .answersAreTrue], hint: 26),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .responsesAreTrue], hint: 26),
     ]
 }

@@ -75,8 +75,8 @@ extension World {
         attempt(.fan(fan.device.index, .signOut))
     }
 
-    mutating func answered(_ request: Fan.Request, of fan: Fan, _ answer: ClientAnswer) {
-        switch (request, answer) {
+    mutating func answered(_ request: Fan.Request, of fan: Fan, _ response: ProducerResponse) {
+        switch (request, response) {
         case (_, .registered), (_, .acknowledged):
             fan.requests[request]?.confirmedAt = time
             if request == .signOut { fan.device.leave(at: time) }
@@ -84,7 +84,7 @@ extension World {
         where producers[fan.device.producer].endedAt[instance] != nil:
             break
         case (.invite(let instance), .never) where fan.requests[.dismiss(instance: instance)] != nil: break
-        case (_, .never(let text)): fail(.answersAreTrue, nil, "\(request) of \(fan.user) is refused: \(text)")
+        case (_, .never(let text)): fail(.responsesAreTrue, nil, "\(request) of \(fan.user) is refused: \(text)")
         default: plan(.retry(.fan(fan.device.index, request)), after: dice.between(150, 500))
         }
     }

@@ -25,12 +25,12 @@ extension World {
             report.limitsMet += 1
         }
         guard scheme.plan == .limits, case .refused(let fault, let retry) = reply,
-            ClientAnswer.isForLimit(fault.code, fault.detail)
+            ProducerResponse.isForLimit(fault.code, fault.detail)
         else { return }
         report.limitsMet += 1
         let owner = node.core.owner
         let hasRoom = fault.detail.contains("limits.keys") && owner.status.keyCount < owner.settings.keysMax
-        if retry != nil || hasRoom { fail(.answersAreTrue, node, "refuses wrongly: \(fault.detail)") }
+        if retry != nil || hasRoom { fail(.responsesAreTrue, node, "refuses wrongly: \(fault.detail)") }
     }
 
     /// A producer gives up an event that met a limit. Apps try again after some seconds, but not in the last two of

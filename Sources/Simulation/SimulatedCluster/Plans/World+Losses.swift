@@ -83,7 +83,7 @@ extension World {
     private mutating func giveUp(_ shard: UInt16) {
         for producer in producers where shardNumber(ofProducer: producer.index) == shard {
             checks.deliveries.forget(producer: producer.index)
-            producer.loseAnswers(at: time)
+            producer.loseResponses(at: time)
             for phone in phones where phone.producer == producer.index && phone.token != nil {
                 guard phone.instance == producer.instance else {
                     phone.isDead = true

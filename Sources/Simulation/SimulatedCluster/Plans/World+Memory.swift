@@ -49,7 +49,7 @@ extension World {
     private mutating func forgotten(_ producer: Producer, by node: SimulatedNode) {
         checks.deliveries.forget(producer: producer.index, upTo: producer.newest)
         // Event IDs are forgotten too, so a retry would be a new event. No real producer retries for hours.
-        defer { producer.loseAnswers(at: time) }
+        defer { producer.loseResponses(at: time) }
         guard let usedAt = producer.usedAt else { return }
         trace(node, "has forgotten name \(producer.index)")
         report.keysForgotten += 1

@@ -51,6 +51,6 @@ extension World {
         if isFull, isForActivity, node.core.owner.status.keyCount > keys {
             fail(.queuesAreBounded, node, "creates an activity although a node's memory is full")
         }
-        if mustGoOn, scheme.shortage.refusals > refusals { fail(.answersAreTrue, node, "refuses wrongly for memory") }
+        if mustGoOn, scheme.shortage.refusals > refusals { fail(.responsesAreTrue, node, "refuses wrongly for memory") }
     }
 }

@@ -27,5 +27,5 @@ struct Attempt: Sendable {
     var sentAt: Int64
     /// The connection that it went over, once it was read.
     var line: UInt64 = 0
-    var isAnswered = false
+    var hasResponse = false
 }

@@ -194,7 +194,7 @@ final class Producer {
 
     /// Stops all retries after data loss, because devices may already show a newer event. If a start or an end is
     /// unanswered, the activity's state is unknown and the producer stops for good.
-    func loseAnswers(at time: Int64) {
+    func loseResponses(at time: Int64) {
         // Nodes may still take what was given up for 2.5 s, and only a revision would show that it is old.
         if !namesRevisions, !unanswered.isEmpty { makesNoneBefore = time + 3_000 }
         isDone = isDone || waitsForEnd || waitsForStart

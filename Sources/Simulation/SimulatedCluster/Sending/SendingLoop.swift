@@ -109,9 +109,9 @@ final class SendingLoop {
         case .opened(let link): pool(link).opened(link.connection, limit: 100, now: agreed)
         case .streams(let link, let count): pool(link).peerLimit(link.connection, count, now: agreed)
         case .pong(let link): pool(link).pong(link.connection, now: agreed)
-        case .answered(let id, let answer):
+        case .answered(let id, let response):
             streams[id] = nil
-            sender.answered(id, answer, now: agreed)
+            sender.answered(id, response, now: agreed)
         case .reset(let id, let isRefused): fail(id, isRefused: isRefused, isCutOff: false, now)
         case .goAway(let link, let reason, let unprocessed):
             pool(link).goAway(link.connection, reason: reason.map { Reason($0) }, now: agreed)
@@ -130,7 +130,7 @@ final class SendingLoop {
         if !stream.isWritten { outbox.removeAll { $0 == id } }
         let mayHaveArrived = stream.isWritten && !isRefused
         if mayHaveArrived, givesUp(stream.request) {
-            sender.answered(id, Answer(status: 413), now: lease.corrected(now))
+            sender.answered(id, APNsResponse(status: 413), now: lease.corrected(now))
         } else {
             sender.failed(id, mayHaveArrived: mayHaveArrived, isCutOff: isCutOff, now: lease.corrected(now))
         }

@@ -14,7 +14,7 @@ struct StoryChecks {
         if push.isRemoval { return nil }
         guard let activity = story.activities.first(where: { $0.index == push.activity }), let number = push.number,
             activity.events.indices.contains(number)
-        else { return (.answersAreTrue, "a push has a state that nobody published") }
+        else { return (.responsesAreTrue, "a push has a state that nobody published") }
         let phone: StoryPhone? = story.owner(of: push.address)
         var found: [(Violation.Invariant, String?)] = []
         if let phone {

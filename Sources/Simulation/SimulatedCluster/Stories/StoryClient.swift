@@ -57,7 +57,7 @@ final class StoryClient {
         }
         calls[index].retryAt = now + 300
         guard !code.retryable, code != .helloRequired else { return }
-        problem = problem ?? (.answersAreTrue, "request \(calls[index].sequence) is refused with \(code.slug)")
+        problem = problem ?? (.responsesAreTrue, "request \(calls[index].sequence) is refused with \(code.slug)")
     }
 
     /// Why the request or one of its lines was refused.

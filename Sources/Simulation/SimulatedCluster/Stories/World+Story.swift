@@ -45,7 +45,7 @@ extension World {
     mutating func respond(_ frames: [[UInt8]], to story: Story, _ connection: Connection, _ node: SimulatedNode) {
         trace(node, "responds \(Self.text(of: frames))")
         guard case .success(let response) = GatewayMessage.decode(frames) else {
-            return fail(.answersAreTrue, node, "a response cannot be read")
+            return fail(.responsesAreTrue, node, "a response cannot be read")
         }
         if case .nack(let nack) = response, nack.known == .helloRequired {
             node.lines.requireHello(on: connection.number)

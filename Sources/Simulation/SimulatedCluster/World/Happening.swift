@@ -26,8 +26,8 @@ enum Happening: Sendable {
     case manage(ManagementUnderWay)
     /// Something from APNs reaches a node's sending loop.
     case apple(Int, run: Int, AppleNews)
-    /// An answer about a channel reaches a node's core.
-    case managed(Int, run: Int, intent: UInt64, AppleAnswer?, kind: ManagementUnderWay.Kind)
+    /// A response about a channel reaches a node's core.
+    case managed(Int, run: Int, intent: UInt64, AppleResponse?, kind: ManagementUnderWay.Kind)
     /// Deliveries reach devices.
     case deliver
 
@@ -41,8 +41,8 @@ enum Happening: Sendable {
     case client(UInt64)
     /// A producer's request times out.
     case timeOut(UInt64)
-    /// An answer reaches its producer.
-    case answer(UInt64, ClientAnswer)
+    /// A response reaches its producer.
+    case response(UInt64, ProducerResponse)
     /// A device goes off or on.
     case online(phone: Int, Bool)
     /// APNs learns that a token is dead.
@@ -87,8 +87,8 @@ struct PushUnderWay: Sendable {
     var destination: Destination
     var item: PushItem
     var body: [UInt8]
-    /// The answer does not come back.
-    var losesAnswer: Bool
+    /// The response does not come back.
+    var losesResponse: Bool
     /// Its stream is reset in the place of an answer.
     var isReset = false
 }
@@ -108,13 +108,13 @@ struct ManagementUnderWay: Sendable {
     var app: UInt16
     var kind: Kind
     var channelID: [UInt8]?
-    var losesAnswer: Bool
+    var losesResponse: Bool
 }
 
 /// An event on a connection to APNs, delivered to a node's sending loop.
 enum AppleNews: Sendable {
     case opened(LinkID)
-    case answered(FlightID, Delivery.Answer)
+    case answered(FlightID, Delivery.APNsResponse)
     case reset(FlightID, isRefused: Bool)
     case streams(LinkID, Int)
     case goAway(LinkID, reason: String?, unprocessed: [FlightID])

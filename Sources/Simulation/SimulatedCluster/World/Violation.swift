@@ -52,8 +52,8 @@ package struct Violation: Hashable, Sendable {
         case strandedNodesAreRelieved = "I28"
         /// Nodes do not reply to each other in an endless loop.
         case nodesFallSilent = "I25"
-        /// Every answer fits its request, and an event has one final outcome that is true.
-        case answersAreTrue = "I26"
+        /// Every response fits its request, and an event has one final outcome that is true.
+        case responsesAreTrue = "I26"
         /// Nothing is sent beyond its budget, and no app notices the budget of another.
         case budgetsHold = "I27"
         /// Nothing is sent before the time that its producer named.

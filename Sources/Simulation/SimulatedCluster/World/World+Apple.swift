@@ -10,7 +10,7 @@ extension World {
     // MARK: Requests
 
     mutating func arrive(_ push: PushUnderWay) {
-        guard appleWeather.isReached(by: push.node, at: time) || push.losesAnswer else { return }
+        guard appleWeather.isReached(by: push.node, at: time) || push.losesResponse else { return }
         checkCeiling(push)
         let isChannel = push.destination.kind == .channel
         guard !isChannel || !checks.channels.isForeign(push.destination.address) else {
@@ -33,7 +33,7 @@ extension World {
             ordinary: push.destination.kind == .ordinaryToken,
             address: isDenied ? LostChannel.unknownID : push.destination.address,
             priority: push.item.priority, expiration: push.item.expirationSeconds, body: push.body, now: wall)
-        for effect in effects { answer(push, effect) }
+        for effect in effects { respondToPush(push, effect) }
         afterDelivery(nodes[push.node])
         planDelivery()
     }
@@ -45,15 +45,16 @@ extension World {
         }
         switch sickness {
         case .swallows: break
-        case .answers500: refuse(push, 500, "InternalServerError")
+        case .responds500: refuse(push, 500, "InternalServerError")
         case .resets: reset(push)
-        case .refuses: answer(push, .reset(connection: push.appleConnection, stream: push.stream, isRefused: true))
+        case .refuses:
+            respondToPush(push, .reset(connection: push.appleConnection, stream: push.stream, isRefused: true))
         }
     }
 
     private mutating func refuse(_ push: PushUnderWay, _ status: Int, _ reason: String) {
-        let refusal = AppleAnswer(status: status, reason: reason)
-        answer(push, .answer(connection: push.appleConnection, stream: push.stream, refusal))
+        let refusal = AppleResponse(status: status, reason: reason)
+        respondToPush(push, .response(connection: push.appleConnection, stream: push.stream, refusal))
     }
 
     private mutating func reset(_ push: PushUnderWay) {
@@ -61,19 +62,19 @@ extension World {
         plan(.apple(push.node, run: push.run, news), after: appleWeather.latency(&dice))
     }
 
-    private mutating func answer(_ push: PushUnderWay, _ effect: AppleEffect) {
+    private mutating func respondToPush(_ push: PushUnderWay, _ effect: AppleEffect) {
         let back = appleWeather.latency(&dice)
         let (node, run) = (nodes[push.node], push.run)
         switch effect {
-        case .answer(_, _, let answer):
-            hash.mix(answer.status)
-            trace(node, "APNs says \(answer.status) \(answer.reason ?? "") to \(push.item.sequence)")
-            if answer.status == 200 { noteAccepted(push) } else { noteRefused(push, answer) }
-            guard !push.losesAnswer else { return }
+        case .response(_, _, let response):
+            hash.mix(response.status)
+            trace(node, "APNs says \(response.status) \(response.reason ?? "") to \(push.item.sequence)")
+            if response.status == 200 { noteAccepted(push) } else { noteRefused(push, response) }
+            guard !push.losesResponse else { return }
             guard !push.isReset else { return reset(push) }
-            let read = Answer(
-                status: UInt16(answer.status), reason: answer.reason.map { Reason($0) },
-                sinceMilliseconds: answer.sinceMilliseconds)
+            let read = APNsResponse(
+                status: UInt16(response.status), reason: response.reason.map { Reason($0) },
+                sinceMilliseconds: response.sinceMilliseconds)
             plan(.apple(node.index, run: run, .answered(push.id, read)), after: back)
         case .reset(_, _, let isRefused):
             plan(.apple(node.index, run: run, .reset(push.id, isRefused: isRefused)), after: back)
@@ -86,9 +87,9 @@ extension World {
         }
     }
 
-    private mutating func noteRefused(_ push: PushUnderWay, _ answer: AppleAnswer) {
+    private mutating func noteRefused(_ push: PushUnderWay, _ response: AppleResponse) {
         guard let mark = EventMark(of: push.item) else { return }
-        checks.receipts.refused(half(mark, isChannel: push.destination.kind == .channel), answer.reason ?? "")
+        checks.receipts.refused(half(mark, isChannel: push.destination.kind == .channel), response.reason ?? "")
     }
 
     private mutating func noteAccepted(_ push: PushUnderWay) {
@@ -146,7 +147,7 @@ extension World {
         }
         let request = ManagementUnderWay(
             node: node.index, run: node.run, intent: intent, app: app, kind: kind, channelID: channelID,
-            losesAnswer: dice.chance(perMille: appleWeather.lostAnswersPerMille * 3))
+            losesResponse: dice.chance(perMille: appleWeather.lostResponsesPerMille * 3))
         trace(node, "manages \(kind)")
         plan(.manage(request), after: appleWeather.latency(&dice))
     }
@@ -173,11 +174,11 @@ extension World {
             if case .goAway = effect, faults.contains(.lostChannels) {
                 node.managing = apple.open(manage: true, now: wall)
             }
-            guard case .answer(_, _, let answer) = effect else { continue }
-            let heard = request.losesAnswer ? nil : answer
+            guard case .response(_, _, let response) = effect else { continue }
+            let heard = request.losesResponse ? nil : response
             plan(
                 .managed(node.index, run: run, intent: request.intent, heard, kind: request.kind),
-                after: request.losesAnswer ? 2_000 : appleWeather.latency(&dice))
+                after: request.losesResponse ? 2_000 : appleWeather.latency(&dice))
         }
     }
 
@@ -200,26 +201,26 @@ extension World {
     }
 
     mutating func heard(
-        _ node: SimulatedNode, _ intent: UInt64, _ answer: AppleAnswer?, _ kind: ManagementUnderWay.Kind
+        _ node: SimulatedNode, _ intent: UInt64, _ response: AppleResponse?, _ kind: ManagementUnderWay.Kind
     ) {
-        post(.input(.channel(.answered(intent: intent, answer: Self.meaning(answer, kind)))), to: node)
+        post(.input(.channel(.answered(intent: intent, response: Self.meaning(response, kind)))), to: node)
     }
 
-    private static func meaning(_ answer: AppleAnswer?, _ kind: ManagementUnderWay.Kind) -> ChannelAnswer {
-        guard let answer else { return .lost(reason: "time-out") }
-        guard answer.status < 300 else {
-            let reason = answer.reason ?? "HTTP \(answer.status)"
+    private static func meaning(_ response: AppleResponse?, _ kind: ManagementUnderWay.Kind) -> ChannelAnswer {
+        guard let response else { return .lost(reason: "time-out") }
+        guard response.status < 300 else {
+            let reason = response.reason ?? "HTTP \(response.status)"
             if reason == "ChannelNotRegistered" { return .missing }
             if case .delete = kind, reason == "BadPath" { return .missing }
-            if case .create = kind, answer.status >= 500, answer.status != 503 { return .lost(reason: reason) }
-            return answer.status == 429 || answer.status >= 500
+            if case .create = kind, response.status >= 500, response.status != 503 { return .lost(reason: reason) }
+            return response.status == 429 || response.status >= 500
                 ? .unavailable(reason: reason) : .refused(reason: reason)
         }
         switch kind {
-        case .create: return answer.channelID.map { .created(channelID: $0) } ?? .lost(reason: "no channel ID")
-        case .read: return .policy(answer.isStored ? .mostRecent : .none)
+        case .create: return response.channelID.map { .created(channelID: $0) } ?? .lost(reason: "no channel ID")
+        case .read: return .policy(response.isStored ? .mostRecent : .none)
         case .delete: return .deleted
-        case .list: return .listed(answer.channelIDs)
+        case .list: return .listed(response.channelIDs)
         }
     }
 

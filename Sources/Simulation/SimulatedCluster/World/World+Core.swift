@@ -66,8 +66,8 @@ extension World {
         case .forward(let forward, let header):
             node.gateway.take(forward, header, node.core, now: now)
             carryOutGateway(node, now)
-        case .forwarded(let answer, let header):
-            node.gateway.take(answer, header, node.core, now: now)
+        case .forwarded(let response, let header):
+            node.gateway.take(response, header, node.core, now: now)
             carryOutGateway(node, now)
         }
     }
@@ -219,7 +219,7 @@ extension World {
         let header = node.core.header(to: member)
         if case .replication(let replication) = message {
             trace(node, "-> \(member.data) \(replication)")
-            if case .promised(let answers) = replication { checkPromises(answers, by: node) }
+            if case .promised(let responses) = replication { checkPromises(responses, by: node) }
             if let problem = checks.sent(replication, header, by: node.index) {
                 return fail(problem.0, node, problem.1)
             }
@@ -266,7 +266,7 @@ extension World {
         do {
             if parcel.plane == .control { try takeControl(parcel, at: to) } else { try takeData(parcel, at: to) }
         } catch {
-            fail(.answersAreTrue, nodes[parcel.from], "has sent a frame that cannot be read: \(error)")
+            fail(.responsesAreTrue, nodes[parcel.from], "has sent a frame that cannot be read: \(error)")
         }
     }
 
@@ -286,7 +286,7 @@ extension World {
                 trace(node, "<- n\(parcel.from + 1) \(message)")
                 post(.input(.replication(message, header)), to: node)
             case .forward(let forward): post(.forward(forward, header), to: node)
-            case .forwarded(let answer): post(.forwarded(answer, header), to: node)
+            case .forwarded(let response): post(.forwarded(response, header), to: node)
             }
         }
     }

@@ -16,7 +16,7 @@ extension World {
         guard faults.contains(.apple) else { return }
         appleWeather.latePerMille = dice.between(10, 150)
         appleWeather.lateMilliseconds = dice.between(300, 3_000)
-        appleWeather.lostAnswersPerMille = dice.between(5, 60)
+        appleWeather.lostResponsesPerMille = dice.between(5, 60)
         appleWeather.cutsPerMille = dice.between(0, 20)
         apple.setFaults(reorderMilliseconds: dice.between(0, 3_000), goAwayAfter: dice.below(2) * 40)
     }

@@ -32,7 +32,7 @@ extension World {
     private mutating func take(_ request: ProducerMessage, from producer: Int, _ node: SimulatedNode, _ now: Moment) {
         let read = ProducerMessage.decode(request.frames())
         if case .failure(let fault) = read {
-            return fail(.answersAreTrue, node, "a producer's request cannot be read: \(fault.detail)")
+            return fail(.responsesAreTrue, node, "a producer's request cannot be read: \(fault.detail)")
         }
         if case .publish = request { checks.receipts.asked(request.sequence, over: node.lines[producer] ?? 0) }
         let connection = Connection(number: node.lines[producer] ?? 0)
@@ -127,31 +127,31 @@ extension World {
 
     private mutating func carryOut(_ effect: GatewayEffect, _ node: SimulatedNode, _ now: Moment) {
         switch effect {
-        case .answer(let response, let connection): hearAnswer(response.frames, connection, node)
+        case .response(let response, let connection): hearResponse(response.frames, connection, node)
         case .receipt(let response, let connection): hearReceipt(response.frames, connection, node)
         case .input(let input):
             noteHalf(input, node)
             if scheme.plan == .limits { applyWithinLimits(input, node, now) } else { apply(input, node, now) }
         case .send(let message, let member): sendData(message, member, node)
-        case .tell(let answer, let call):
+        case .tell(let response, let call):
             guard let member = node.core.member(of: call) else { return }
-            sendData(.forwarded(answer), member, node)
+            sendData(.forwarded(response), member, node)
         case .served, .step, .session, .command, .overLimit, .document, .look, .reload, .decision: break
         }
     }
 
     // MARK: Answers and receipts
 
-    private mutating func hearAnswer(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
+    private mutating func hearResponse(_ frames: [[UInt8]], _ connection: Connection, _ node: SimulatedNode) {
         hash.mix(parts: frames)
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(let message) = GatewayMessage.decode(frames) else {
-            return fail(.answersAreTrue, node, "an answer cannot be read")
+            return fail(.responsesAreTrue, node, "an answer cannot be read")
         }
-        guard let sequence = message.sequence, sequence > 0, let answer = ClientAnswer(message) else { return }
+        guard let sequence = message.sequence, sequence > 0, let response = ProducerResponse(message) else { return }
         let unanswered = checks.receipts.answered(sequence, over: connection.number)
         if case .nack(let nack) = message, nack.isForCredit, unanswered <= Seat.credit {
-            return fail(.answersAreTrue, node, "a producer with \(unanswered) unanswered events has no credit")
+            return fail(.responsesAreTrue, node, "a producer with \(unanswered) unanswered events has no credit")
         }
         if case .nack(let nack) = message, nack.known == .helloRequired {
             node.lines.requireHello(on: connection.number)
@@ -159,14 +159,14 @@ extension World {
         let origin = UInt64(sequence)
         // If the attempt is gone, it has timed out and the producer has retried.
         guard let attempt = attempts[origin] else { return }
-        guard attempt.line == connection.number, !attempt.isAnswered else {
+        guard attempt.line == connection.number, !attempt.hasResponse else {
             return fail(
-                .answersAreTrue, node,
-                "\(attempt.wish) is answered " + (attempt.isAnswered ? "twice" : "over a connection that did not ask"))
+                .responsesAreTrue, node,
+                "\(attempt.wish) is answered " + (attempt.hasResponse ? "twice" : "over a connection that did not ask"))
         }
-        attempts[origin]?.isAnswered = true
-        trace(node, "answers \(attempt.wish) \(answer)")
-        plan(.answer(origin, answer), after: dice.between(1, 3))
+        attempts[origin]?.hasResponse = true
+        trace(node, "answers \(attempt.wish) \(response)")
+        plan(.response(origin, response), after: dice.between(1, 3))
     }
 
     /// No receipt waits for the answer to an offer to a late subscriber, so the event's outcome may be `unknown`.
@@ -183,10 +183,10 @@ extension World {
         if let story { return respond(frames, to: story, connection, node) }
         guard case .success(.receipt(let report)) = GatewayMessage.decode(frames),
             let mark = EventMark(eventID: report.id.bytes)
-        else { return fail(.answersAreTrue, node, "a receipt cannot be read") }
+        else { return fail(.responsesAreTrue, node, "a receipt cannot be read") }
         trace(node, "receipt of \(mark): \(report.outcome.rawValue)")
         guard node.lines[mark.producer] == connection.number else {
-            return fail(.answersAreTrue, node, "the receipt of \(mark) went to somebody else")
+            return fail(.responsesAreTrue, node, "the receipt of \(mark) went to somebody else")
         }
         let newest = producer(of: mark).newest
         let isChannel = report.key.kind == .channel
@@ -246,7 +246,7 @@ extension World {
     /// cross a network that was not yet healed. `askStatuses` follows those up.
     mutating func checkReceipts() {
         for node in nodes where node.isUp && node.gateway.requestCount > 0 {
-            return fail(.answersAreTrue, node, "\(node.gateway.requestCount) requests are never answered")
+            return fail(.responsesAreTrue, node, "\(node.gateway.requestCount) requests are never answered")
         }
         for owed in checks.receipts.owed {
             let (entry, owner) = (nodes[owed.entry], nodes[owed.owner])
@@ -259,7 +259,7 @@ extension World {
             report.receiptsOwed += 1
             guard !checks.receipts.isTold(owed.mark) else { continue }
             return fail(
-                .answersAreTrue, owner,
+                .responsesAreTrue, owner,
                 "\(owed.mark) was sent at \(owed.at) ms and acknowledged, and no receipt says what became of it")
         }
     }

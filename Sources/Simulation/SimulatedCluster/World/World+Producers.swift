@@ -80,7 +80,7 @@ extension World {
         let entry = nodes[producer(of: wish).entry(for: wish) ?? dice.below(nodes.count)]
         attempts[lastOrigin] = Attempt(wish: wish, entry: entry.index, entryRun: entry.run, sentAt: time)
         guard entry.isUp else {
-            return plan(.answer(lastOrigin, .later("no connection")), after: dice.between(1, 50))
+            return plan(.response(lastOrigin, .later("no connection")), after: dice.between(1, 50))
         }
         plan(.client(lastOrigin), after: dice.between(1, 4))
         plan(.timeOut(lastOrigin), after: Self.waitsMilliseconds)
@@ -113,9 +113,9 @@ extension World {
         self.attempt(attempt.wish)
     }
 
-    mutating func answered(_ origin: UInt64, _ answer: ClientAnswer) {
+    mutating func answered(_ origin: UInt64, _ response: ProducerResponse) {
         guard let attempt = attempts.removeValue(forKey: origin) else { return }
-        switch (attempt.wish, answer) {
+        switch (attempt.wish, response) {
         case (.publish(let mark), .acknowledged(_, let isRepeated)):
             for half in halves(mark) where !isRepeated {
                 checks.receipts.heard(half, entry: attempt.entry, line: attempt.line, at: attempt.sentAt)
@@ -127,8 +127,8 @@ extension World {
             }
             producer(of: mark).stay(with: attempt.entry)
             acknowledged(mark)
-        case (.status(let mark), _): heardStatus(of: mark, answer, from: nodes[attempt.entry])
-        case (.fan(let fan, let request), _): answered(request, of: fans[fan], answer)
+        case (.status(let mark), _): heardStatus(of: mark, response, from: nodes[attempt.entry])
+        case (.fan(let fan, let request), _): answered(request, of: fans[fan], response)
         case (.records(let producer), .records(let records)): checkRecords(records, of: producers[producer])
         case (.publish(let mark), .never): producer(of: mark).refuse(mark)
         case (.register(let phone), .registered):

@@ -90,7 +90,7 @@ extension World {
         let push = PushUnderWay(
             node: node.index, run: node.run, id: id, connection: connection, appleConnection: number, stream: stream,
             destination: place, item: item, body: request.body,
-            losesAnswer: dice.chance(perMille: appleWeather.lostAnswersPerMille))
+            losesResponse: dice.chance(perMille: appleWeather.lostResponsesPerMille))
         agenda.plan(.push(push), at: link.lastArrival)
         if dice.chance(perMille: appleWeather.cutsPerMille) { cutApple(node, number) }
     }

@@ -251,14 +251,14 @@ struct World {
         case .push(let push): arrive(push)
         case .manage(let request): arrive(request)
         case .apple(let node, let run, let news): if let node = running(node, run) { hear(node, news) }
-        case .managed(let node, let run, let intent, let answer, let kind):
-            if let node = running(node, run) { heard(node, intent, answer, kind) }
+        case .managed(let node, let run, let intent, let response, let kind):
+            if let node = running(node, run) { heard(node, intent, response, kind) }
         case .deliver: deliver()
         case .publish(let producer): publish(producers[producer])
         case .retry(let wish): attempt(wish)
         case .client(let origin): clientArrives(origin)
         case .timeOut(let origin): timeOut(origin)
-        case .answer(let origin, let answer): answered(origin, answer)
+        case .response(let origin, let response): answered(origin, response)
         case .online(let phone, let isOnline): setOnline(phones[phone], isOnline)
         case .die(let phone): die(phones[phone])
         case .served(let phone, let number): checkServed(phones[phone], number)

@@ -103,7 +103,7 @@ final class MeshRun {
                 try side.meet(meets)
                 place.withLock { $0 = side.place }
                 made.signal()
-                while !ended.withLock({ $0 }) { Self.answer(side) }
+                while !ended.withLock({ $0 }) { Self.respond(side) }
                 side.close()
             } catch {
                 print(error)
@@ -114,7 +114,7 @@ final class MeshRun {
         return place
     }
 
-    private static func answer(_ side: MeshSide) {
+    private static func respond(_ side: MeshSide) {
         side.turn { message in
             guard case .membership(.ping(let sequence, let gossip)) = message else { return }
             let ack = ControlMessage.membership(.ack(sequence: sequence, gossip))

@@ -91,12 +91,12 @@ final class GoalCluster {
     }
 
     /// Waits until the server has answered so many pushes in all. Gives up after 20 s without one.
-    func awaitAnswers(_ count: Int) throws(Fault) {
+    func awaitResponses(_ count: Int) throws(Fault) {
         var (seen, seenAt) = (0, Self.now)
         while Self.now < seenAt + 20 {
-            let answers = try server.answers()
-            if answers >= count { return }
-            if answers > seen { (seen, seenAt) = (answers, Self.now) }
+            let responses = try server.responses()
+            if responses >= count { return }
+            if responses > seen { (seen, seenAt) = (responses, Self.now) }
             poll(nil, 0, 5)
         }
         throw Fault(.internalTrouble, "\(count - seen) pushes were not sent")

@@ -21,9 +21,9 @@ extension GoalsBenchmark {
         var events: [Double] = []
         var theirs: [TransportBenchmark.Sample] = []
         for _ in 0..<rounds {
-            let (before, cpu, start) = (try bench.server.answers(), bench.cpuMicroseconds, GoalCluster.now)
+            let (before, cpu, start) = (try bench.server.responses(), bench.cpuMicroseconds, GoalCluster.now)
             try load.run(window: 1000, count: .max, milliseconds: Int64(seconds) * 1000)
-            let pushes = Double(max(1, try bench.server.answers() - before))
+            let pushes = Double(max(1, try bench.server.responses() - before))
             ours.append(
                 AckSample(
                     perSecond: pushes / (GoalCluster.now - start), nodeCPU: (bench.cpuMicroseconds - cpu) / pushes))
@@ -54,9 +54,9 @@ extension GoalsBenchmark {
         var ours: [Double] = []
         var theirs: [Double] = []
         for _ in 0..<rounds {
-            let (before, start) = (try bench.server.answers(), GoalCluster.now)
+            let (before, start) = (try bench.server.responses(), GoalCluster.now)
             try load.run(window: 1, count: 1, milliseconds: 0)
-            try bench.awaitAnswers(before + tokens)
+            try bench.awaitResponses(before + tokens)
             ours.append((GoalCluster.now - start) * 1000)
             try bench.rest()
             if let run = try bench.h2load(requests: tokens) { theirs.append(run.wall * Double(tokens) / 1000) }
@@ -67,16 +67,16 @@ extension GoalsBenchmark {
         let producer = try CarillonProducer(bench.settings)
         _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }
         let late = Registration(target: targets[0], token: TokenLoad.token(tokens))
-        let before = try bench.server.answers()
+        let before = try bench.server.responses()
         try load.run(window: 1, count: 1, milliseconds: 0)
         let start = GoalCluster.now
         _ = try NodeBench.wait { () async throws(Refusal) in try await producer.register(late) }
         let waited = (GoalCluster.now - start) * 1000
         report.add("ms to register meanwhile", [waited], against: "the update", ours, goal: .ratioAtMost(0.5))
         try load.run(window: 5, count: 5, milliseconds: 0)
-        try bench.awaitAnswers(before + tokens)
+        try bench.awaitResponses(before + tokens)
         try bench.rest()
-        let pushes = Double(try bench.server.answers() - before)
+        let pushes = Double(try bench.server.responses() - before)
         report.add("pushes/token, 1 + 5 updates", [pushes / Double(tokens + 1)], goal: .atMost(2))
     }
 }

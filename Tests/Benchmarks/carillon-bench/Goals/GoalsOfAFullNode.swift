@@ -70,13 +70,13 @@ extension GoalsBenchmark {
         // The first tokens follow the activity that the load publishes for first. They pay for buffers and connections.
         try TokenLoad.register(0..<first, for: [targets[1]], bench.settings)
         try fill(load, 1)
-        try bench.awaitAnswers(first)
+        try bench.awaitResponses(first)
         let before = try bench.restingKilobytes()
         func growth() throws(Fault) -> [Double] { [max(0, try bench.restingKilobytes() - before) / Double(tokens)] }
         try TokenLoad.register(first..<first + tokens, for: [targets[0]], bench.settings)
         report.add("KB/token, registered", try growth(), goal: .atMost(0.35))
         try fill(load, 1)
-        try bench.awaitAnswers(first + tokens)
+        try bench.awaitResponses(first + tokens)
         report.add("KB/token, after a push", try growth(), goal: .atMost(0.35))
         report.add("KB/token, at the peak", [(bench.peakKilobytes - before) / Double(tokens)], goal: nil)
     }

@@ -23,7 +23,7 @@ final class ClusterBench {
         _ = try cluster.startSimulator()
         try cluster.startNodes()
         let first = cluster.nodes[0].name
-        try Self.answer(cluster, first)
+        try Self.awaitResponse(cluster, first)
         cluster.endNode(first)
         map = try ClusterMap(of: cluster.nodes[0])
         try cluster.startNode(first)
@@ -34,7 +34,7 @@ final class ClusterBench {
     }
 
     /// Waits until a node takes an event: then the cluster is made.
-    private static func answer(_ cluster: LocalCluster, _ name: String) throws(Fault) {
+    private static func awaitResponse(_ cluster: LocalCluster, _ name: String) throws(Fault) {
         var settings = try cluster.clientSettings(nodes: [name])
         settings.answerMilliseconds = 60_000
         let producer = try CarillonProducer(settings)
@@ -56,9 +56,9 @@ final class ClusterBench {
         var seen = ""
         repeat {
             do throws(Fault) {
-                let answers = try cluster.nodes.map { node throws(Fault) in try shards(of: node.name) }
-                if isHealthy(answers) { return map.take(answers[0]) }
-                seen = answers.map { "\($0.active) served, \($0.copies) copies" }.joined(separator: "; ")
+                let responses = try cluster.nodes.map { node throws(Fault) in try shards(of: node.name) }
+                if isHealthy(responses) { return map.take(responses[0]) }
+                seen = responses.map { "\($0.active) served, \($0.copies) copies" }.joined(separator: "; ")
             } catch {
                 seen = "\(error)"
             }
@@ -67,16 +67,16 @@ final class ClusterBench {
         throw Fault(.internalTrouble, "the cluster does not come to rest: " + seen)
     }
 
-    private func isHealthy(_ answers: [ShardsAnswer]) -> Bool {
-        let all = answers[0].owners.count
-        let copies = min(3, answers.count) * all
-        return answers.reduce(0) { $0 + $1.active } == all
-            && answers.reduce(0) { $0 + $1.active + $1.copies } >= copies
-            && answers.allSatisfy { $0.active >= all / answers.count * 9 / 10 }
+    private func isHealthy(_ responses: [ShardsResponse]) -> Bool {
+        let all = responses[0].owners.count
+        let copies = min(3, responses.count) * all
+        return responses.reduce(0) { $0 + $1.active } == all
+            && responses.reduce(0) { $0 + $1.active + $1.copies } >= copies
+            && responses.allSatisfy { $0.active >= all / responses.count * 9 / 10 }
     }
 
     /// What a node says of the shards.
-    func shards(of name: String) throws(Fault) -> ShardsAnswer { try ShardsAnswer(try admin(at: name)) }
+    func shards(of name: String) throws(Fault) -> ShardsResponse { try ShardsResponse(try admin(at: name)) }
 
     /// What a node has counted of pings.
     func pings(of name: String) throws(Fault) -> PingFigures {

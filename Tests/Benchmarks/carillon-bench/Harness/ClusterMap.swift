@@ -41,11 +41,11 @@ struct ClusterMap {
     func shards(of node: String) -> [UInt16] { (0..<Shard.count).filter { owners[Int($0)] == node } }
 
     /// Takes the owners from a `shards` document.
-    mutating func take(_ document: ShardsAnswer) { owners = document.owners }
+    mutating func take(_ document: ShardsResponse) { owners = document.owners }
 }
 
 /// What is needed of a node's `shards` document (Docs/Protocol/Producer.md, `node-status`).
-struct ShardsAnswer {
+struct ShardsResponse {
     /// Owners by shard.
     private(set) var owners: [String] = []
     /// Shards that the node serves.

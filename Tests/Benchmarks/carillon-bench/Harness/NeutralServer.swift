@@ -53,7 +53,7 @@ final class NeutralServer {
     }
 
     /// How many requests it has answered so far.
-    func answers() throws(Fault) -> Int {
+    func responses() throws(Fault) -> Int {
         var count: UInt64 = 0
         guard write(input, "?", 1) == 1, read(output, &count, 8) == 8 else {
             throw Fault(.noAnswer, "the neutral server has ended")

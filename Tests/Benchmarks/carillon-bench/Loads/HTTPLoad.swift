@@ -56,7 +56,7 @@ final class HTTPLoad {
             ready.removeAll(keepingCapacity: true)
             poller.wait(milliseconds: 1000) { ready.append(Int($0.tag)) }
             for index in ready {
-                guard try takeAnswer(index) else { continue }
+                guard try takeResponse(index) else { continue }
                 let now = Clock.monotonicNanoseconds()
                 latencies.append(now - connections[index].sentAt)
                 if now < until { publish(index, keys) } else { waiting -= 1 }
@@ -86,8 +86,8 @@ final class HTTPLoad {
         _ = CLinux.send(connections[index].descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL))
     }
 
-    /// Reads what has come; whether it was the rest of an answer.
-    private func takeAnswer(_ index: Int) throws(Fault) -> Bool {
+    /// Reads what has come; whether it was the rest of a response.
+    private func takeResponse(_ index: Int) throws(Fault) -> Bool {
         var buffer = [UInt8](repeating: 0, count: 4096)
         let count = recv(connections[index].descriptor, &buffer, buffer.count, 0)
         guard count > 0 else { throw Fault(.noAnswer, "the node has cut connection \(index)") }

@@ -20,7 +20,7 @@ enum StartBenchmark {
     }
 
     private struct Sample {
-        var answer = 0.0
+        var response = 0.0
         var ack = 0.0
         var delivery = 0.0
         /// What the node says that reading its disk took.
@@ -50,7 +50,7 @@ enum StartBenchmark {
         for (count, samples) in [(1, small), (keys + 1, large)] {
             func median(_ value: (Sample) -> Double) -> Value { .number(Measure.median(samples.map(value))) }
             table.add([
-                .number(Double(count)), median(\.answer), median(\.ack), median(\.delivery), median(\.recovery),
+                .number(Double(count)), median(\.response), median(\.ack), median(\.delivery), median(\.recovery),
                 median(\.resident),
             ])
         }
@@ -68,7 +68,7 @@ enum StartBenchmark {
         try cluster.startNode()
         let producer = try CarillonProducer(try cluster.clientSettings())
         _ = try NodeBench.wait { () async throws(Refusal) in try await producer.ping() }
-        sample.answer = elapsed()
+        sample.response = elapsed()
         guard let target = Target(app: LocalCluster.app, kind: .channel, name: "match/0") else {
             preconditionFailure("a well-formed name")
         }

@@ -12,19 +12,19 @@ package enum Reply: Hashable, Sendable {
     /// The request is refused; the retry time in milliseconds says when the same may succeed.
     indirect case refused(Fault, retryMilliseconds: Int64?)
     /// The most recent message of a name.
-    indirect case state(StateAnswer)
+    indirect case state(StateResponse)
     /// What became of an event.
-    indirect case status(StatusAnswer)
+    indirect case status(StatusResponse)
     /// The token is registered; `isNew` is false when it was before.
     case registered(isNew: Bool, instance: UInt32, tokens: Int)
     /// The token is not registered any more; `wasKnown` is false when it was not before.
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.
-    indirect case devices(DeviceAnswer)
+    indirect case devices(DeviceResponse)
     /// A page of an export, or the result of a batch of an import.
-    indirect case transfer(TransferAnswer)
+    indirect case transfer(TransferResponse)
     /// An activity's tokens and starts.
-    indirect case activity(ActivityAnswer)
+    indirect case activity(ActivityResponse)
     /// The channel exists; `isNew` is false when it did before.
     indirect case channel(ChannelSummary, isNew: Bool)
     /// The channel exists no more; `wasKnown` is false when it did not before.
@@ -72,7 +72,7 @@ package struct Acknowledgement: Hashable, Sendable {
 }
 
 /// The most recent message of a name.
-package struct StateAnswer: Hashable, Sendable {
+package struct StateResponse: Hashable, Sendable {
     /// App, kind, name and instance.
     package var key: Key
     /// The current record.
@@ -88,7 +88,7 @@ package struct StateAnswer: Hashable, Sendable {
 }
 
 /// What became of an event.
-package struct StatusAnswer: Hashable, Sendable {
+package struct StatusResponse: Hashable, Sendable {
     /// The caller's event ID.
     package var eventID: [UInt8]
     /// The name it was published for, with its instance.

@@ -22,7 +22,7 @@ package enum ChannelInput: Sendable {
     /// An operator gives a name one of its former channels back, by Apple's ID.
     case restore(origin: UInt64, app: UInt16, key: Key, channelID: [UInt8])
     /// What APNs said to a `manage` effect.
-    case answered(intent: UInt64, answer: ChannelAnswer)
+    case answered(intent: UInt64, response: ChannelAnswer)
     /// APNs said to an owner that the channel of this name does not exist.
     case lost(Key)
     /// The name's owner says that it ended `delete_channels_after_ms` ago.

@@ -15,7 +15,7 @@ package enum OwnerInput: Sendable {
     case status(origin: UInt64, eventID: [UInt8], key: Key?, instance: UInt32? = nil)
     /// A token follows an activity from now on.
     indirect case register(RegisterInput)
-    /// Registers up to `DeviceInput.updatesMax` tokens of one activity. The reply is `DeviceAnswer.updated`.
+    /// Registers up to `DeviceInput.updatesMax` tokens of one activity. The reply is `DeviceResponse.updated`.
     indirect case registerAll(origin: UInt64, key: Key, [RegisterInput])
     /// A token follows no activity any more; `end` is what the app says of the activity on that device.
     /// With an empty address, the user and device select the tokens.

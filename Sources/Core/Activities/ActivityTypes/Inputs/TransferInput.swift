@@ -17,7 +17,7 @@ package struct TransferInput: Sendable {
 }
 
 /// The response to a `TransferInput`.
-package enum TransferAnswer: Hashable, Sendable {
+package enum TransferResponse: Hashable, Sendable {
     case page(ExportPage)
     case restored(ImportResult)
 }

@@ -25,7 +25,7 @@ package enum Delay: Hashable, Sendable {
     /// The name waits for a channel, because APNs does not know the one that it had.
     case channel
     /// APNs has not answered yet.
-    case answer
+    case response
 
     /// The name of the delay in output documents.
     package var name: String {
@@ -44,7 +44,7 @@ package enum Delay: Hashable, Sendable {
         case .lanes: "lanes-full"
         case .apns: "apns-trouble"
         case .channel: "no-channel"
-        case .answer: "apns-answer"
+        case .response: "apns-answer"
         }
     }
 }

@@ -61,7 +61,7 @@ package final class CardQueries {
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }
 
     /// Nil if no start has this event ID.
-    package func status(of eventID: [UInt8], instance: UInt32?, in keyState: KeyState) -> StatusAnswer? {
+    package func status(of eventID: [UInt8], instance: UInt32?, in keyState: KeyState) -> StatusResponse? {
         records[keyState]?.status(of: eventID, instance: instance)
     }
 

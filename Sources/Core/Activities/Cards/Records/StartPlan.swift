@@ -76,11 +76,11 @@ final class StartPlan {
         }
     }
 
-    /// The answer to `status`; nil if no request has this event ID.
-    func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusAnswer? {
+    /// The response to `status`; nil if no request has this event ID.
+    func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusResponse? {
         guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
         let isDeferred = !request.outcome.isFinal && request.storedEvent.isDeferred
-        return StatusAnswer(
+        return StatusResponse(
             eventID: eventID, key: keyState.instanceKey, sequence: request.storedEvent.sequence,
             outcome: isDeferred ? .deferred : request.outcome, tally: request.storedEvent.tally)
     }

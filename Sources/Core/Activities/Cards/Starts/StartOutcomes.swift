@@ -16,7 +16,7 @@ final class StartOutcomes {
     /// Settles a request whose first pass has no start left to send or in flight.
     func conclude(_ request: StartRequest) {
         let (event, keyState) = (request.storedEvent, request.keyState)
-        request.outcome = keyState.allowingForLostAnswers(outcome(of: request), of: event)
+        request.outcome = keyState.allowingForLostResponses(outcome(of: request), of: event)
         records.flush(request.plan)
         records.leaveProtectedRow(request)
         records.store(request)

@@ -11,8 +11,8 @@ package struct StartTrials: Sendable {
     private static let pauses: ClosedRange<Int64> = 10_000...60_000
     /// Unused places expire after this time, because old successes say nothing about APNs now.
     private static let idleMilliseconds: Int64 = 60_000
-    /// How long an answer to a trial is expected.
-    private static let answerMilliseconds: Int64 = 2_000
+    /// How long a response to a trial is expected.
+    private static let responseMilliseconds: Int64 = 2_000
     /// How long a start waits for scouts at most.
     package static let waitMilliseconds: Int64 = 10_000
 
@@ -27,8 +27,8 @@ package struct StartTrials: Sendable {
 
     private func hasPlaces(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
-    /// Whether answers are still expected. After `answerMilliseconds` they count as lost.
-    private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.answerMilliseconds }
+    /// Whether answers are still expected. After `responseMilliseconds` they count as lost.
+    private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.responseMilliseconds }
 
     /// Whether the refused tokens of one more start may be tried.
     func isOpen(now: Int64) -> Bool { hasPlaces(now) || !hasAwaited(now) && now >= openAt }

@@ -53,7 +53,7 @@ package final class ReportHandler {
         }
         if context.mutant == .givenBackForgotten, report.isGivenBack { subscriber?.skip(upTo: report.offer.event) }
         let event = keyState.take(report, from: subscriber, now: now)
-        if let subscriber { noteAnswer(report, of: subscriber, keyState) }
+        if let subscriber { noteResponse(report, of: subscriber, keyState) }
         rejections.noteDeath(report, keyState)
         if let event, !event.isSettled {
             advance(event, by: report, keyState)
@@ -92,8 +92,8 @@ package final class ReportHandler {
         if keyState.maySettle(event) { settler.conclude(event, of: keyState, event.outcome) }
     }
 
-    /// What an answer means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
-    private func noteAnswer(_ report: LaneReport, of subscriber: Subscriber, _ keyState: KeyState) {
+    /// What a response means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
+    private func noteResponse(_ report: LaneReport, of subscriber: Subscriber, _ keyState: KeyState) {
         let isNewest = report.offer.event == keyState.newest?.born
         switch report.outcome {
         case .accepted:

@@ -91,7 +91,7 @@ package final class Settler {
         guard !event.isSettled, !event.isPushToStart else { return }
         guard !event.isUnoffered, !event.isDeserted else { return conclude(event, of: keyState, outcome) }
         event.giveUpWaiting(as: outcome)
-        if event.isAnswered { conclude(event, of: keyState, event.outcome) }
+        if event.hasResponse { conclude(event, of: keyState, event.outcome) }
     }
 
     /// Settles an update or end whose last fallback notification has a result, unless subscribers still wait for it.
@@ -114,7 +114,7 @@ package final class Settler {
 
     /// Settles an event.
     package func conclude(_ event: StoredEvent, of keyState: KeyState, _ found: EventOutcome) {
-        let outcome = keyState.allowingForLostAnswers(found, of: event)
+        let outcome = keyState.allowingForLostResponses(found, of: event)
         keyState.settle(event, outcome)
         // Devices may lack a state that has expired or failed, whatever its producer is told.
         monitor.noteOutcome(keyState, event.sequence, found, isRefusal: event.tally.failed > 0)

@@ -206,10 +206,10 @@ package final class StoredEvent {
     var mayHaveArrivedAnywhere: Bool { mayHaveArrived || tally.unknown > 0 || inLanes > 0 || wentToOthers }
 
     /// Whether every subscriber that counts has an outcome, so that the event can be settled.
-    package var isAnswered: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
+    package var hasResponse: Bool { !isSettled && tally.offered > 0 && tally.outstanding == 0 }
 
     /// Whether all the subscribers that count have left, or were called dead by APNs, before they had it.
-    var areAllGone: Bool { isAnswered && tally.gone == tally.offered }
+    var areAllGone: Bool { hasResponse && tally.gone == tally.offered }
 
     /// Whether they have all left, and APNs has called none of them dead.
     package var isDeserted: Bool { areAllGone && refusal.isEmpty }

@@ -6,7 +6,7 @@ import Wire
 extension KeyState {
     /// Whether an event can be settled. If all its subscribers have left, a token that came later may yet take it.
     package func maySettle(_ event: StoredEvent) -> Bool {
-        guard event.isAnswered else { return false }
+        guard event.hasResponse else { return false }
         guard event.areAllGone, event === newest || event === protected
         else { return true }
         return !subscribers.hasTokensBehind(event.record.instance)
@@ -15,7 +15,7 @@ extension KeyState {
     /// Turns an outcome that denies an arrival into `unknown` if a request may have arrived. That includes tokens that
     /// were found dead, because an `end` makes its own token dead. Other refusals stay failures, whose reasons
     /// operators need. So does a lost channel, because that is what has the event sent again and its outcome corrected.
-    package func allowingForLostAnswers(_ outcome: EventOutcome, of event: StoredEvent) -> EventOutcome {
+    package func allowingForLostResponses(_ outcome: EventOutcome, of event: StoredEvent) -> EventOutcome {
         let mayHaveArrived = event.mayHaveArrived || event.mayHaveLeftUnnoted
         // An outcome does not wait for the answers of tokens that came late.
         if outcome == .expired || outcome == .superseded, mayHaveArrived || event.wentToOthers { return .unknown }
@@ -46,14 +46,14 @@ extension KeyState {
         )
     }
 
-    /// The answer to `status`; nil if the event is not among the recent ones.
-    package func status(of eventID: [UInt8], instance: UInt32?) -> StatusAnswer? {
+    /// The response to `status`; nil if the event is not among the recent ones.
+    package func status(of eventID: [UInt8], instance: UInt32?) -> StatusResponse? {
         guard let known = recent.find(id: eventID, instance: instance) else { return nil }
         let event = (unsettled + [newest, protected].compactMap(\.self)).first { $0.sequence == known.sequence }
         // The counts of an event that reached its channel only after it had failed are those of the failure.
         let isRepaired = known.outcome == .apnsAccepted && event?.tally.accepted == 0
         let isDeferred = event?.isDeferred == true && known.outcome == .accepted
-        return StatusAnswer(
+        return StatusResponse(
             eventID: eventID, key: key.with(instance: known.instance), sequence: known.sequence,
             outcome: isDeferred ? .deferred : known.outcome, tally: (isRepaired ? nil : event?.tally) ?? Tally(),
             isDemoted: event?.isDemoted ?? false)

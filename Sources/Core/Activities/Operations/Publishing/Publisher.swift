@@ -35,13 +35,13 @@ package final class Publisher {
         let key = event.key.base
         let keyState = events.keys.states[key]
         if let keyState, let known = deduplication.repeated(event, keyState) {
-            let answer: Acknowledgement
-            do { answer = try known.get() } catch {
+            let response: Acknowledgement
+            do { response = try known.get() } catch {
                 return context.outbox.refuse(event.origin, error.code, error.detail, at: "id")
             }
             context.outbox.counters.repeated += 1
             guard !context.buffer.storeIsFailing else { return context.outbox.refuseNotStored(event.origin) }
-            return events.writer.afterWrites(of: keyState, .reply(origin: event.origin, .acknowledged(answer)))
+            return events.writer.afterWrites(of: keyState, .reply(origin: event.origin, .acknowledged(response)))
         }
         switch checks.admit(event, key, keyState) {
         case .failure(let fault): context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
@@ -49,24 +49,24 @@ package final class Publisher {
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
-            let answer = accept(event, keyState, instance: instance)
-            context.buffer.answerAfterWrites(keyState.shard, event.origin, .acknowledged(answer))
+            let response = accept(event, keyState, instance: instance)
+            context.buffer.respondAfterWrites(keyState.shard, event.origin, .acknowledged(response))
         }
     }
 
     /// Publishes one event to two keys. Both are checked before either accepts it, and the reply waits for both
     /// commits.
     package func publish(_ channel: PublishInput, and activity: PublishInput) {
-        var answers: [Acknowledgement] = []
+        var responses: [Acknowledgement] = []
         var halves: [(event: PublishInput, keyState: KeyState?, instance: UInt32)] = []
         for event in [channel, activity] {
             let key = event.key.base
             let keyState = events.keys.states[key]
             if let keyState, let known = deduplication.repeated(event, keyState) {
-                guard case .success(let answer) = known else {
+                guard case .success(let response) = known else {
                     return context.outbox.refuse(channel.origin, .reusedID, at: "id")
                 }
-                answers.append(answer)
+                responses.append(response)
                 continue
             }
             switch checks.admit(event, key, keyState) {
@@ -80,22 +80,22 @@ package final class Publisher {
         guard events.keys.states.count + halves.count(where: { $0.keyState == nil }) <= context.settings.keysMax else {
             return context.outbox.refuseAtKeyLimit(channel.origin)
         }
-        context.outbox.counters.repeated += UInt64(answers.count)
+        context.outbox.counters.repeated += UInt64(responses.count)
         for half in halves {
             guard let keyState = half.keyState ?? events.keys.makeKeyState(half.event.key.base, app: half.event.app)
             else {
                 continue
             }
-            let answer = accept(half.event, keyState, instance: half.instance)
-            if half.event.key.kind == .channel { answers.insert(answer, at: 0) } else { answers.append(answer) }
+            let response = accept(half.event, keyState, instance: half.instance)
+            if half.event.key.kind == .channel { responses.insert(response, at: 0) } else { responses.append(response) }
         }
-        guard answers.count == 2, let first = events.keys.states[channel.key],
+        guard responses.count == 2, let first = events.keys.states[channel.key],
             let second = events.keys.states[activity.key]
         else {
             return
         }
         for keyState in [first, second] { events.writer.awaitSettlement(of: keyState) }
-        let reply = Reply.acknowledgedBoth(channel: answers[0], activity: answers[1])
+        let reply = Reply.acknowledgedBoth(channel: responses[0], activity: responses[1])
         if context.mutant == .secondHalfNotAwaited {
             return context.buffer.afterWrites(first.shard, .reply(origin: channel.origin, reply))
         }
@@ -138,15 +138,15 @@ package final class Publisher {
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
         if stored.isEnd { cards.noteEnd(of: keyState) }
         if let lifecycle = event.storedLifecycle { scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds) }
-        var answer = Acknowledgement(
+        var response = Acknowledgement(
             eventID: event.eventID, version: stored.record.version, instance: instance, copies: copies,
             isRepeated: false, outcome: .accepted)
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
-            answer.keyHash = id.key
+            response.keyHash = id.key
             context.outbox.emit(.stage(id, .accepted(stored.record, ticket: keyState.tickets.first)))
         }
-        return answer
+        return response
     }
 
     /// Clears away what is left of an earlier instance, and makes the event the newest record.

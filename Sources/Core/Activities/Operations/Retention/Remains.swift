@@ -19,7 +19,7 @@ package struct Remains {
     var quarantined: [Destination] = []
     var cards: CardRemains?
     /// The reply to send once all rows are deleted.
-    var answer: (origin: UInt64, reply: Reply)?
+    var response: (origin: UInt64, reply: Reply)?
 
     var count: Int { (cards?.count ?? 0) + quarantined.count + tokenCount }
 

@@ -98,19 +98,20 @@ package final class Retention {
         let keyState = events.keys.states[key]
         let instance = keyState?.instance ?? 0
         let reply = Reply.unregistered(wasKnown: keyState != nil, instance: instance, tokens: 0)
-        guard let keyState else { return context.buffer.answerAfterWrites(shard, origin, reply) }
-        forget(keyState, unoffered: .superseded, answer: (origin, reply))
+        guard let keyState else { return context.buffer.respondAfterWrites(shard, origin, reply) }
+        forget(keyState, unoffered: .superseded, response: (origin, reply))
     }
 
     /// Forgets a key, and gives its open events their receipts. `unoffered` is the outcome of those that went to
-    /// nobody. `answer` is sent once all its rows are deleted.
-    package func forget(_ keyState: KeyState, unoffered: EventOutcome, answer: (origin: UInt64, reply: Reply)? = nil) {
+    /// nobody. `response` is sent once all its rows are deleted.
+    package func forget(_ keyState: KeyState, unoffered: EventOutcome, response: (origin: UInt64, reply: Reply)? = nil)
+    {
         let receipts = cards.unsettledEvents(of: keyState).filter(\.wantsReceipts).map { event in
             let outcome = event.isUnoffered ? unoffered : event.tally.accepted > 0 ? .apnsAccepted : .unknown
-            return keyState.receipt(for: event, keyState.allowingForLostAnswers(outcome, of: event))
+            return keyState.receipt(for: event, keyState.allowingForLostResponses(outcome, of: event))
         }
         let feedback: [OwnerEffect] = cards.unsettledEvents(of: keyState).filter(\.isUnoffered).compactMap {
-            context.feedback(on: keyState.allowingForLostAnswers(unoffered, of: $0), of: $0, keyState)
+            context.feedback(on: keyState.allowingForLostResponses(unoffered, of: $0), of: $0, keyState)
         }
         context.outbox.counters.forgotten += 1
         if keyState.hasOffersUnderWay || cards.mayHaveOffers(of: keyState) { withdrawOffers(of: keyState) }
@@ -122,7 +123,7 @@ package final class Retention {
         rest.tokens = .all
         rest.quarantined = events.tokens.unlistQuarantined(of: keyState)
         rest.cards = cards.forget(keyState)
-        rest.answer = answer
+        rest.response = response
         events.vacate(keyState)
         deleter.scheduleDeletion(rest)
         for receipt in receipts { context.buffer.afterWrites(keyState.shard, .receipt(receipt)) }

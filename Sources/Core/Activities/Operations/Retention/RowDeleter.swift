@@ -61,7 +61,9 @@ package final class RowDeleter {
             settler.removeToken(destination)
         }
         guard left > 0 else { return false }
-        if let answer = rest.answer { context.buffer.answerAfterWrites(rest.shard, answer.origin, answer.reply) }
+        if let response = rest.response {
+            context.buffer.respondAfterWrites(rest.shard, response.origin, response.reply)
+        }
         return true
     }
 
@@ -74,7 +76,7 @@ package final class RowDeleter {
                 continue
             }
             if let rows = rest.cards { cards.abandon(rows) }
-            if let answer = rest.answer { context.outbox.refuseMoved(answer.origin) }
+            if let response = rest.response { context.outbox.refuseMoved(response.origin) }
             guard let keyState = rest.keyState, case .all = rest.tokens else { continue }
             tokens.unload(forgotten: keyState, quarantined: rest.quarantined)
         }

@@ -69,7 +69,7 @@ package final class Registrar {
     package func register(_ input: RegisterInput) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
         do throws(Refusal) {
-            context.buffer.answerAfterWrites(shard, input.origin, try admit(input))
+            context.buffer.respondAfterWrites(shard, input.origin, try admit(input))
         } catch {
             guard !error.isLimit else { return context.outbox.refuseWithoutRetry(input.origin, error.fault) }
             context.outbox.refuse(input.origin, error.fault.code, error.fault.detail, at: error.fault.place)
@@ -91,8 +91,8 @@ package final class Registrar {
                 refused.append(DeviceRefusal(index: index, fault: error.fault))
             }
         }
-        let answer = DeviceAnswer.updated(accepted: batch.count - refused.count, created: created, refused: refused)
-        context.buffer.answerAfterWrites(shard, origin, .devices(answer))
+        let response = DeviceResponse.updated(accepted: batch.count - refused.count, created: created, refused: refused)
+        context.buffer.respondAfterWrites(shard, origin, .devices(response))
     }
 
     private func admit(_ input: RegisterInput) throws(Refusal) -> Reply {

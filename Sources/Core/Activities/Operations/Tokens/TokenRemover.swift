@@ -30,7 +30,7 @@ package final class TokenRemover {
         if let fault = phones.refusal(ofOthers: input) { return context.outbox.refuseWithoutRetry(input.origin, fault) }
         guard !phones.namesUnownedToken(input) else {
             // APNs reports the token as dead if the card is really gone.
-            return context.buffer.answerAfterWrites(
+            return context.buffer.respondAfterWrites(
                 shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))
         }
         let hasToken = !input.destination.place.isEmpty
@@ -38,9 +38,9 @@ package final class TokenRemover {
             return context.outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
         }
         guard !cards.succession.isOfOldCard(input, end, in: events.keys.states[input.key]) else {
-            return context.buffer.answerAfterWrites(shard, input.origin, removeToken(input, nil))
+            return context.buffer.respondAfterWrites(shard, input.origin, removeToken(input, nil))
         }
-        context.buffer.answerAfterWrites(
+        context.buffer.respondAfterWrites(
             shard, input.origin, hasToken ? removeToken(input, end) : removeDevices(input, end))
     }
 

@@ -43,7 +43,7 @@ package final class WriteBuffer {
     }
 
     /// Answers once everything written of the shard so far is committed.
-    package func answerAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
+    package func respondAfterWrites(_ shard: UInt16, _ origin: UInt64, _ reply: Reply) {
         afterWrites(shard, .reply(origin: origin, reply))
     }
 

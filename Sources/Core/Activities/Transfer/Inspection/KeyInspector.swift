@@ -210,16 +210,16 @@ package final class KeyInspector {
             return .channel
         }
         if keyState.deferral != nil { return .apns }
-        return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .answer
+        return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
     }
 
     /// The tokens and starts of a key's newest instance.
-    func activity(_ keyState: KeyState) -> ActivityAnswer {
-        ActivityAnswer(
+    func activity(_ keyState: KeyState) -> ActivityResponse {
+        ActivityResponse(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             tokenCount: keyState.tokenCount,
-            tokens: Array(views(keyState).prefix(ActivityAnswer.entriesMax)),
-            starts: cards.queries.starts(of: keyState).suffix(ActivityAnswer.entriesMax).filter(\.name.isNamed),
+            tokens: Array(views(keyState).prefix(ActivityResponse.entriesMax)),
+            starts: cards.queries.starts(of: keyState).suffix(ActivityResponse.entriesMax).filter(\.name.isNamed),
             funnel: cards.queries.funnel(of: keyState))
     }
 
@@ -240,7 +240,7 @@ package final class KeyInspector {
     /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
     package func tokenFault(of key: Key) -> TokenFault? {
         guard let keyState = events.keys.states[key] else { return nil }
-        let rows = events.tokens.quarantine.destinations(of: keyState).prefix(ActivityAnswer.entriesMax).compactMap {
+        let rows = events.tokens.quarantine.destinations(of: keyState).prefix(ActivityResponse.entriesMax).compactMap {
             events.tokens.quarantine[$0]?.row
         }
         return rows.first { $0.instance == keyState.instance && $0.fault != .dead }?.fault
@@ -248,17 +248,18 @@ package final class KeyInspector {
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
     private func views(_ keyState: KeyState) -> [ActivityToken] {
-        var views = (events.tokens.quarantine.destinations(of: keyState)).prefix(ActivityAnswer.entriesMax).compactMap {
+        var views = (events.tokens.quarantine.destinations(of: keyState)).prefix(ActivityResponse.entriesMax).compactMap
+        {
             destination in
             events.tokens.quarantine[destination].map { ActivityToken(destination, $0.row) }
         }
-        for start in cards.queries.starts(of: keyState).suffix(ActivityAnswer.entriesMax) {
+        for start in cards.queries.starts(of: keyState).suffix(ActivityResponse.entriesMax) {
             views += registry.table.tokens(of: start.name).map { token in
                 ActivityToken(token, of: start.name)
             }
         }
         return views
-            + keyState.tokens.prefix(ActivityAnswer.entriesMax).compactMap { token in
+            + keyState.tokens.prefix(ActivityResponse.entriesMax).compactMap { token in
                 events.tokens.active[token.destination].map { ActivityToken($0) }
             }
     }

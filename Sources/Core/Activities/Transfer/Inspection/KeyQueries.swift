@@ -25,15 +25,15 @@ package final class KeyQueries {
             instance == nil || instance == record.instance
         else { return refuseUnknown(origin, key) }
         let current = keyState.standing?.record ?? record
-        let answer = StateAnswer(
+        let response = StateResponse(
             key: keyState.instanceKey, record: current,
             outcome: keyState.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
-        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .state(answer)))
+        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .state(response)))
     }
 
     package func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, _ instance: UInt32?) {
         guard let keyState = find(eventID, key),
-            let answer = cards.queries.status(of: eventID, instance: instance, in: keyState)
+            let response = cards.queries.status(of: eventID, instance: instance, in: keyState)
                 ?? keyState.status(of: eventID, instance: instance)
         else {
             return refuseUnknown(
@@ -41,14 +41,14 @@ package final class KeyQueries {
         }
         // Without a key `handle` could not tell the shard.
         guard !context.buffer.isStuck(keyState.shard) else { return context.buffer.refuseStuck(origin) }
-        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .status(answer)))
+        keys.writer.afterWrites(of: keyState, .reply(origin: origin, .status(response)))
     }
 
     package func showActivity(_ origin: UInt64, _ key: Key) {
         guard let keyState = keys.states[key], key.kind == .activity else {
             return refuseUnknown(origin, key)
         }
-        context.buffer.answerAfterWrites(keyState.shard, origin, .activity(inspector.activity(keyState)))
+        context.buffer.respondAfterWrites(keyState.shard, origin, .activity(inspector.activity(keyState)))
     }
 
     /// Refuses a request as unknown, or as moved if this node does not own the key's shard.

@@ -38,7 +38,7 @@ package struct KeyView: Sendable {
     /// The newest events, oldest first, with hashes of their IDs.
     package var events: [(mark: UInt64, instance: UInt32, outcome: EventOutcome)]
     /// The key's update tokens and starts.
-    package var activity: ActivityAnswer
+    package var activity: ActivityResponse
     /// Apple's ID of its channel.
     package var channelID: [UInt8]?
     /// What is left of the key's own budget.

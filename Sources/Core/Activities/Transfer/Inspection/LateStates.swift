@@ -20,5 +20,5 @@ package struct LateStates: Hashable, Sendable {
     /// The latest reason why a state of `example` was deferred or refused; empty if there is none.
     package var reason = ""
     /// What `example` waits for now.
-    package var delay = Delay.answer
+    package var delay = Delay.response
 }

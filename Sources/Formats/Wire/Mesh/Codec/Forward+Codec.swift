@@ -32,12 +32,12 @@ extension Forward.Content {
 }
 
 extension Forwarded: MeshCoded {
-    static var blank: Self { Self(request: 0, session: 0, isAnswer: false, frames: []) }
+    static var blank: Self { Self(request: 0, session: 0, isResponse: false, frames: []) }
 
     mutating func code(_ coder: inout Coder) {
         coder.field(&request)
         coder.field(&session)
-        coder.field(&isAnswer)
+        coder.field(&isResponse)
         coder.frames(&frames)
     }
 }

@@ -51,7 +51,7 @@ extension ReplicationMessage: MeshMessage {
             self = .copied(
                 stream: coder.coded(stream), refused: coder.coded(refused, limit: Self.sectionsMax, smallest: 26))
         case .promise(let requests): self = .promise(coder.coded(requests, limit: Self.sectionsMax, smallest: 10))
-        case .promised(let answers): self = .promised(coder.coded(answers, limit: Self.sectionsMax, smallest: 27))
+        case .promised(let responses): self = .promised(coder.coded(responses, limit: Self.sectionsMax, smallest: 27))
         case .rows(let piece): self = .rows(coder.coded(piece))
         case .rowsTaken(var shard, let epoch, let piece, let to):
             coder.shard(&shard)

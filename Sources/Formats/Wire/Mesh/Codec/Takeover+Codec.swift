@@ -8,7 +8,7 @@ extension PromiseRequest: MeshCoded {
     }
 }
 
-extension PromiseAnswer: MeshCoded {
+extension PromiseResponse: MeshCoded {
     static var blank: Self { Self(shard: 0, epoch: 0, watermark: .zero, isValid: false) }
 
     mutating func code(_ coder: inout Coder) {

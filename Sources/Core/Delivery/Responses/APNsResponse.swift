@@ -1,0 +1,43 @@
+public import Primitives
+
+/// What came back for one request, already read from headers and body by the shell.
+public struct APNsResponse: Hashable, Sendable {
+    /// The HTTP status.
+    public var status: UInt16
+    /// `reason` of the body; nil when there was none or it could not be read.
+    public var reason: Reason?
+    /// `retry-after` in milliseconds. No Apple page mentions it; honoured when it comes.
+    public var retryAfterMilliseconds: Int64?
+    /// `timestamp` of a 410 body: when APNs knew the token was dead, in milliseconds since 1970.
+    public var sinceMilliseconds: Int64?
+
+    /// Makes an answer.
+    public init(
+        status: UInt16, reason: Reason? = nil, retryAfterMilliseconds: Int64? = nil, sinceMilliseconds: Int64? = nil
+    ) {
+        self.status = status
+        self.reason = reason
+        self.retryAfterMilliseconds = retryAfterMilliseconds
+        self.sinceMilliseconds = sinceMilliseconds
+    }
+
+    /// How long the `retry-after` is honoured; nil when there is none.
+    var waitMilliseconds: Int64? {
+        retryAfterMilliseconds.map { min(max($0, 0), ResponseClassifier.retryAfterMillisecondsMax) }
+    }
+
+    /// Apple's reason, or `HTTP <status>` when none came.
+    public var text: String { reason?.text ?? "HTTP \(status)" }
+
+    /// The same with how long a `retry-after` is heeded, so that nobody has to guess why nothing leaves.
+    public func text(now: Moment) -> String {
+        guard let asked = waitMilliseconds, asked > 0 else { return text }
+        let end = now.wallMilliseconds + asked
+        let second = Int(end / 1000 % 86_400)
+        let time = [second / 3600, second / 60 % 60, second % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }
+        return "\(text) with Retry-After, backing off until \(time.joined(separator: ":")) UTC"
+    }
+
+    /// `text(now:)`, always including the HTTP status.
+    func named(now: Moment) -> String { (reason == nil ? "" : "\(status) ") + text(now: now) }
+}

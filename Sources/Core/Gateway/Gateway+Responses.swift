@@ -1,0 +1,117 @@
+package import ActivityTypes
+package import Codes
+import CoreTypes
+package import Primitives
+import Wire
+
+/// Returns answers to callers and receipts to producers.
+extension Gateway {
+    /// Passes the core's reply to the caller. The reply is dropped if the session is gone.
+    package mutating func reply(_ origin: UInt64, _ reply: Reply) {
+        guard let request = requests.take(origin) else { return }
+        if case .refused(let fault, _) = reply, fault.code == .producerLimit,
+            let limit = CallerLimit(rawValue: fault.place)
+        {
+            effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
+        }
+        if case .devices(.updated(_, _, let refusals)) = reply,
+            let fault = refusals.first(where: { $0.fault.code == .producerLimit })?.fault,
+            let limit = CallerLimit(rawValue: fault.place)
+        {
+            effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
+        }
+        finish(request, GatewayMessage(reply, to: request))
+    }
+
+    /// Refuses the pending request with this origin.
+    package mutating func refuse(_ origin: UInt64, _ fault: Fault) {
+        if let request = requests.take(origin) { refuse(request, fault) }
+    }
+
+    /// Answers a request with a document from the shell. `refusal` is recorded in the audit log.
+    package mutating func finish(_ origin: UInt64, document: [UInt8], refusal: String? = nil) {
+        guard var request = requests.take(origin) else { return }
+        if let refusal, let audited = request.audited {
+            effects.append(.command(audited, refusal: refusal))
+            request.audited = nil
+        }
+        // A trial is audited only when it fails, because `carillon reload` then never sends the real request.
+        if case .reload(let reload)? = request.audited?.request, reload.isTrial { request.audited = nil }
+        finish(request, .nodeStatus(sequence: request.sequence, document: document))
+    }
+
+    /// Sends an answer to the request's caller.
+    mutating func finish(_ request: PendingRequest, _ message: GatewayMessage) { finish(request, .message(message)) }
+
+    /// Sends a response, which may come from another node, to the request's caller.
+    mutating func finish(_ request: PendingRequest, _ response: Response) {
+        if let audited = request.audited { effects.append(.command(audited, refusal: response.refusal)) }
+        switch request.caller {
+        case .session(let serial):
+            guard let session = sessions[serial] else { return }
+            if case .publish = request.kind {
+                if settings.mutant != .creditKept { session.credit.notePublishResponse() }
+                effects.append(.served(takenAtNanoseconds: request.takenAtNanoseconds))
+            } else {
+                session.credit.noteRequestResponse()
+            }
+            let response = warn(of: request.warnings, in: response)
+            effects.append(.response(response, to: session.connection))
+            closeIfDone(session)
+        case .peer(let call): tell(call, response)
+        case .joint(let joint, let half):
+            guard let (whole, reply) = joints.response(joint, half, response.message) else { return }
+            finish(whole, reply)
+        case .newChannel(let key): newChannels.answered(key, response.message)
+        case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
+        }
+    }
+
+    /// Adds warnings to an acknowledgement, and counts them unless the event is a duplicate.
+    private mutating func warn(of warnings: [WireFinding], in response: Response) -> Response {
+        guard !warnings.isEmpty, case .ack(var ack) = response.message else { return response }
+        ack.warnings = warnings
+        for warning in warnings where !ack.repeated { counters.warnings[warning.rule, default: 0] += 1 }
+        return .message(.ack(ack))
+    }
+
+    /// Answers a `bye` and closes its session, once every other request has its answer.
+    mutating func closeIfDone(_ session: Session) {
+        guard let sequence = session.bye, session.credit.unanswered + session.credit.unansweredRequests == 0
+        else { return }
+        respond(.bye(sequence: sequence), to: session.connection)
+        sessions.close(session)
+    }
+
+    /// Sends one message to a connection.
+    mutating func respond(_ message: GatewayMessage, to connection: Connection) {
+        effects.append(.response(.message(message), to: connection))
+    }
+
+    /// Whether the request with this origin came from no session of this node.
+    package static func isForwarded(_ origin: UInt64) -> Bool { RequestTable.session(of: origin) == 0 }
+
+    /// Tells the producer of an event what became of it, if it asked for receipts; best effort.
+    package mutating func tell(_ receipt: Receipt, now: Moment) {
+        guard let origin = receipt.origin, RequestTable.wantsReceipts(origin), let id = EventID(bytes: receipt.eventID)
+        else { return }
+        var report =
+            receipt.outcome == .accepted
+            ? EventReport(key: receipt.key, id: id, outcome: .accepted, reason: EventReport.movedReason)
+            : EventReport(
+                key: receipt.key, id: id, outcome: Outcome(receipt.outcome), reason: receipt.outcome.reason,
+                atMilliseconds: now.wallMilliseconds, counts: EventReport.Counts(receipt.tally))
+        report.mayHaveArrived = receipt.mayHaveArrived && report.isMoved
+        report.isDemoted = receipt.isDemoted
+        if Self.isForwarded(origin) {
+            guard let call = receiptRoutes[origin] else { return counters.receiptsLost += 1 }
+            tell(call, .message(.receipt(report)), isResponse: false)
+        } else if let session = sessions[RequestTable.session(of: origin)] ?? sessions.newest(user: receipt.producer) {
+            effects.append(.receipt(.message(.receipt(report)), to: session.connection))
+            if settings.mutant == .receiptToldTwice { effects.append(effects[effects.count - 1]) }
+            if report.isMoved { follow(report, for: session) }
+        } else {
+            counters.receiptsLost += 1
+        }
+    }
+}

@@ -1,0 +1,177 @@
+import ActivityTypes
+import Codes
+import LiveActivity
+import Wire
+
+/// Converts the core's replies to messages of the producer protocol (Docs/Protocol/Producer.md).
+extension GatewayMessage {
+    init(_ reply: Reply, to request: PendingRequest) {
+        let sequence = request.sequence
+        switch reply {
+        case .acknowledged(let ack): self = .ack(Ack(ack, sequence: sequence))
+        case .acknowledgedBoth(let channel, let activity):
+            var ack = Ack(channel, sequence: sequence)
+            ack.activity = Ack.Half(
+                instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
+                version: Int64(clamping: activity.version.sequence), repeated: activity.isRepeated)
+            self = .ack(ack)
+        case .refused(let fault, let retry):
+            self = .nack(
+                Nack(
+                    fault.code, sequence: sequence, detail: fault.detail, field: fault.place,
+                    retryMilliseconds: retry))
+        case .state(let state): self = Self.state(state, sequence)
+        case .status(let status):
+            guard let id = EventID(bytes: status.eventID) else {
+                self = Self.gone(sequence)
+                return
+            }
+            var report = EventReport(
+                key: status.key, id: id, outcome: Outcome(status.outcome), reason: status.outcome.reason,
+                counts: EventReport.Counts(status.tally))
+            report.isDemoted = status.isDemoted
+            self = .outcome(sequence: sequence, report)
+        case .registered(let changed, let instance, let tokens), .unregistered(let changed, let instance, let tokens):
+            self = .registered(
+                Registered(
+                    sequence: sequence, instance: instance, tokens: UInt32(clamping: tokens), changed: changed))
+        case .placement(let report): self = .nodeStatus(sequence: sequence, document: report.document)
+        case .activity(let activity): self = .activity(ActivityReport(activity, sequence: sequence))
+        case .channel, .channelDeleted, .channels, .compared: self = Self.channels(reply, to: request)
+        case .transfer(let response):
+            if case .transfer(let call) = request.kind {
+                self = call.response(to: response, sequence: sequence)
+            } else {
+                self = Self.gone(sequence)
+            }
+        case .devices(let response):
+            if case .devices(let call) = request.kind {
+                self = call.response(to: response)
+            } else {
+                self = Self.gone(sequence)
+            }
+        case .lossAccepted, .memberRemoved: self = Self.gone(sequence)
+        }
+    }
+
+    private static func state(_ state: StateResponse, _ sequence: Int64) -> GatewayMessage {
+        let record = state.record
+        guard let id = EventID(bytes: record.eventID) else { return gone(sequence) }
+        return .state(
+            RecordState(
+                sequence: sequence, key: state.key, id: id, epoch: Int64(clamping: record.version.epoch),
+                version: Int64(clamping: record.version.sequence), stampSeconds: record.timestampSeconds,
+                event: record.event, important: record.important, revision: record.revision,
+                storedAtMilliseconds: record.acceptedAtMilliseconds, outcome: Outcome(state.outcome),
+                payload: Array(record.payload)))
+    }
+
+    private static func gone(_ sequence: Int64) -> GatewayMessage { .nack(Nack(.unknownKey, sequence: sequence)) }
+
+    private static func channels(_ reply: Reply, to request: PendingRequest) -> GatewayMessage {
+        guard case .channel(let asked) = request.kind else { return gone(request.sequence) }
+        var response = ChannelsAnswer(sequence: request.sequence, action: asked.action, app: asked.app, channels: [])
+        switch reply {
+        case .channel(let summary, _): response.channels = [ChannelDescription(summary)]
+        case .channels(let all) where asked.action == .show:
+            guard let found = all.first(where: { $0.name == asked.channel }) else {
+                return .nack(Nack(.unknownChannel, sequence: request.sequence))
+            }
+            response.channels = [ChannelDescription(found)]
+        case .channels(let rest):
+            let limit = asked.limit ?? ProducerProtocol.channelsPerAnswerMax
+            response.channels = rest.prefix(limit).map { ChannelDescription($0) }
+            response.more = rest.count > limit
+        case .compared(let comparison):
+            let limit = asked.limit ?? ProducerProtocol.channelsPerAnswerMax
+            let after = Array(asked.after.utf8)
+            let rest = comparison.differences.drop { !after.lexicographicallyPrecedes($0.channelID) && !after.isEmpty }
+            response.channels = rest.prefix(limit).map { ChannelDescription($0) }
+            response.more = rest.count > limit
+            response.unansweredCreates = comparison.unansweredCreates
+        case .channelDeleted(wasKnown: true): response.channels = [ChannelDescription(deletedBy: asked)]
+        default: break
+        }
+        return .channel(response)
+    }
+}
+
+extension Ack {
+    init(_ ack: Acknowledgement, sequence: Int64) {
+        self.init(
+            sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
+            version: Int64(clamping: ack.version.sequence), copies: ack.copies, repeated: ack.isRepeated)
+    }
+}
+
+extension ChannelDescription {
+    init(_ summary: ChannelSummary) {
+        let state: State =
+            switch summary.state {
+            case .intended, .replacing: .creating
+            case .live: .active
+            case .deleting: .deleting
+            case .failed: .failed
+            }
+        self.init(
+            channel: summary.name, state: state,
+            channelID: String(decoding: summary.channelID ?? [], as: UTF8.self),
+            storage: summary.policy)
+        if summary.state == .replacing {
+            reason = "not found in this APNs environment; a replacement is being created"
+        } else if summary.state == .live, summary.isDoubted {
+            reason = "APNs rejects its events; checking whether the channel still exists"
+        } else if summary.state == .live, summary.replacements > 0 {
+            reason = "recreated because this APNs environment did not have it; apps must use this ID"
+        }
+    }
+
+    /// Describes a deleted channel by its name or, if it belonged to no name, by its APNs channel ID.
+    fileprivate init(deletedBy request: ChannelRequest) {
+        self.init(
+            channel: request.channel, state: request.action == .delete ? .deleted : .unknown,
+            channelID: request.channelID, storage: .none)
+    }
+
+    init(_ difference: ChannelComparison.Difference) {
+        guard let known = difference.known else {
+            self.init(
+                channel: difference.formerlyOf ?? "", state: .unknown,
+                channelID: String(decoding: difference.channelID, as: UTF8.self), storage: .none)
+            if difference.formerlyOf != nil {
+                reason = "a previous ID of this channel; devices may still subscribe to it"
+            }
+            return
+        }
+        self.init(known)
+        state = .missing
+    }
+}
+
+extension Outcome {
+    init(_ outcome: EventOutcome) {
+        switch outcome {
+        case .accepted: self = .accepted
+        case .deferred: self = .deferred
+        case .apnsAccepted: self = .apnsAccepted
+        case .superseded: self = .superseded
+        case .expired: self = .expired
+        case .failed: self = .failed
+        case .unknown: self = .unknown
+        }
+    }
+}
+
+extension EventReport.Counts {
+    init(_ tally: Tally) {
+        self.init()
+        destinations = tally.offered
+        reached = tally.accepted
+        superseded = tally.superseded
+        expired = tally.expired
+        failed = tally.failed
+        gone = tally.gone
+        unknown = tally.unknown
+        fallbacks = tally.fallbacks
+    }
+}

@@ -1,0 +1,82 @@
+internal import Codes
+internal import LiveActivity
+public import Wire
+
+/// Converts a node's messages to HTTP answers.
+extension APIRequest {
+    /// Converts a node's response to an HTTP answer.
+    public func response(_ message: GatewayMessage) -> HTTPResponse {
+        if hasEnvelope {
+            return HTTPResponse(200, FrameEnvelope.encode(message.frames()), contentType: FrameEnvelope.contentType)
+        }
+        switch message {
+        case .nack(var nack):
+            if route.takesEventID, nack.field == "id" { nack.field = "Idempotency-Key" }
+            return HTTPResponse(refusing: nack)
+        case .state(let state): return HTTPResponse(route.success, Self.body(message, payload: state.payload))
+        case .nodeStatus(_, let document), .devices(_, let document): return HTTPResponse(route.success, document)
+        case .channel(let response) where response.action != .list && response.action != .reconcile:
+            return HTTPResponse(route.success, Self.single(response))
+        default: return HTTPResponse(route.success, Self.body(message))
+        }
+    }
+
+    /// The response to many events: a line for each, in their order.
+    public func response(_ responses: [(item: Item, response: HTTPResponse)]) -> HTTPResponse {
+        if let refusal = refusal(ofBatch: responses) { return refusal }
+        var body: [UInt8] = []
+        for (item, response) in responses {
+            var json = JSONWriter()
+            json.beginObject()
+            if case .success(.publish(let publish)) = item { json.member("id", publish.id.description) }
+            json.member("status", Int64(response.status))
+            json.name("answer")
+            json.raw(response.body)
+            json.endObject()
+            body += json.bytes + [UInt8(ascii: "\n")]
+        }
+        return HTTPResponse(route.success, body, contentType: "application/x-ndjson")
+    }
+
+    /// The refusal of a whole batch: no event is readable, or the caller cannot publish to the app at all.
+    private func refusal(ofBatch responses: [(item: Item, response: HTTPResponse)]) -> HTTPResponse? {
+        guard !responses.contains(where: { $0.response.status == route.success }) else { return nil }
+        if responses.allSatisfy({ (try? $0.item.get()) == nil }) { return responses.first?.response }
+        return responses.first { $0.response.refusesWholeApp }?.response
+    }
+
+    /// Whether the answer has one line per event (NDJSON).
+    public var hasLines: Bool {
+        if case .events = route.work { return true }
+        return false
+    }
+
+    /// The message's JSON header as sent over ZeroMQ, without `command` and `seq`, and with `payload` if given.
+    static func body(_ message: GatewayMessage, payload: [UInt8]? = nil) -> [UInt8] {
+        var body = members(of: message.header())
+        guard let payload else { return body }
+        body.removeLast()
+        return body + Array(#","payload":"#.utf8) + payload + [UInt8(ascii: "}")]
+    }
+
+    /// Leaves out `command` and `seq`, which every header begins with.
+    private static func members(of header: [UInt8]) -> [UInt8] {
+        var rest = header[...]
+        rest = rest.dropFirst(#"{"command":""#.utf8.count).drop { $0 != UInt8(ascii: "\"") }.dropFirst()
+        let sequence = Array(#","seq":"#.utf8)
+        if rest.starts(with: sequence) {
+            rest = rest.dropFirst(sequence.count).drop { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+        }
+        if rest.first == UInt8(ascii: ",") { rest = rest.dropFirst() }
+        return [UInt8(ascii: "{")] + rest
+    }
+
+    /// Returns a single channel as a plain object instead of a list.
+    private static func single(_ response: ChannelsAnswer) -> [UInt8] {
+        let body = body(.channel(response))
+        guard let all = try? JSONValue(parsing: body.span, limits: JSONLimits(bytesMax: 1 << 20)),
+            let channel = all["channels"]?[0]
+        else { return body }
+        return Array(channel.line.utf8)
+    }
+}

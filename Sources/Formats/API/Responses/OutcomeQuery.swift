@@ -1,0 +1,32 @@
+internal import LiveActivity
+package import Wire
+
+/// Asks for the outcome of an acknowledged event on one key, and adds it to the ack.
+package struct OutcomeQuery: Sendable {
+    /// The fields of an outcome that the caller knows from its request and the ack.
+    private static let knownFields: Set<String> = ["app", "channel", "activity", "instance", "id"]
+
+    private let key: Key
+    private let id: EventID
+    private let fieldPrefix: String
+
+    /// One query, or two for an event that went to a channel and an activity.
+    package static func all(for publish: Publish, _ ack: Ack) -> [OutcomeQuery] {
+        let first = OutcomeQuery(key: publish.target.name.with(instance: ack.instance), id: publish.id, fieldPrefix: "")
+        guard let activity = publish.activity, let half = ack.activity else { return [first] }
+        let key: Key = activity.name.with(instance: half.instance)
+        return [first, OutcomeQuery(key: key, id: publish.id, fieldPrefix: "activity_")]
+    }
+
+    package func message(sequence: Int64) -> ProducerMessage {
+        .status(StatusQuery(sequence: sequence, target: Target(key: key), id: id))
+    }
+
+    package func adding(_ report: EventReport, to ack: HTTPResponse) -> HTTPResponse {
+        guard var body = RawObject(ack.body), let fields = RawObject(APIRequest.body(.receipt(report))) else {
+            return ack
+        }
+        for name in fields.names where !Self.knownFields.contains(name) { body[fieldPrefix + name] = fields[name] }
+        return HTTPResponse(ack.status, body.bytes, header: ack.header)
+    }
+}

@@ -1,0 +1,40 @@
+internal import LiveActivity
+
+/// Reads the JSON bodies of APNs responses. Unknown fields and values of an unexpected type are ignored.
+enum ResponseBody {
+    /// The connection bounds the size of a body, and a channel list can exceed the standard limit.
+    private static let limits: JSONLimits = JSONLimits(bytesMax: .max)
+
+    /// `reason` and `timestamp` of an error body or of GOAWAY's debug data, which may be empty or plain text too.
+    static func reason(in bytes: [UInt8]) -> (reason: String?, timestampMilliseconds: Int64?) {
+        var reason: String?
+        var timestamp: Int64?
+        // Fields before a syntax error are kept, so that a truncated body still yields its reason.
+        try? JSONScanner.forEachMember(bytes.span, limits: limits) { field in
+            if field.kind.isString, field.isNamed("reason", in: bytes.span) {
+                reason = JSONText.string(bytes.span, field.value)
+            } else if field.kind == .integer, field.isNamed("timestamp", in: bytes.span) {
+                timestamp = JSONText.integer(bytes.span, field.value)
+            }
+        }
+        return (reason, timestamp)
+    }
+
+    /// `message-storage-policy` of a read answer.
+    static func storagePolicy(in bytes: [UInt8]) -> Int64? {
+        document(bytes)?["message-storage-policy"]?.integer
+    }
+
+    /// `channels` of a list answer; nil when the body is no whole list. No body at all is an empty list: Apple's text
+    /// says "empty body" (Docs/APNs.md 3.3).
+    static func channels(in bytes: [UInt8]) -> [String]? {
+        if bytes.isEmpty { return [] }
+        guard let elements = document(bytes)?["channels"]?.array else { return nil }
+        let channels: [String] = elements.compactMap(\.string)
+        return channels.count == elements.count ? channels : nil
+    }
+
+    private static func document(_ bytes: [UInt8]) -> JSONValue? {
+        try? JSONValue(parsing: bytes.span, limits: limits)
+    }
+}

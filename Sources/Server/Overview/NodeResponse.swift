@@ -1,0 +1,40 @@
+public import Codes
+public import LiveActivity
+
+/// One node's response to a query that was sent to all nodes.
+public struct NodeResponse: Sendable {
+    /// The node's name in the configuration.
+    public let name: String
+    /// The node's document, or why there is none.
+    public let result: Result<JSONValue, Fault>
+    /// The status document that another node fetched from this one, when this one did not answer by itself.
+    public var relayed: JSONValue?
+
+    /// Makes an answer.
+    public init(name: String, result: Result<JSONValue, Fault>) { (self.name, self.result) = (name, result) }
+
+    /// The node's document; nil when it did not answer.
+    public var document: JSONValue? { try? result.get() }
+
+    /// Reads a document; up to a megabyte, as the protocol allows.
+    public static func read(_ bytes: [UInt8]) -> Result<JSONValue, Fault> {
+        guard let document = try? JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20)) else {
+            return .failure(Fault(.malformed, "the node's response is not valid JSON"))
+        }
+        return .success(document.bounded)
+    }
+}
+
+extension JSONValue {
+    /// This value with its numbers clamped, so that figures from another node cannot overflow and crash this one. Times
+    /// in milliseconds since 1970 still fit.
+    fileprivate var bounded: JSONValue {
+        switch self {
+        case .integer(let number): .integer(min(max(number, -1 << 43), 1 << 43))
+        case .decimal(let number): .decimal(number.isFinite ? min(max(number, -1e12), 1e12) : 0)
+        case .array(let elements): .array(elements.map(\.bounded))
+        case .object(let members): .object(members.map { Member($0.name, $0.value.bounded) })
+        case .null, .bool, .string: self
+        }
+    }
+}
