@@ -250,7 +250,7 @@ import Testing
     }
 
     /// The disk of n3 was replaced a moment ago: with the next one the cluster would be lost.
-    @Test func aClusterIsNotHealthyBeforeEveryCopyIsThere() {
+    @Test func aClusterIsNotHealthyBeforeEveryReplicaIsThere() {
         let lacks: JSONValue = [SampleResponses.shards(1344, of: "n3", isRemoved: true)]
         let needs: JSONValue = [SampleResponses.shards(1344, of: "n1"), SampleResponses.shards(1344, of: "n2")]
         let health = health { _, document in
@@ -289,7 +289,7 @@ import Testing
     }
 
     /// With so few replicas configured, there are no missing copies to wait for.
-    @Test func fewCopiesByConfigurationAreAWarning() {
+    @Test func fewReplicasByConfigurationAreAWarning() {
         for wanted in [1, 2] as [Int64] {
             let health = health { _, document in
                 document.with("copies", "wanted", value: .integer(wanted))
@@ -342,7 +342,7 @@ import Testing
         #expect(text.json["nodes"]?[0]?["status"]?["node"]?.string == "n1")
     }
 
-    @Test func aZoneMayStopOnlyIfTheOthersHaveEnoughCopiesAndVotes() {
+    @Test func aZoneMayStopOnlyIfTheOthersHaveEnoughReplicasAndVotes() {
         func stops(_ zones: [String: String], needs: JSONValue = []) -> SafeStops {
             health { name, document in
                 document.with("cluster", "node", "zone", value: .string(zones[name] ?? ""))
@@ -351,7 +351,7 @@ import Testing
         }
         let apart = ["n1": "a", "n2": "b", "n3": "c"]
         #expect(stops(apart).safeZones == ["a": ["n1"], "b": ["n2"], "c": ["n3"]])
-        #expect(stops(apart, needs: [["zone": "b", "shards": 7]]).notSafeZones == ["b": .copies(7)])
+        #expect(stops(apart, needs: [["zone": "b", "shards": 7]]).notSafeZones == ["b": .replicas(7)])
         #expect(stops(["n1": "a", "n2": "a", "n3": "c"]).notSafeZones == ["a": .votes(3)])
         #expect(stops(apart, needs: .null).safeZones.isEmpty, "an older program says nothing of zones")
     }

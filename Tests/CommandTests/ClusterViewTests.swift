@@ -42,7 +42,7 @@ import Wire
         #expect(view.rows.map(\.state) == ["active", "active", "opening", "closed"])
         #expect(view.key?.epoch == 2 && view.key?.replicas == ["n2", "n1", "n3"])
         let shares = Dictionary(uniqueKeysWithValues: view.shares.map { ($0.name, $0.share) })
-        #expect(shares["n2"] == .init(owned: 2, copies: 4, active: 1, opening: 1, behind: 1, epochMax: 2))
+        #expect(shares["n2"] == .init(owned: 2, replicas: 4, active: 1, opening: 1, behind: 1, epochMax: 2))
         #expect(shares["n3"]?.closed == 1)
         #expect(view.summary.text().split(separator: "\n").count == 4)
         #expect(view.summaryJSON[1]?["opening"]?.integer == 1)

@@ -38,11 +38,12 @@ package struct OwnerDriver {
     }
 
     @discardableResult package mutating func adopt(
-        _ shards: [UInt16], epoch: UInt64 = 1, copies: Int = 1, isReassertion: Bool = false, isPartial: Bool = false
+        _ shards: [UInt16], epoch: UInt64 = 1, replicaCount: Int = 1, isReassertion: Bool = false,
+        isPartial: Bool = false
     ) -> [OwnerEffect] {
         let adoptions = shards.map {
             Adoption(
-                shard: $0, epoch: epoch, copies: copies, rows: rows(of: $0), isReassertion: isReassertion,
+                shard: $0, epoch: epoch, replicaCount: replicaCount, rows: rows(of: $0), isReassertion: isReassertion,
                 isPartial: isPartial)
         }
         summary = core.loader.adopt(adoptions, now: now)

@@ -80,7 +80,7 @@ import Wire
         #expect(node.receipts.map(\.outcome) == [told])
     }
 
-    @Test func anEventWhoseCopiesNeverComeIsAnsweredAllTheSame() throws {
+    @Test func anEventThatIsNeverReplicatedStillGetsAResponse() throws {
         let node = LoneNode()
         _ = node.take(hello(), scores)
         node.stores = false

@@ -191,9 +191,9 @@ extension Consensus {
 
     /// Commits what a majority of voters has durably, if an entry of this term is among it.
     func advanceCommit(_ now: Int64) {
-        let copies = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
-        guard !copies.isEmpty else { return }
-        let index = copies[majority - 1]
+        let matched = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
+        guard !matched.isEmpty else { return }
+        let index = matched[majority - 1]
         guard index > committed else { return }
         guard log.term(at: index) == ballot.term || settings.mutant == .commitEarlierTermWithoutNoOp else { return }
         commit(to: index)

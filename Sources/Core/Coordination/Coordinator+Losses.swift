@@ -109,7 +109,7 @@ extension ShardJudge {
     func withoutMissing(_ shard: UInt16, _ entry: ShardEntry, _ facts: ShardFacts.Row) -> ShardStep? {
         let living = holders(entry).filter { situation.has($0, .living) }
         let able = living.filter { situation.has($0, .mayAct) }
-        let canWrite = entry.replicas.count(where: living.contains) >= entry.copiesNeeded
+        let canWrite = entry.replicas.count(where: living.contains) >= entry.replicasNeeded
         // Prefer the current owner, unless it has released the shard: then it may be unable to serve.
         func rank(_ node: NodeID) -> (Int, Int) {
             (node == entry.owner ? facts.isReleased ? 2 : 0 : 1, facts.synced.contains(node) ? 0 : 1)

@@ -82,13 +82,13 @@ extension Coordinator {
             for node in goal { nodes[node]?.targetReplicas += 1 }
             if let owner = entry.owner { nodes[owner]?.owned += 1 }
             if let owner = goal.first { nodes[owner]?.targetOwned += 1 }
-            let copies = goal.count { !entry.replicas.contains($0) }
+            let replicaMoves = goal.count { !entry.replicas.contains($0) }
             // A node that cannot serve gets no shard merely to improve the balance.
             let changesOwner = goal.first.map { $0 != entry.owner && !situation.has($0, .hindered) } ?? false
             let hasSurplus = !entry.former.isEmpty || entry.replicas.contains { !situation.has($0, .takesShards) }
-            report.replicaMoves += copies
+            report.replicaMoves += replicaMoves
             if changesOwner { report.ownerMoves += 1 }
-            if copies > 0 || changesOwner || hasSurplus { report.shardsRemaining += 1 }
+            if replicaMoves > 0 || changesOwner || hasSurplus { report.shardsRemaining += 1 }
         }
         report.nodes = nodes.values.sorted { $0.name < $1.name }
         return report

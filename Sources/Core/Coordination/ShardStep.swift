@@ -37,7 +37,7 @@ struct ShardJudge {
         }
         if facts.isReleased { return succeed(shard, entry, facts, wanted) }
         if let rescue = rescue(shard, entry, wanted) { return rescue }
-        guard living(entry.replicas) >= entry.copiesNeeded else { return .closed }
+        guard living(entry.replicas) >= entry.replicasNeeded else { return .closed }
         guard entry.former.isEmpty else {
             // An active owner has finished reading the former replicas, so they need not be alive any more.
             if facts.isActive { return .confirm }

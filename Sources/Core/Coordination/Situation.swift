@@ -24,8 +24,8 @@ struct Situation {
         static let hindered = Ability(rawValue: 128)
         /// The member's lease requests are being refused.
         static let barred = Ability(rawValue: 256)
-        /// The member's disk or data port is failing, so it cannot take copies either.
-        static let takesNoCopies = Ability(rawValue: 512)
+        /// The member's disk or data port is failing, so it cannot hold replicas either.
+        static let takesNoReplicas = Ability(rawValue: 512)
         /// The member's copies count towards a quorum.
         static let living: Ability = [.alive, .present]
     }
@@ -44,7 +44,7 @@ struct Situation {
 
     /// Whether a member can be expected to catch up with a shard. One whose disk is full would hold one of the few
     /// moves for ever.
-    func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoCopies) }
+    func canLearn(_ node: NodeID) -> Bool { isAlive(node) && !has(node, .takesNoReplicas) }
 
     /// Whether copies of a shard are on their way, and no learner holds the move up.
     func isMoving(_ entry: ShardEntry) -> Bool {
@@ -89,7 +89,7 @@ extension Coordinator {
             }
             if member.member.isDraining { ability.insert(.draining) }
             if member.member.isHindered { ability.insert(.hindered) }
-            if member.member.isStranded || member.member.disk != .well { ability.insert(.takesNoCopies) }
+            if member.member.isStranded || member.member.disk != .well { ability.insert(.takesNoReplicas) }
             if member.takesShards { ability.insert(.takesShards) }
             if member.leaves { ability.insert(.leaves) }
         }

@@ -32,7 +32,7 @@ package struct ShardEntry: Hashable, Sendable {
 
     /// The write quorum, a majority: 1 of 1, 2 of 2, 2 of 3, 3 of 4 and of 5. With a smaller one a new owner would have
     /// to read more replicas, so adding replicas would make a failure worse instead of harmless.
-    package var copiesNeeded: Int { Self.writesNeeded(of: replicas.count) }
+    package var replicasNeeded: Int { Self.writesNeeded(of: replicas.count) }
 
     package static func writesNeeded(of replicas: Int) -> Int { replicas == 0 ? 0 : replicas / 2 + 1 }
 

@@ -295,7 +295,7 @@ extension Gateway {
     private mutating func rememberOwn(
         _ sequence: Int64, _ kind: PendingRequest.Kind, _ call: Call, receipts: Bool = false, now: Moment
     ) -> UInt64 {
-        let deadline = kind.waitsForCopies ? now.bootMilliseconds + RequestTable.timeoutMilliseconds : .max
+        let deadline = kind.waitsForReplicas ? now.bootMilliseconds + RequestTable.timeoutMilliseconds : .max
         return remember(sequence, kind, call, receipts: receipts, until: deadline)
     }
 

@@ -12,7 +12,7 @@ extension HeldShard {
 
     /// Accepts a damaged table as valid if no other node has a copy of the shard. After a loss the only replica must
     /// take over all the same, and prefers any survivor's table to its own.
-    func trustOnlyCopy(me: NodeID) {
+    func trustOnlyReplica(me: NodeID) {
         guard table.validity == .spoilt || table.validity == .distrusted, entry.replicas == [me] else { return }
         if entry.isAfterLoss {
             table.validity = .spoilt

@@ -22,10 +22,10 @@ final class HeldShard {
 
     let number: UInt16
     var entry = ShardEntry() {
-        didSet { (copiesNeeded, owner) = (entry.copiesNeeded, entry.owner) }
+        didSet { (replicasNeeded, owner) = (entry.replicasNeeded, entry.owner) }
     }
     /// Copies of what `entry` says, which save each write a cache miss.
-    private(set) var copiesNeeded = ShardEntry().copiesNeeded
+    private(set) var replicasNeeded = ShardEntry().replicasNeeded
     private var owner: NodeID?
     var table = ShardTable()
     /// The highest epoch that was promised; lower ones are refused.
@@ -109,8 +109,8 @@ final class HeldShard {
     }
 
     /// Raises `committed` to the last change that is durable on enough replicas.
-    func advanceCommitted(copiesNeeded: Int) {
-        committed = max(committed, members.durable(on: copiesNeeded, own: ownDurable))
+    func advanceCommitted(replicasNeeded: Int) {
+        committed = max(committed, members.durable(on: replicasNeeded, own: ownDurable))
     }
 
     /// Clears the state that only an owner keeps.

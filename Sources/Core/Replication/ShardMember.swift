@@ -40,7 +40,7 @@ final class ShardMember {
 
     var isInStep: Bool { state == .streaming && matched > 0 }
     /// False for a former replica, which is only read.
-    var getsCopies: Bool { isReplica || isLearner }
+    var getsChanges: Bool { isReplica || isLearner }
     /// Whether a take-over may fetch rows from the member.
     var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
 
@@ -91,7 +91,7 @@ extension [ShardMember] {
     /// The highest change count that is durable on the owner and on every replica and learner.
     func durableOnAll(own: UInt64) -> UInt64 {
         reduce(own) { lowest, member in
-            guard member.getsCopies else { return lowest }
+            guard member.getsChanges else { return lowest }
             return Swift.min(lowest, member.state == .streaming ? member.matched : 0)
         }
     }

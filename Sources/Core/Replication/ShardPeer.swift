@@ -4,7 +4,7 @@ import Wire
 /// The state of replication between this node and one peer, for all shards.
 final class ShardPeer {
     /// A section that the peer has not acknowledged.
-    struct Copy: Sendable {
+    struct SentSection: Sendable {
         var stream: UInt64
         var shard: UInt16
         var epoch: UInt64
@@ -29,7 +29,7 @@ final class ShardPeer {
     // The lower 32 bits count its messages from 1.
 
     var stream: UInt64
-    var copies = FIFO<Copy>()
+    var sentSections = FIFO<SentSection>()
     var messages = FIFO<Message>()
     var bytesUnderWay = 0
     var probedAt: Int64 = 0
@@ -38,7 +38,7 @@ final class ShardPeer {
     /// begins.
     var isRefused = false
     /// The sections that have not been sent yet, and when they must be, in milliseconds since boot.
-    private(set) var sections: [CopySection] = []
+    private(set) var sections: [ReplicationSection] = []
     private(set) var sectionsDue = Int64.max
 
     // Incoming copies.
@@ -93,7 +93,7 @@ final class ShardPeer {
     func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
 
     /// Queues a section. All that are queued leave together, so that they keep their order.
-    func add(_ section: CopySection, due: Int64) {
+    func add(_ section: ReplicationSection, due: Int64) {
         sections.append(section)
         sectionsDue = sections.count < Self.sectionsMax ? min(sectionsDue, due) : .min
     }
@@ -102,7 +102,7 @@ final class ShardPeer {
         if !sections.isEmpty { sectionsDue = .min }
     }
 
-    func takeSections() -> [CopySection] {
+    func takeSections() -> [ReplicationSection] {
         defer { (sections, sectionsDue) = ([], .max) }
         return sections
     }
@@ -134,7 +134,7 @@ final class ShardPeer {
     func restart(generation: UInt64) {
         self.generation = generation
         beginStream()
-        (copies, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, 0)
+        (sentSections, messages, bytesUnderWay, probedAt) = (FIFO(), FIFO(), 0, 0)
         _ = takeSections()
         (received, isAcknowledgementDue, lostStream, refused) = (0, false, nil, [:])
         (toAsk, mayBeUnknown, askAt, askDelay, wanted) = ([], false, 0, 0, [])

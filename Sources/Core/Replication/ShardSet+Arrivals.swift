@@ -79,7 +79,7 @@ extension ShardSet {
         }
         // An invalid table need not be preserved, so it is cleared and the pieces are applied without staging.
         var writes: [StoreWrite] = []
-        discardCopy(shard, writes: &writes)
+        discardReplica(shard, writes: &writes)
         if shard.table.validity != .distrusted { shard.table.validity = .invalid }
         writes.append(stateRow(shard))
         effects.append(.store(writes))
@@ -140,7 +140,7 @@ extension ShardSet {
 
     /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
     /// starts that are being sent to their tokens.
-    func discardCopy(_ shard: HeldShard, writes: inout [StoreWrite]) {
+    func discardReplica(_ shard: HeldShard, writes: inout [StoreWrite]) {
         delete(shard.table.removeAll(), of: shard, writes: &writes)
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }
     }

@@ -1,7 +1,7 @@
 import CoreTypes
 import Wire
 
-/// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.copiesNeeded`
+/// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.replicasNeeded`
 /// says how many are enough, and `durable(on:own:)` in ShardMember.swift counts them.
 extension ShardSet {
     /// Puts a shard on the list of those whose changes may have become committed.
@@ -24,10 +24,10 @@ extension ShardSet {
     }
 
     private func check(_ shard: HeldShard) {
-        var needed = shard.copiesNeeded
+        var needed = shard.replicasNeeded
         if settings.mutant == .copiesOnOwnerOnly { needed = 1 }
         if settings.mutant == .twoCopiesAreEnough { needed = min(needed, 2) }
-        shard.advanceCommitted(copiesNeeded: needed)
+        shard.advanceCommitted(replicasNeeded: needed)
         guard shard.committed > 0 else { return }
         let batch = shard.uncommitted.remove(upTo: shard.committed)
         if shard.stage == .opening {

@@ -24,7 +24,7 @@ extension ShardSet {
         shard.trustFreshTable(me: me)
         if entry.owner == me {
             // The shard may have got other copies since an old entry, and a damaged table would overwrite them.
-            if !isReplayed { shard.trustOnlyCopy(me: me) }
+            if !isReplayed { shard.trustOnlyReplica(me: me) }
             take(shard, batch: batch, now: now)
             if shard.stage == .closed { abandonRenewal(shard) }
         } else {
@@ -148,7 +148,7 @@ extension ShardSet {
         else { return }
         dropArrival(shard.number)
         var writes: [StoreWrite] = []
-        discardCopy(shard, writes: &writes)
+        discardReplica(shard, writes: &writes)
         shard.table = ShardTable()
         writes.append(stateRow(shard))
         effects.append(.store(writes))

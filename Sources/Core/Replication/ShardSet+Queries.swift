@@ -122,8 +122,8 @@ extension ShardSet {
     /// Shards that are served here.
     package var activeCount: Int { led.count { $0.stage == .active } }
 
-    /// How many copies make a change of a shard committed.
-    package func copiesNeeded(_ shard: UInt16) -> Int {
-        shard <= Shard.registry ? shards[Int(shard)].entry.copiesNeeded : 0
+    /// How many replicas make a change of a shard committed.
+    package func replicasNeeded(_ shard: UInt16) -> Int {
+        shard <= Shard.registry ? shards[Int(shard)].entry.replicasNeeded : 0
     }
 }

@@ -11,7 +11,7 @@ extension ShardSet {
     /// copies, so that number must not fall.
     func mayRenew(_ shard: HeldShard, into entry: ShardEntry) -> Bool {
         shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1 && !entry.isAfterLoss
-            && entry.copiesNeeded >= shard.entry.copiesNeeded && settings.mutant != .nextEpochRestarts
+            && entry.replicasNeeded >= shard.entry.replicasNeeded && settings.mutant != .nextEpochRestarts
     }
 
     /// Steps down for the take-over without telling the owner's core.

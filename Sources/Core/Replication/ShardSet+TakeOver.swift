@@ -194,7 +194,7 @@ extension ShardSet {
 
     /// Sends a member whose watermark is known the rows that it lacks, then streams every change to it.
     func bringInStep(_ shard: HeldShard, _ member: ShardMember) {
-        guard member.getsCopies else { return }
+        guard member.getsChanges else { return }
         let watermark = shard.table.watermark
         let fits = member.isValid && !member.needsWhole
         if fits, member.watermark == watermark {
@@ -204,7 +204,7 @@ extension ShardSet {
         } else if fits, watermark.count == 1, member.watermark == shard.table.base {
             member.beginStreaming()
             member.peer.add(
-                CopySection(
+                ReplicationSection(
                     shard: shard.number, version: watermark, previous: member.watermark,
                     purge: shard.table.purge, rows: []), due: .min)
         } else {

@@ -80,7 +80,7 @@ extension ShardSet {
         if now - oldest.sentAt >= fetchMilliseconds * 5 { return loseStream(peer, now: now) }
         guard now - peer.probedAt >= fetchMilliseconds else { return }
         peer.probedAt = now
-        sendCopies([], 0, peer, now: now)
+        sendSections([], 0, peer, now: now)
     }
 
     private func expireFetches(now: Int64) {
@@ -190,7 +190,7 @@ extension ShardSet {
 
     private func change(_ shard: HeldShard, purge: ShardVersion, batch: UInt64, now: Int64, writes: inout [StoreWrite])
     {
-        var sections: [CopySection] = []
+        var sections: [ReplicationSection] = []
         begin(shard, batch: batch, sections: &sections, now: now)
         sections[0].purge = purge
         finish(sections[0], rows: &writes, now: now)
@@ -206,7 +206,7 @@ extension ShardSet {
         }
         for peer in peers {
             guard let digests = digests[peer.node] else { continue }
-            flushCopies(peer, now: digestAt - settings.digestMilliseconds)
+            flushSections(peer, now: digestAt - settings.digestMilliseconds)
             effects.append(.send(.digests(digests), to: peer.node))
         }
     }

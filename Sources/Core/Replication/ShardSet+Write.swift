@@ -8,7 +8,7 @@ extension ShardSet {
     /// others are dropped and counted. Call it once per turn, since each call uses one version per shard.
     package func write(_ writes: [ShardWrite], batch: UInt64, now: Int64) {
         serial += 1
-        var sections: [CopySection] = []
+        var sections: [ReplicationSection] = []
         sections.reserveCapacity(min(writes.count, shards.count))
         for write in writes {
             guard write.shard <= Shard.registry, shards[Int(write.shard)].isServed else {
@@ -34,11 +34,11 @@ extension ShardSet {
             finish(section, rows: &rows, now: now)
         }
         effects.append(.store(rows))
-        for peer in peers where now >= peer.sectionsDue { flushCopies(peer, now: now) }
+        for peer in peers where now >= peer.sectionsDue { flushSections(peer, now: now) }
     }
 
     /// Gives the next version of a shard and begins its section.
-    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [CopySection], now: Int64) {
+    func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: Int64) {
         let previous = shard.table.watermark
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
         shard.sectionTurn = serial
@@ -48,7 +48,8 @@ extension ShardSet {
         ownChanges.append(
             OwnChange(batch: batch, shard: shard.number, epoch: version.epoch, count: version.count, madeAt: now))
         let purge = shard.purgeWithWrite(mutant: settings.mutant)
-        sections.append(CopySection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
+        sections.append(
+            ReplicationSection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
     /// From when the spare copies are needed because this node's own disk takes too long.
@@ -57,18 +58,18 @@ extension ShardSet {
     /// Applies a change and queues its copies. Where one copy commits it, only the replica that is likely to answer
     /// first gets it at once. The others get many changes together, which saves their packets and flushes, and they
     /// commit it if that replica does not answer. Every node needs the registry's changes at once, to find devices.
-    func finish(_ section: CopySection, rows: inout [StoreWrite], now: Int64) {
+    func finish(_ section: ReplicationSection, rows: inout [StoreWrite], now: Int64) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
-        let first = shard.copiesNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
+        let first = shard.replicasNeeded == 2 ? shard.members.promptestReplica(now: now) : nil
         for member in shard.members where member.state == .streaming {
             let mayWait = first != nil && member !== first && shard.number != Shard.registry
-            member.peer.add(section, due: mayWait ? now + settings.spareCopyMilliseconds : now)
+            member.peer.add(section, due: mayWait ? now + settings.spareReplicaMilliseconds : now)
         }
     }
 
     /// Puts a section's rows into the table and on disk, on the owner and on each replica alike.
-    func apply(_ section: CopySection, rows: inout [StoreWrite]) {
+    func apply(_ section: ReplicationSection, rows: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
         for row in section.rows {
             put(shard, row, version: section.version, rows: &rows)
@@ -101,28 +102,28 @@ extension ShardSet {
     // MARK: Streams
 
     /// Sends what was collected for a peer.
-    func flushCopies(_ peer: ShardPeer, now: Int64) {
+    func flushSections(_ peer: ShardPeer, now: Int64) {
         guard !peer.sections.isEmpty else { return }
         let sections = peer.takeSections()
         var (first, byteCount) = (0, 0)
         for index in sections.indices {
             let size = sections[index].rows.reduce(40) { $0 + $1.content.bytes.count + 16 }
             if byteCount + size > settings.messageBytes, index > first {
-                sendCopies(Array(sections[first..<index]), byteCount, peer, now: now)
+                sendSections(Array(sections[first..<index]), byteCount, peer, now: now)
                 (first, byteCount) = (index, 0)
             }
             byteCount += size
         }
-        sendCopies(Array(sections[first...]), byteCount, peer, now: now)
-        if peer.bytesUnderWay > settings.copiesBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
+        sendSections(Array(sections[first...]), byteCount, peer, now: now)
+        if peer.bytesUnderWay > settings.replicationBytesMax || peer.isStreamWornOut { loseStream(peer, now: now) }
     }
 
-    func sendCopies(_ sections: [CopySection], _ byteCount: Int, _ peer: ShardPeer, now: Int64) {
+    func sendSections(_ sections: [ReplicationSection], _ byteCount: Int, _ peer: ShardPeer, now: Int64) {
         peer.stream += 1
         let stream = peer.stream
         for section in sections {
-            peer.copies.append(
-                ShardPeer.Copy(
+            peer.sentSections.append(
+                ShardPeer.SentSection(
                     stream: stream, shard: section.shard, epoch: section.version.epoch, count: section.version.count))
         }
         peer.messages.append(ShardPeer.Message(stream: stream, byteCount: byteCount, sentAt: now))
@@ -135,15 +136,15 @@ extension ShardSet {
     /// again for every shard with unacknowledged copies.
     func loseStream(_ peer: ShardPeer, now: Int64) {
         counters.streamsLost += 1
-        for copy in peer.copies.all {
-            let shard = shards[Int(copy.shard)]
-            guard shard.isOpen(in: copy.epoch),
+        for sent in peer.sentSections.all {
+            let shard = shards[Int(sent.shard)]
+            guard shard.isOpen(in: sent.epoch),
                 let member = shard.member(peer),
                 member.state == .streaming
             else { continue }
             member.forgetWatermark()
         }
-        peer.copies = FIFO()
+        peer.sentSections = FIFO()
         peer.messages = FIFO()
         peer.bytesUnderWay = 0
         peer.beginStream()
@@ -160,7 +161,7 @@ extension ShardSet {
     }
 
     /// A peer has acknowledged copies.
-    func copied(_ stream: UInt64, _ refused: [CopyRefusal], from peer: ShardPeer, now: Int64) {
+    func copied(_ stream: UInt64, _ refused: [SectionRefusal], from peer: ShardPeer, now: Int64) {
         if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
         guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }
         // A message count of 0 means that the peer found a gap in the stream.
@@ -174,13 +175,13 @@ extension ShardSet {
             peer.bytesUnderWay -= message.byteCount
             peer.noteWait(milliseconds: now - message.sentAt)
         }
-        while let copy = peer.copies.first, copy.stream <= stream {
-            peer.copies.removeFirst()
-            let shard = shards[Int(copy.shard)]
-            guard shard.isOpen(in: copy.epoch), shard.refusalTurn != serial,
+        while let sent = peer.sentSections.first, sent.stream <= stream {
+            peer.sentSections.removeFirst()
+            let shard = shards[Int(sent.shard)]
+            guard shard.isOpen(in: sent.epoch), shard.refusalTurn != serial,
                 let member = shard.member(peer)
             else { continue }
-            member.noteDurable(upTo: copy.count)
+            member.noteDurable(upTo: sent.count)
             scheduleCheck(shard)
         }
         for refusal in refused { refusedBy(peer, refusal, stream: stream) }
@@ -188,7 +189,7 @@ extension ShardSet {
         if peer.isRefused, peer.messages.isEmpty { peer.beginStream() }
     }
 
-    private func refusedBy(_ peer: ShardPeer, _ refusal: CopyRefusal, stream: UInt64) {
+    private func refusedBy(_ peer: ShardPeer, _ refusal: SectionRefusal, stream: UInt64) {
         guard refusal.shard <= Shard.registry else { return counters.unknownShards += 1 }
         let shard = shards[Int(refusal.shard)]
         guard shard.isOpen, let member = shard.member(peer) else { return }

@@ -169,7 +169,7 @@ package final class ShardSet {
         evaluateAll(batch: batch, now: now)
         checkAll()
         for peer in peers {
-            if peer.mustSendSections(now: now) || now >= ownDiskIsLateAt { flushCopies(peer, now: now) }
+            if peer.mustSendSections(now: now) || now >= ownDiskIsLateAt { flushSections(peer, now: now) }
             flushResponses(peer)
             flushQuestions(peer, now: now)
             pump(peer, now: now)

@@ -21,13 +21,13 @@ package struct ShardSettings: Sendable {
     /// How often the digests are compared, in milliseconds.
     package var digestMilliseconds: Int64 = 60_000
     /// Most unacknowledged bytes of copies per peer; above this the peer counts as behind and is caught up later.
-    package var copiesBytesMax = 16_777_216
+    package var replicationBytesMax = 16_777_216
     /// How long copies that no acknowledgement waits for may be held back, in milliseconds.
-    package var spareCopyMilliseconds: Int64 = 50
+    package var spareReplicaMilliseconds: Int64 = 50
     /// How long the owner's own write may take before those copies are sent at once, in milliseconds.
     package var ownDiskMilliseconds: Int64 = 10
     /// The target size of one `copies` message, in bytes.
-    package var messageBytes = ReplicationMessage.copiesBytesWanted
+    package var messageBytes = ReplicationMessage.replicationBytesWanted
     /// Bytes of rows that are kept until their transfer is complete; above it a transfer is dropped and begins again.
     package var stagedBytesMax = 268_435_456
     /// Most uncommitted changes of a shard that are tracked separately; above this the newest two are merged.

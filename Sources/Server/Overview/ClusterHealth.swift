@@ -103,7 +103,7 @@ public struct ClusterHealth: Sendable {
             } else if code == .shardsStuck, !about.isEmpty,
                 Self.ends(of: found).allSatisfy({ Self.runs($0, responses) })
             {
-                // These nodes have just answered, so do not advise the operator to accept the loss of their copies.
+                // These nodes have just answered, so do not advise the operator to accept the loss of their replicas.
                 let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
                 add(Trouble(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
@@ -255,10 +255,10 @@ public struct ClusterHealth: Sendable {
         for (name, document) in responses.compactMap({ response in response.document.map { (response.name, $0) } }) {
             owned += document["shards"]?["owned"]?.integer ?? 0
             total = max(total, document["shards"]?["total"]?.integer ?? 0)
-            let copies = document["copies"]
-            short += copies?["short"]?.integer ?? 0
-            wanted = max(wanted, copies?["wanted"]?.integer ?? 0)
-            for lack in copies?["lacking"]?.array ?? []
+            let replicas = document["copies"]
+            short += replicas?["short"]?.integer ?? 0
+            wanted = max(wanted, replicas?["wanted"]?.integer ?? 0)
+            for lack in replicas?["lacking"]?.array ?? []
             where lack["is_removed"]?.bool != true {
                 let other = lack["node"]?.string ?? ""
                 if silent.contains(other) || stranded.contains(other) || stranded.contains(name)
@@ -304,8 +304,8 @@ public struct ClusterHealth: Sendable {
         }
         for stop in stops.notSafe {
             switch stop.why {
-            case .copies where wanted < 3 || rebalance.isSwitching: break
-            case .copies(let shards):
+            case .replicas where wanted < 3 || rebalance.isSwitching: break
+            case .replicas(let shards):
                 let text = "without \(stop.node), \(shards) shards would have too few replicas"
                 add(Trouble(.copiesMissing, about: stop.node, text))
             case .votes(let voters) where voters > 1:

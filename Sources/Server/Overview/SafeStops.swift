@@ -5,8 +5,8 @@ public import LiveActivity
 public struct SafeStops: Sendable {
     /// Why a node is needed.
     public enum Why: Equatable, Sendable {
-        /// This many shards would have too few copies.
-        case copies(Int64)
+        /// This many shards would have too few replicas.
+        case replicas(Int64)
         /// No coordinator could be elected; the value is the number of voters.
         case votes(Int)
         /// No coordinator could be elected, because these voters are running but cannot vote.
@@ -17,7 +17,7 @@ public struct SafeStops: Sendable {
         /// The reason in words.
         public var text: String {
             switch self {
-            case .copies(let shards): "\(shards) shards would have too few replicas"
+            case .replicas(let shards): "\(shards) shards would have too few replicas"
             case .votes: "no coordinator could be elected"
             case .muteVoters(let nodes):
                 "the health conditions of \(nodes.joined(separator: ", ")) must clear before the next election"
@@ -52,7 +52,7 @@ public struct SafeStops: Sendable {
         let mute = documents.flatMap(ClusterHealth.troubles(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
-            if shards > 0 { return .copies(shards) }
+            if shards > 0 { return .replicas(shards) }
             let left = voters.count { !nodes.contains($0) && able.contains($0) }
             let running = voters.count { !nodes.contains($0) && names.contains($0) }
             if running < voters.count / 2 + 1 { return .votes(voters.count) }

@@ -51,7 +51,7 @@ import Wire
         #expect(reader.endTurn().count == 2)
     }
 
-    @Test(arguments: [true, false]) func aStartThatFindsNoTokenWaitsForTheCopyToBeCurrent(isRegistered: Bool) {
+    @Test(arguments: [true, false]) func aStartThatFindsNoTokenWaitsForTheReplicaToBeCurrent(isRegistered: Bool) {
         var owner = OwnerDriver()
         owner.adopt([Shard.registry])
         var reader = OwnerDriver()
@@ -67,7 +67,7 @@ import Wire
         #expect(out.offers.count == (isRegistered ? 1 : 0) && out.outcomes == (isRegistered ? [] : ["s failed"]))
     }
 
-    @Test func aStartThatWaitsForTheCopyHoldsUpNoUpdate() {
+    @Test func aStartThatWaitsForTheReplicaHoldsUpNoUpdate() {
         var reader = OwnerDriver()
         reader.adopt([reader.shard(key)])
         reader.core.devicesKnownUntil = .min

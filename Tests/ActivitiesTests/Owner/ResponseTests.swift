@@ -14,7 +14,7 @@ import Wire
         #expect(driver.publish(CoreDriver.event("a")).acknowledgements.isEmpty)
         let response = driver.commit().acknowledgements
         #expect(response.map(\.version) == [Version(epoch: 1, sequence: 1)])
-        #expect(response.map(\.copies) == [1])
+        #expect(response.map(\.replicaCount) == [1])
         #expect(response.map(\.isRepeated) == [false])
     }
 

@@ -101,14 +101,14 @@ import Wire
         driver.publish(CoreDriver.event("a", one))
         let first = driver.commitAll().acknowledgements[0].version
         driver.relinquish([driver.shard(one)])
-        driver.adopt([driver.shard(one)], epoch: 5, copies: 2)
+        driver.adopt([driver.shard(one)], epoch: 5, replicaCount: 2)
         driver.publish(CoreDriver.event("b", one))
-        driver.core.renew(driver.shard(one), epoch: 6, copies: 1)
+        driver.core.renew(driver.shard(one), epoch: 6, replicaCount: 1)
         driver.publish(CoreDriver.event("c", one))
         let acks = driver.commitAll().acknowledgements
         #expect(first == Version(epoch: 1, sequence: 1))
         #expect(acks.map(\.version) == [Version(epoch: 5, sequence: 2), Version(epoch: 6, sequence: 3)])
-        #expect(acks.map(\.copies) == [2, 1])
+        #expect(acks.map(\.replicaCount) == [2, 1])
     }
 
     @Test func freshTimestampsHaveTheEpoch() {
@@ -127,7 +127,7 @@ import Wire
 
     // MARK: Commits
 
-    @Test func shardWithoutCopiesHoldsUpNoOther() {
+    @Test func shardWithoutReplicasHoldsUpNoOther() {
         var driver = owner()
         driver.publish(CoreDriver.event("a", one))
         driver.publish(CoreDriver.event("b", two))

@@ -161,7 +161,7 @@ import Wire
         source.driver.commit()
         if moves {
             source.crash()
-            source.driver.core.renew(first.next.shard, epoch: 2, copies: 1)
+            source.driver.core.renew(first.next.shard, epoch: 2, replicaCount: 1)
         }
         var found: Set<String> = []
         for line in try first.lines.split(separator: 0x0A).map(Array.init) + source.export(from: first.next) {

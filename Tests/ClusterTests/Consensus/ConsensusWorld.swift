@@ -279,8 +279,8 @@ struct ConsensusWorld {
         figures.messages += 1
         if !isHealed, cuts.contains(Link(from: from, to: to)) { return }
         if !isHealed, dice.chance(percent: faults.lossPercent) { return }
-        let copies = !isHealed && dice.chance(percent: faults.doublePercent) ? 2 : 1
-        for _ in 0..<copies {
+        let replicaCount = !isHealed && dice.chance(percent: faults.doublePercent) ? 2 : 1
+        for _ in 0..<replicaCount {
             var delay = dice.between(0, 4)
             if !isHealed, dice.chance(percent: faults.latePercent) {
                 delay = dice.between(5, 2 * faults.lateMilliseconds)

@@ -88,7 +88,7 @@ import Wire
 
     @Test func whatIsCommittedStays() { #expect(!isLost(nil)) }
 
-    @Test func countingCopiesOfAnEarlierTermLosesACommittedEntry() {
+    @Test func countingReplicasOfAnEarlierTermLosesACommittedEntry() {
         #expect(isLost(.commitEarlierTermWithoutNoOp))
     }
 }

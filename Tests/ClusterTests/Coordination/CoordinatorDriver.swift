@@ -30,7 +30,7 @@ struct CoordinatorDriver {
     /// The epochs in which owners were told to begin without the copies that are missing.
     private(set) var told: [UInt16: UInt64] = [:]
     /// How many learners were added to shards other than the registry.
-    private(set) var copiesBegun = 0
+    private(set) var replicasBegun = 0
     private let charter: Charter
     private var dead: Set<NodeID> = []
     /// The epochs in which owners have let shards go.
@@ -145,7 +145,7 @@ struct CoordinatorDriver {
                 reports[owner, default: Progress()].released.append(item)
                 continue
             }
-            guard !entry.former.isEmpty || !entry.learners.isEmpty, alive(entry.replicas).count >= entry.copiesNeeded,
+            guard !entry.former.isEmpty || !entry.learners.isEmpty, alive(entry.replicas).count >= entry.replicasNeeded,
                 alive(entry.formerNodes).count >= entry.formerReadsNeeded, !waiting.contains(shard)
             else { continue }
             reports[owner, default: Progress()].active.append(item)
@@ -179,7 +179,7 @@ struct CoordinatorDriver {
         for case .place(let items) in commands {
             for item in items where item.shard != Shard.registry {
                 let before = state.placement[item.shard]
-                copiesBegun += item.entry.learners.count { !(before.learners + before.replicas).contains($0) }
+                replicasBegun += item.entry.learners.count { !(before.learners + before.replicas).contains($0) }
             }
         }
         let payload = ClusterCommand.encode(commands)
@@ -208,10 +208,10 @@ struct CoordinatorDriver {
             else { return "shard \(shard) is \(entry)" }
         }
         let entries = state.placement.entries.dropLast()
-        let copies = living.map { node in entries.count { $0.replicas.contains(node) } }
+        let replicaCount = living.map { node in entries.count { $0.replicas.contains(node) } }
         let owned = living.map { node in entries.count { $0.owner == node } }
-        for counts in [copies, owned] where (counts.max() ?? 0) - (counts.min() ?? 0) > 1 {
-            return "copies \(copies) or owners \(owned) are uneven"
+        for counts in [replicaCount, owned] where (counts.max() ?? 0) - (counts.min() ?? 0) > 1 {
+            return "copies \(replicaCount) or owners \(owned) are uneven"
         }
         let registry = state.placement[Shard.registry]
         return living.allSatisfy((registry.replicas + registry.learners).contains) ? nil : "the registry is \(registry)"

@@ -14,7 +14,7 @@ import Wire
     @Test(arguments: [1, 2, 3, 5] as [UInt64])
     func aClusterIsPlacedWhenItsVotersAreHere(count: UInt64) {
         let driver = CoordinatorDriver.settled(nodes: count, voters: min(3, count))
-        #expect(driver.state.placement[0].epoch == 1 && driver.copiesBegun == 0)
+        #expect(driver.state.placement[0].epoch == 1 && driver.replicasBegun == 0)
     }
 
     @Test func nothingIsPlacedWhileAVoterIsMissing() {
@@ -34,12 +34,12 @@ import Wire
             return now.unsettled == nil
         }
         #expect(isSettled, "\(driver.unsettled ?? "")")
-        #expect(driver.copiesBegun <= 4096 * 3 / 4 + 4)
+        #expect(driver.replicasBegun <= 4096 * 3 / 4 + 4)
         #expect(most <= driver.settings.movesMax + 1)
         #expect(driver.voters.learners == [four])
     }
 
-    @Test func copiesGrowWithTheMembers() {
+    @Test func replicasGrowWithTheMembers() {
         var driver = CoordinatorDriver.settled(nodes: 1, voters: 1)
         for number in 2...3 as ClosedRange<UInt64> {
             driver.join(number)
@@ -67,7 +67,7 @@ import Wire
         driver.run(milliseconds: 2000)
         #expect(driver.state.placement.owned(by: two).count == owned.count)
         driver.run(milliseconds: 500)
-        #expect(driver.state.placement.owned(by: two).isEmpty && driver.copiesBegun == 0)
+        #expect(driver.state.placement.owned(by: two).isEmpty && driver.replicasBegun == 0)
         #expect(driver.state.placement[owned[0]].replicas.contains(two), "it may come back")
     }
 
@@ -88,16 +88,16 @@ import Wire
         driver.run(milliseconds: 5000)
         #expect(driver.state.placement.owned(by: two).isEmpty, "it has just come back")
         driver.settle(within: 20_000)
-        #expect(driver.copiesBegun == 0)
+        #expect(driver.replicasBegun == 0)
     }
 
     @Test func dataMovesOnlyWhenTheMemberStaysDead() {
         var driver = CoordinatorDriver.settled(nodes: 5)
         driver.kill(five)
         driver.run(milliseconds: 9000)
-        #expect(driver.copiesBegun == 0)
+        #expect(driver.replicasBegun == 0)
         driver.settle(within: 120_000)
-        #expect(driver.copiesBegun <= 4096 * 3 / 5 + 8)
+        #expect(driver.replicasBegun <= 4096 * 3 / 5 + 8)
     }
 
     @Test func aThirdOfTheMembersDyingAtOnceClosesShardsAndMovesNoData() {
@@ -106,7 +106,7 @@ import Wire
         driver.run(milliseconds: 2000)
         driver.kill(five)
         driver.run(milliseconds: 20_000)
-        #expect(driver.copiesBegun == 0 && driver.coordinator.isBraked(at: driver.now))
+        #expect(driver.replicasBegun == 0 && driver.coordinator.isBraked(at: driver.now))
         let closed = driver.coordinator.closedShards
         #expect(closed > 0 && driver.notices.contains(.shardsClosed(count: closed)))
         driver.start(four, five)
@@ -128,7 +128,7 @@ import Wire
         var driver = CoordinatorDriver.settled()
         driver.members[two]?.isDraining = true
         let isDone = driver.run(upTo: 6000) { $0.state.placement.owned(by: two).isEmpty }
-        #expect(isDone && driver.copiesBegun == 0)
+        #expect(isDone && driver.replicasBegun == 0)
         #expect(driver.holdsLease(two), "no lease had to end")
     }
 

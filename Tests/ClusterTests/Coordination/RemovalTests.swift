@@ -35,7 +35,7 @@ import Wire
             }
     }
 
-    @Test func onlyADeadMemberGoesWithItsVoteAndItsCopies() throws {
+    @Test func onlyADeadMemberGoesWithItsVoteAndItsReplicas() throws {
         var net = NodeNet(["n1", "n2", "n3", "n4"], voters: ["n1", "n2", "n3"], placedOnly: Self.shards)
         let hasBegun = net.until(30_000, isAtRest)
         try #require(hasBegun, "\(net.notices.suffix(20))")
@@ -63,7 +63,7 @@ import Wire
         #expect(try remove(name, &net)?.code == .unknownMember)
     }
 
-    @Test func whoMayHaveTheOnlyCopyIsNotRemovedByMistake() {
+    @Test func whoMayHaveTheOnlyReplicaIsNotRemovedByMistake() {
         let four = CoordinatorDriver.id(4)
         var driver = CoordinatorDriver.settled(nodes: 5)
         driver.kill(four, CoordinatorDriver.id(5))

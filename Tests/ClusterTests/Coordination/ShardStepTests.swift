@@ -18,7 +18,7 @@ import Wire
         let situation = Situation(
             now: 100_000, state: ClusterState(), present: present,
             abilities: Dictionary(
-                uniqueKeysWithValues: ids.dropFirst().map { ($0, $0 == full ? able.union(.takesNoCopies) : able) }),
+                uniqueKeysWithValues: ids.dropFirst().map { ($0, $0 == full ? able.union(.takesNoReplicas) : able) }),
             isPastWait: true)
         return ShardJudge(
             situation: situation, settings: CoordinatorSettings(), replicas: replicas, owned: [:])
@@ -31,9 +31,9 @@ import Wire
     }
 
     /// Every reader meets every writer, and no copy more than half may be missing for either.
-    @Test(arguments: 1...7) func moreCopiesBearMoreLosses(replicas: Int) {
+    @Test(arguments: 1...7) func moreReplicasBearMoreLosses(replicas: Int) {
         let entry = ShardEntry(epoch: 1, replicas: (0..<replicas).map { NodeID(high: UInt64($0), low: 1) })
-        let (writes, reads) = (entry.copiesNeeded, ShardEntry.readsNeeded(of: replicas))
+        let (writes, reads) = (entry.replicasNeeded, ShardEntry.readsNeeded(of: replicas))
         #expect(writes + reads == replicas + 1)
         #expect(max(writes, reads) == replicas / 2 + 1)
     }
@@ -58,13 +58,13 @@ import Wire
     }
 
     /// Node 0 is dead, and a coordinator that has just begun still plans with it.
-    @Test func fewerCopiesAreNotLeftToTheDead() {
+    @Test func fewerReplicasAreNotLeftToTheDead() {
         var judge = judge(replicas: 2)
         let entry = ShardEntry(epoch: 9, replicas: nodes(1, 2, 0))
         #expect(judge.step(7, entry, facts(9, nodes(2)), goal: nodes(1, 0)) == .wait)
     }
 
-    @Test func theLastOfTwoCopiesIsRescuedEvenIfThePlanMovesItAway() {
+    @Test func theLastOfTwoReplicasIsRescuedEvenIfThePlanMovesItAway() {
         var judge = judge(replicas: 2)
         let step = judge.step(7, ShardEntry(epoch: 9, replicas: nodes(1, 0)), facts(9, []), goal: nodes(2, 3))
         #expect(step == .place(ShardEntry(epoch: 10, replicas: nodes(1, 2), former: nodes(1, 0)), isMove: true))

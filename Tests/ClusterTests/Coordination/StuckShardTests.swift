@@ -32,7 +32,7 @@ import Wire
         #expect(driver.state == before)
     }
 
-    @Test func aShardWithTooFewCopiesIsNamedWithThoseThatAreMissing() throws {
+    @Test func aShardWithTooFewReplicasIsNamedWithThoseThatAreMissing() throws {
         let driver = halfDead()
         let stuck = driver.stuck
         let expected = driver.state.placement.entries.indices.filter { isOnBoth(driver.state.placement.entries[$0]) }
@@ -66,7 +66,7 @@ import Wire
     }
 
     /// Two deaths of five brake all moves for five minutes, in which a third one would cost whole shards.
-    @Test func copiesGrowAtOnceAfterALossIsAccepted() {
+    @Test func replicasGrowAtOnceAfterALossIsAccepted() {
         var driver = halfDead()
         _ = driver.acceptLoss(of: nil)
         let isWhole = driver.run(upTo: 45_000) {

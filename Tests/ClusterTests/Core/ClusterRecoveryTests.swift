@@ -89,7 +89,7 @@ import Wire
         var net = try afterTheFire()
         let plan = try recover(&net, "n1")
         #expect(plan.cluster == "test" && plan.voters.sorted() == ["n1", "n2", "n3"] && plan.members.count == 4)
-        #expect(plan.copies > 2000)
+        #expect(plan.replicaCount > 2000)
         net.offers = []
         for name in Self.names { net.start(name) }
         let isLed = net.until(30_000) { $0.nodes["n1"]!.core.coordinatesTerm != nil && $0.maySend("n4") }

@@ -161,7 +161,7 @@ import Wire
         #expect(net.until(30_000) { !$0.offers.isEmpty })
     }
 
-    @Test func aSpoiltRowCostsTheCopyAndNotTheNode() throws {
+    @Test func aSpoiltRowCostsTheReplicaAndNotTheNode() throws {
         var net = whole()
         try net.publish(at: "n1", origin: 1)
         net.advance(1_000)

@@ -55,9 +55,9 @@ import Wire
     @Test mutating func whatDoesNotLastHasToStayLongerTheNextTime() {
         var waits: [Int64] = []
         for _ in 0..<3 {
-            #expect(watch.judge(lacksCopies: true, now: now) && watch.isStranded)
+            #expect(watch.judge(lacksReplicas: true, now: now) && watch.isStranded)
             let since = now
-            while !watch.judge(lacksCopies: false, now: now) { now += 500 }
+            while !watch.judge(lacksReplicas: false, now: now) { now += 500 }
             waits.append(now - since)
             now += 1_000
         }

@@ -168,7 +168,7 @@ import Wire
             let held = net.nodes[name]!.core.shards!
             let known = Dictionary(uniqueKeysWithValues: others.map { ($0, held.watermark($0)) })
             let sections = known.map { shard, held in
-                CopySection(
+                ReplicationSection(
                     shard: shard, version: ShardVersion(epoch: held.epoch, count: .max - 1), previous: held, rows: [])
             }
             let stream = (net.nodes["n3"]!.core.identity!.generation & 0x7fff_ffff + 1 << 30) << 32 | 1

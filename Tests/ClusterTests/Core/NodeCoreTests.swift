@@ -31,7 +31,7 @@ import Wire
             Issue.record("no ack")
             return
         }
-        #expect(ack.copies == 1)
+        #expect(ack.replicaCount == 1)
     }
 
     @Test func threeNodesShareTheKeys() throws {
@@ -47,7 +47,7 @@ import Wire
                 Issue.record("\(String(describing: net.replies[UInt64(number)]))")
                 continue
             }
-            #expect(ack.copies == 2)
+            #expect(ack.replicaCount == 2)
         }
         #expect(owners == ["n1", "n2", "n3"])
     }

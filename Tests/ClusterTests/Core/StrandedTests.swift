@@ -51,7 +51,7 @@ import Wire
         #expect(net.nodes[others[0]]!.core.member(named: victim)?.isStranded == false)
     }
 
-    @Test func whoLacksOneOfTwoCopiesKeepsWhatItOwns() {
+    @Test func whoLacksOneOfTwoReplicasKeepsWhatItOwns() {
         var net = whole()
         let before = net.up.map { owned(net, $0) }
         net.cutData = [["n1", "n2"], ["n2", "n1"]]

@@ -28,7 +28,7 @@ import Wire
         return PlacementPlan(current: current, candidates: candidates, replicas: replicas, seed: Self.seed)
     }
 
-    private func copies(_ plan: PlacementPlan) -> [NodeID: Int] {
+    private func replicas(_ plan: PlacementPlan) -> [NodeID: Int] {
         plan.replicas.dropLast().joined().reduce(into: [:]) { $0[$1, default: 0] += 1 }
     }
 
@@ -47,26 +47,26 @@ import Wire
     }
 
     @Test(arguments: [1, 2, 3, 4, 7, 12])
-    func copiesAndOwnersAreEven(count: Int) {
+    func replicasAndOwnersAreEven(count: Int) {
         let first = plan(members(0..<count))
         #expect(first.replicas.count == Self.shards + 1)
         for set in first.replicas {
             #expect(set.count == min(3, count))
             #expect(Set(set).count == set.count)
         }
-        #expect(spread(copies(first), count) <= 1)
+        #expect(spread(replicas(first), count) <= 1)
         #expect(spread(owners(first), count) <= 1)
     }
 
     /// With fewer zones than replicas the lost copies are wanted in the zone that lacks them, which is more than its
     /// members' share: what it was to get goes elsewhere then, not what it has.
-    @Test func aLossMovesNoOtherCopiesWhenZonesAreAWish() {
+    @Test func aLossMovesNoOtherReplicasWhenZonesAreAWish() {
         let all = members(0..<5, zones: 2)
         let before = plan(all)
         let after = plan(all.filter { $0.id != Self.node(1) }, from: before)
-        let lost = copies(before)[Self.node(1)] ?? 0
+        let lost = replicas(before)[Self.node(1)] ?? 0
         #expect(lost > 0 && moved(before, after) == lost)
-        #expect(spread(copies(after), 4) <= 1)
+        #expect(spread(replicas(after), 4) <= 1)
     }
 
     @Test func theOrderOfMembersDoesNotMatter() {
@@ -89,7 +89,7 @@ import Wire
         for (old, new) in zip(first.replicas, second.replicas) {
             #expect(new.allSatisfy { old.contains($0) || $0 == Self.node(count) })
         }
-        #expect(spread(copies(second), count + 1) <= 1)
+        #expect(spread(replicas(second), count + 1) <= 1)
         #expect(spread(owners(second), count + 1) <= 1)
     }
 
@@ -99,7 +99,7 @@ import Wire
         let lost = first.replicas.dropLast().count { $0.contains(Self.node(0)) }
         let second = plan(members(1..<count), from: first)
         #expect(moved(first, second) <= lost + count)
-        #expect(spread(copies(second), count - 1) <= 1)
+        #expect(spread(replicas(second), count - 1) <= 1)
         #expect(spread(owners(second), count - 1) <= 1)
     }
 
@@ -121,11 +121,11 @@ import Wire
         candidates[0].weight = 200
         candidates[4].weight = 0
         let first = plan(candidates)
-        let copies = copies(first)
-        #expect(copies[Self.node(4)] == nil)
+        let replicaCount = replicas(first)
+        #expect(replicaCount[Self.node(4)] == nil)
         // 200 of 500, but no more than one copy of every shard.
-        #expect(copies[Self.node(0)] == Self.shards)
-        let rest = (1..<4).map { copies[Self.node($0)] ?? 0 }
+        #expect(replicaCount[Self.node(0)] == Self.shards)
+        let rest = (1..<4).map { replicaCount[Self.node($0)] ?? 0 }
         #expect((rest.max() ?? 0) - (rest.min() ?? 0) <= 1)
         #expect((owners(first)[Self.node(0)] ?? 0) > (owners(first)[Self.node(1)] ?? 0) * 19 / 10)
     }
@@ -136,7 +136,7 @@ import Wire
         let zone = Dictionary(uniqueKeysWithValues: members(0..<count, zones: zones).map { ($0.id, $0.zone) })
         for set in first.replicas { #expect(Set(set.compactMap { zone[$0] }).count == 3) }
         for name in Set(zone.values) {
-            let inZone = copies(first).filter { zone[$0.key] == name }
+            let inZone = replicas(first).filter { zone[$0.key] == name }
             #expect((inZone.values.max() ?? 0) - (inZone.values.min() ?? 0) <= 1, "zone \(name)")
         }
         let second = plan(members(0...count, zones: zones), from: first)
@@ -152,10 +152,10 @@ import Wire
         let first = plan(members(0..<6, zones: 2))
         let together = first.replicas.count { set in Set(set.map { Self.zone($0, 2, 6) }).count == 1 }
         #expect(together == 0)
-        #expect(spread(copies(first), 6) <= 1)
+        #expect(spread(replicas(first), 6) <= 1)
     }
 
-    @Test func copiesUnderWayAreNotBegunAnew() {
+    @Test func replicasUnderWayAreNotBegunAnew() {
         let first = plan(members(0..<4))
         var current = Placement()
         for (shard, set) in first.replicas.enumerated() {
@@ -194,7 +194,7 @@ import Wire
                 present.append(next)
             }
             let new = plan(members(present), from: last)
-            #expect(spread(copies(new), present.count) <= 1)
+            #expect(spread(replicas(new), present.count) <= 1)
             #expect(spread(owners(new), present.count) <= 1)
             #expect(new.replicas.allSatisfy { Set($0).count == 3 })
             #expect(moved(last, new) <= Self.shards * 3 / min(present.count, 4) + present.count)

@@ -44,7 +44,7 @@ import Wire
     }
 
     @Test(arguments: [(3, [0, 1, 2]), (2, [1, 0, 2]), (2, [0])] as [(UInt64, [Int])])
-    func aSkippedEpochAnotherOwnerOrFewerCopiesRestartTheShard(epoch: UInt64, replicas: [Int]) {
+    func aSkippedEpochAnotherOwnerOrFewerReplicasRestartTheShard(epoch: UInt64, replicas: [Int]) {
         #expect(place(hand.entry(epoch, replicas, former: [0, 1, 2])).contains(.deactivated(shard: shard)))
     }
 

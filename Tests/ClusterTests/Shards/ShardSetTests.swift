@@ -11,7 +11,7 @@ import Wire
     /// No time passes in most of these tests, so no copy may wait.
     static let timeless = {
         var settings = ShardSettings()
-        settings.spareCopyMilliseconds = 0
+        settings.spareReplicaMilliseconds = 0
         return settings
     }()
     let shard: UInt16 = 5
@@ -129,11 +129,11 @@ import Wire
         let first = placed(sets, entry(1, [0, 1]))
         #expect(first.contains(.activated(shard: shard, epoch: 1)))
         var effects = turn(sets[0], batch: 10) { $0.write([write(1, [7])], batch: 10, now: 0) }
-        let copies = messages(effects, to: 1)
+        let replicaCount = messages(effects, to: 1)
         effects = turn(sets[0], batch: 11) { $0.stored(upTo: 10, now: 0) }
         #expect(effects.isEmpty)
         effects = turn(sets[1], batch: 10) {
-            $0.handle(copies[0], from: Self.ids[0], generation: 1, batch: 10, now: 0)
+            $0.handle(replicaCount[0], from: Self.ids[0], generation: 1, batch: 10, now: 0)
         }
         let response = messages(effects, to: 0)
         #expect(effects.contains { if case .sendAfterStored(.copied, _) = $0 { true } else { false } })
@@ -237,7 +237,7 @@ import Wire
                 .promise([PromiseRequest(shard: shard, epoch: 1)]), from: Self.ids[0], generation: 1, batch: 1,
                 now: 0)
         }
-        let section = CopySection(
+        let section = ReplicationSection(
             shard: shard, version: ShardVersion(epoch: 1, count: 3), previous: ShardVersion(epoch: 1, count: 2),
             rows: [])
         let effects = turn(set, batch: 2) {
@@ -245,7 +245,7 @@ import Wire
                 .copies(stream: 1 << 32 + 1, sections: [section]), from: Self.ids[0], generation: 1, batch: 2,
                 now: 0)
         }
-        let refusal = CopyRefusal(shard: shard, watermark: .zero, promised: 1)
+        let refusal = SectionRefusal(shard: shard, watermark: .zero, promised: 1)
         #expect(
             effects == [.sendAfterStored(.copied(stream: 1 << 32 + 1, refused: [refusal]), to: Self.ids[0])])
         // A hole in the stream is said at once, by the stream's number alone.
@@ -268,8 +268,8 @@ import Wire
             }
         }
         _ = hear([.promise([PromiseRequest(shard: shard, epoch: 1)])], batch: 1)
-        func section(_ count: UInt64) -> CopySection {
-            CopySection(
+        func section(_ count: UInt64) -> ReplicationSection {
+            ReplicationSection(
                 shard: shard, version: ShardVersion(epoch: 1, count: count),
                 previous: ShardVersion(epoch: 1, count: count - 1), rows: [])
         }
@@ -280,7 +280,7 @@ import Wire
             purge: .zero, rows: [row])
         let stream: UInt64 = 1 << 32 + 1
         let first = hear([.copies(stream: stream, sections: [section(3)]), .rows(piece)], batch: 2)
-        let refusal = CopyRefusal(shard: shard, watermark: watermark, promised: 1)
+        let refusal = SectionRefusal(shard: shard, watermark: watermark, promised: 1)
         #expect(set.watermark(shard) == watermark)
         #expect(messages(first, to: 0).contains(.copied(stream: stream, refused: [refusal])))
         // What follows is taken, and what was refused is not missing any more.
@@ -305,7 +305,7 @@ import Wire
         }
         _ = hear(.promise([PromiseRequest(shard: shard, epoch: 1)]), batch: 1)
         _ = hear(.rows(whole(upTo: 6)), batch: 2)
-        let next = CopySection(
+        let next = ReplicationSection(
             shard: shard, version: ShardVersion(epoch: 1, count: 7), previous: ShardVersion(epoch: 1, count: 6),
             rows: [ShardRow(kind: 1, key: [2], version: ShardVersion(epoch: 1, count: 7), value: [7])])
         _ = hear(.copies(stream: 1 << 32 + 1, sections: [next]), batch: 3)
@@ -327,8 +327,8 @@ import Wire
         let rows = [UInt8(1), 31].map { ShardRow(kind: $0, key: [1], version: version, value: [7]) }
         if isStreamed {
             let stream: UInt64 = 1 << 32 + 1
-            let section = CopySection(shard: shard, version: version, previous: .zero, rows: rows)
-            let refusal = CopyRefusal(shard: shard, watermark: .zero, promised: 1)
+            let section = ReplicationSection(shard: shard, version: version, previous: .zero, rows: rows)
+            let refusal = SectionRefusal(shard: shard, watermark: .zero, promised: 1)
             #expect(hear(.copies(stream: stream, sections: [section])) == [.copied(stream: stream, refused: [refusal])])
         } else {
             let piece = RowsPiece(
@@ -391,13 +391,13 @@ import Wire
                     .copies(
                         stream: number() << 32 | number(),
                         sections: [
-                            CopySection(
+                            ReplicationSection(
                                 shard: place(), version: version(), previous: version(), purge: version(), rows: rows)
                         ])
                 case 1:
                     .copied(
                         stream: number() << 32 | number(),
-                        refused: [CopyRefusal(shard: place(), watermark: version(), promised: number())])
+                        refused: [SectionRefusal(shard: place(), watermark: version(), promised: number())])
                 case 2: .promise([PromiseRequest(shard: place(), epoch: number())])
                 case 3:
                     .promised([

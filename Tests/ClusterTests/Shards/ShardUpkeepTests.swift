@@ -54,7 +54,7 @@ extension ShardSetTests {
     }
 
     @Test(arguments: [.spoilt, .distrusted] as [ShardTable.Validity])
-    func aDamagedTableIsNotTrustedForHavingBeenTheOnlyCopyOnce(validity: ShardTable.Validity) {
+    func aDamagedTableIsNotTrustedForHavingBeenTheOnlyReplicaOnce(validity: ShardTable.Validity) {
         let owner = set(0)
         owner.shards[Int(shard)].table.validity = validity
         owner.place(shard, entry(1, [0]), isReplayed: true, batch: 1, now: 0)
@@ -366,7 +366,7 @@ extension ShardSetTests {
 
     @Test func aReplicaThatOwesTooManyBytesIsCaughtUpLater() {
         var settings = Self.timeless
-        settings.copiesBytesMax = 250
+        settings.replicationBytesMax = 250
         let sets = [set(0, settings: settings), set(1)]
         _ = placed(sets, entry(1, [0, 1]))
         // Neither change reaches the replica.

@@ -32,7 +32,7 @@ extension EndToEnd {
             _ = try cluster.startSimulator()
             try cluster.startNodes()
             #expect(try isHealthy(cluster))
-            #expect(try isCopied(cluster), "all shards have three copies")
+            #expect(try isReplicated(cluster), "all shards have three copies")
             let client = try CarillonProducer(cluster.clientSettings(nodes: ["n1"]))
             for number in 0..<Self.keys { _ = try await client.publish(event(number, 1)) }
             // Two copies make an ack, whichever they are: n1 gets its own a moment later.
@@ -65,7 +65,7 @@ extension EndToEnd {
         }
 
         /// All shards got their copies on the two that joined.
-        private func isCopied(_ cluster: LocalCluster) throws -> Bool {
+        private func isReplicated(_ cluster: LocalCluster) throws -> Bool {
             try eventually(within: 60_000, pause: 200) {
                 let rows = try run(cluster, ["shards", "--all", "-o", "json"]).json?.array ?? []
                 return rows.count { $0["replicas"]?.array?.count == 3 } == Self.shards

@@ -17,7 +17,7 @@ import Wire
 
     @Test func anAcknowledgementSaysVersionAndRepetition() {
         let ack = Acknowledgement(
-            eventID: [1], version: Version(epoch: 3, sequence: 9), instance: 2, copies: 1, isRepeated: true,
+            eventID: [1], version: Version(epoch: 3, sequence: 9), instance: 2, replicaCount: 1, isRepeated: true,
             outcome: .accepted)
         let message = GatewayMessage(.acknowledged(ack), to: pending(.publish))
         #expect(message == .ack(Ack(sequence: 42, instance: 2, epoch: 3, version: 9, copies: 1, repeated: true)))

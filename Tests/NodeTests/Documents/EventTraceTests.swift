@@ -56,7 +56,8 @@ import Wire
         var trace = EventTrace()
         for isRepeated in [false, true] {
             let ack = Acknowledgement(
-                eventID: [1], version: Version(epoch: 1, sequence: 1), instance: 1, copies: 2, isRepeated: isRepeated,
+                eventID: [1], version: Version(epoch: 1, sequence: 1), instance: 1, replicaCount: 2,
+                isRepeated: isRepeated,
                 outcome: .accepted)
             trace.note(ack, at: 10)
         }
@@ -88,7 +89,7 @@ import Wire
 
     @Test func shardsAreListedWithTheKeyThatWasAskedFor() throws {
         let rows = (0..<3).map {
-            ShardsDocument.Row(shard: $0, epoch: 7, owner: "n2", replicas: ["n2", "n1"], state: .copy)
+            ShardsDocument.Row(shard: $0, epoch: 7, owner: "n2", replicas: ["n2", "n1"], state: .replica)
         }
         let bytes = ShardsDocument(node: "n1", seedIsKnown: true, rows: rows, stuck: nil).bytes(keyShard: 2)
         let document = try JSONValue(parsing: bytes.span)
@@ -99,7 +100,7 @@ import Wire
         #expect(document["stuck"] == nil, "only the coordinator knows")
     }
 
-    @Test func stuckShardsThatMissTheSameCopiesAreListedTogether() throws {
+    @Test func stuckShardsThatMissTheSameReplicasAreListedTogether() throws {
         let (here, away) = (NodeID(high: 1, low: 1), NodeID(high: 2, low: 2))
         func stuck(_ shard: UInt16, _ living: [NodeID], _ missing: [NodeID]) -> StuckShard {
             StuckShard(shard: shard, replicas: living + missing, living: living, missing: missing)

@@ -228,7 +228,7 @@ import Wire
         #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": APNs has not responded yet") == true)
         facts.apps[0].failing = (0, "TopicDisallowed")
         #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": TopicDisallowed") == true)
-        facts.apps[0].delay = .copies
+        facts.apps[0].delay = .replicas
         #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": waiting for replication") == true)
     }
 
@@ -243,19 +243,19 @@ import Wire
         #expect(watch.look([], now: 20_000).ended == [])
     }
 
-    @Test func aShardNeedsEnoughCopiesForTheNextLoss() {
+    @Test func aShardNeedsEnoughReplicasForTheNextLoss() {
         let nodes = (1...3).map { NodeID(high: $0, low: 0) }
-        var three = CopyCount(wanted: 3)
+        var three = ReplicaCount(wanted: 3)
         three.add(ShardEntry(epoch: 1, replicas: nodes), inStep: nodes)
         #expect(three.short == 0 && three.lacking.isEmpty && three.needed.isEmpty)
         three.add(ShardEntry(epoch: 1, replicas: nodes), inStep: [nodes[0], nodes[1]])
         #expect(three.short == 1 && three.lacking == [nodes[2]: 1])
         #expect(three.needed == [nodes[0]: 1, nodes[1]: 1])
-        var zoned = CopyCount(wanted: 3)
+        var zoned = ReplicaCount(wanted: 3)
         zoned.zones = [nodes[0]: "a", nodes[1]: "b", nodes[2]: "a"]
         zoned.add(ShardEntry(epoch: 1, replicas: nodes), inStep: Array(nodes[..<3]))
         #expect(zoned.needed.isEmpty && zoned.neededZones == ["a": 1])
-        var two = CopyCount(wanted: 2)
+        var two = ReplicaCount(wanted: 2)
         two.add(ShardEntry(epoch: 1, replicas: [nodes[0], nodes[1]]), inStep: [nodes[0], nodes[1]])
         #expect(two.short == 0 && two.needed.count == 2, "of two, either loss stops acknowledgements")
     }

@@ -122,14 +122,14 @@ enum MeshSamples {
                 .copies(
                     stream: 5,
                     sections: [
-                        CopySection(
+                        ReplicationSection(
                             shard: 4095, version: high, previous: low, purge: low,
                             rows: [row(high, value: [0x76]), row(high, value: []), row(high, value: nil)])
                     ]))
         ),
         (
             "copied",
-            .replication(.copied(stream: 5, refused: [CopyRefusal(shard: 3, watermark: low, promised: 8)]))
+            .replication(.copied(stream: 5, refused: [SectionRefusal(shard: 3, watermark: low, promised: 8)]))
         ),
         ("promise", .replication(.promise([PromiseRequest(shard: 3, epoch: 9)]))),
         (

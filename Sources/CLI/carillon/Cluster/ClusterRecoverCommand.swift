@@ -48,12 +48,12 @@ enum ClusterRecoverCommand {
                 [.init("last entry"), .init("\(report.index)")],
                 [.init("voters"), .init(report.voters.joined(separator: " "))],
                 [.init("members"), .init(report.members.joined(separator: " "))],
-                [.init("replicas"), .init("\(report.copies) shards")],
+                [.init("replicas"), .init("\(report.replicaCount) shards")],
             ]),
             json: [
                 "cluster": .string(report.cluster), "term": .integer(Int64(clamping: report.term)),
                 "index": .integer(Int64(clamping: report.index)), "voters": .array(report.voters.map { .string($0) }),
-                "members": .array(report.members.map { .string($0) }), "copies": .count(report.copies),
+                "members": .array(report.members.map { .string($0) }), "copies": .count(report.replicaCount),
             ])
         guard isMeant else {
             program.console.say(

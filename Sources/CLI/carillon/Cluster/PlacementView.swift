@@ -20,12 +20,13 @@ struct PlacementView {
     var obstacles: [String] { json["obstacles"]?.array?.compactMap(\.string) ?? [] }
 
     var summary: [String] {
-        let (copies, owners) = (json["replica_moves"]?.integer ?? 0, json["owner_moves"]?.integer ?? 0)
+        let (replicaMoves, owners) = (json["replica_moves"]?.integer ?? 0, json["owner_moves"]?.integer ?? 0)
         var lines: [String] = []
         if json["dry_run"]?.bool == true { lines.append("Dry run: nothing was changed.") }
         if isPaused { lines.append("Rebalancing is paused. Continue with carillon rebalance resume.") }
         if remaining > 0 {
-            lines.append("Shards to move: \(remaining) (replicas to copy: \(copies), owners to change: \(owners)).")
+            lines.append(
+                "Shards to move: \(remaining) (replicas to copy: \(replicaMoves), owners to change: \(owners)).")
         } else {
             lines.append(obstacles.isEmpty ? "The cluster is balanced." : "No shards are moving.")
         }

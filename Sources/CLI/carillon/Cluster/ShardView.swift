@@ -18,7 +18,7 @@ struct ShardView {
     /// A node's share.
     struct Share: Equatable {
         var owned = 0
-        var copies = 0
+        var replicas = 0
         var active = 0
         var opening = 0
         var closed = 0
@@ -89,7 +89,7 @@ struct ShardView {
             }
             shares[row.owner] = share
             for name in row.replicas {
-                shares[name, default: Share()].copies += 1
+                shares[name, default: Share()].replicas += 1
                 if words[name]?[row.shard] == "behind" { shares[name, default: Share()].behind += 1 }
             }
         }
@@ -128,7 +128,7 @@ extension ShardView {
             .number("REPLICAS"), .number("BEHIND"), .number("EPOCH"),
         ])
         for (name, share) in shares {
-            let figures = [share.owned, share.active, share.opening, share.closed, share.copies, share.behind]
+            let figures = [share.owned, share.active, share.opening, share.closed, share.replicas, share.behind]
             table.append([.init(name)] + figures.map { .init(Humanised.count($0)) } + [.init("\(share.epochMax)")])
         }
         return table
@@ -140,7 +140,7 @@ extension ShardView {
             shares.map { name, share in
                 [
                     "node": .string(name), "owned": .count(share.owned), "active": .count(share.active),
-                    "opening": .count(share.opening), "closed": .count(share.closed), "copies": .count(share.copies),
+                    "opening": .count(share.opening), "closed": .count(share.closed), "copies": .count(share.replicas),
                     "behind": .count(share.behind), "epoch_max": .integer(share.epochMax),
                 ]
             })

@@ -112,7 +112,7 @@ struct SimulationBatch {
             .init("sends", .integer(Int64(sum(\.sends)))), .init("failovers", .integer(Int64(sum(\.failovers)))),
             .init("elections", .integer(Int64(sum(\.elections)))), .init("crashes", .integer(Int64(sum(\.crashes)))),
             .init("disks_lost", .integer(Int64(sum(\.disksLost)))), .init("cuts", .integer(Int64(sum(\.cuts)))),
-            .init("copies_moved", .integer(Int64(sum(\.copiesMoved)))),
+            .init("copies_moved", .integer(Int64(sum(\.replicasMoved)))),
             .init("restarts_seen", .integer(Int64(sum(\.restartsSeen)))),
             .init("zones_at_rest", .integer(Int64(sum(\.zonesAtRest)))),
             .init("starts", .integer(Int64(sum(\.starts)))),

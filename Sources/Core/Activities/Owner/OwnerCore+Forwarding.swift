@@ -62,8 +62,8 @@ extension OwnerCore {
     package func owns(_ shard: UInt16) -> Bool { context.shards.owns(shard) }
     package var shardCount: Int { context.shards.shardCount }
     package func serves(_ shard: UInt16) -> Bool { context.shards.serves(shard) }
-    package func renew(_ shard: UInt16, epoch: UInt64, copies: Int) {
-        context.shards.renew(shard, epoch: epoch, copies: copies)
+    package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
+        context.shards.renew(shard, epoch: epoch, replicaCount: replicaCount)
     }
     package func releases(_ shard: UInt16) -> Bool { context.shards.releases(shard) }
     package func keyCount(of shard: UInt16) -> Int { owns(shard) ? events.keys.states(in: shard).count : 0 }

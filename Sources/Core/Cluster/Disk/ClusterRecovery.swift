@@ -36,7 +36,7 @@ package struct ClusterRecovery: Sendable {
         /// Names of all members.
         package var members: [String]
         /// Shards of which this node has a copy.
-        package var copies: Int
+        package var replicaCount: Int
         /// Rows that make this node the only voter.
         package var writes: [StoreWrite]
     }
@@ -103,13 +103,13 @@ package struct ClusterRecovery: Sendable {
         return Plan(
             cluster: charter.name, term: found.log.lastTerm, index: found.log.lastIndex,
             voters: voters.voters.map(name), members: state.present.map(\.member.name),
-            copies: state.placement.replicated(on: record.id).count, writes: writes)
+            replicaCount: state.placement.replicated(on: record.id).count, writes: writes)
     }
 
     private static func writes(_ found: StoredLog.Found, _ state: ClusterState, _ me: NodeID) -> [StoreWrite] {
         var state = state
         let leap = UInt64(state.members[me]?.number ?? 0) % leapsMax + 1
-        state.doubtCopies(skipping: leap * epochsSkipped)
+        state.doubtReplicas(skipping: leap * epochsSkipped)
         let others = state.present.map(\.member.id).filter { $0 != me }
         return found.replacement(
             skippingTerms: leap * termsSkipped, entries: leap * entriesSkipped,

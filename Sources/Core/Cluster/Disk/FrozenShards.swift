@@ -29,7 +29,7 @@ final class FrozenShards: UnservedReplicas {
         guard !log.isContradicted, isBlocked(log.voters) || isBlocked(entry.replicas) else { return nil }
         let holders: [NodeID] = holders(of: entry)
         let live: [Member] = holders.compactMap(liveMember)
-        guard holders.count - live.count < entry.copiesNeeded else { return nil }
+        guard holders.count - live.count < entry.replicasNeeded else { return nil }
         let named: NodeID? = ReplicaPoll.holder(named: cursor.position).flatMap { holders.dropFirst($0).first }
         return live.first { $0.id == named } ?? live.first
     }
@@ -52,7 +52,7 @@ final class FrozenShards: UnservedReplicas {
             cursor.position = poll.position(asking: next)
             return nil
         }
-        guard holders.count - poll.responses < entry.copiesNeeded else { return nil }
+        guard holders.count - poll.responses < entry.replicasNeeded else { return nil }
         cursor.position = poll.result
         return poll.best == own ? epoch : nil
     }

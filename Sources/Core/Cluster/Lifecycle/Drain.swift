@@ -89,7 +89,7 @@ final class Drain {
         let hasMore = log.state.placement.entries.contains {
             $0.owner == me && (plan.isFinal || handoff.hasSuccessor($0))
         }
-        let hasHanded = !hasMore && handoff.shardsInTransit == 0 && !(plan.isFinal && holdsCopies)
+        let hasHanded = !hasMore && handoff.shardsInTransit == 0 && !(plan.isFinal && holdsReplicas)
         if hasHanded, plan.isFinal { resign(now: now) }
         let isOut = hasHanded && (!plan.isFinal || removal.hasLeft)
         let isOver = isOut || now.bootMilliseconds >= plan.giveUpAt || !hasSomeoneElse
@@ -110,7 +110,7 @@ final class Drain {
     }
 
     /// Whether this node is still a replica or former replica of any shard.
-    private var holdsCopies: Bool {
+    private var holdsReplicas: Bool {
         guard log.state.members[me]?.isRemoved == false else { return false }
         return log.state.placement.entries.contains { $0.replicas.contains(me) || $0.former.contains(me) }
     }

@@ -87,7 +87,7 @@ final class Failover {
                 if let former { formers[former, default: []].append(Progress.ShardEpoch(shard: shard, epoch: epoch)) }
                 adoptions.append(
                     Adoption(
-                        shard: shard, epoch: epoch, copies: log.state.placement[shard].copiesNeeded, rows: rows,
+                        shard: shard, epoch: epoch, replicaCount: log.state.placement[shard].replicasNeeded, rows: rows,
                         isReassertion: former != nil, isPartial: log.state.placement[shard].isAfterLoss,
                         isIncremental: shard == Shard.registry))
                 shards.noteAdopted(shard)

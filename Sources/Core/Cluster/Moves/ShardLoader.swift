@@ -71,7 +71,7 @@ final class ShardLoader {
             unread: rows.filter { $0.kind == token }, rest: rows.filter { $0.kind != token })
         let entry = log.state.placement[shard]
         owner.loader.beginAdopting(
-            Adoption(shard: shard, epoch: entry.epoch, copies: entry.copiesNeeded, rows: []), now: now)
+            Adoption(shard: shard, epoch: entry.epoch, replicaCount: entry.replicasNeeded, rows: []), now: now)
         return nil
     }
 

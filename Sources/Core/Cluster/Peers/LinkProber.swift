@@ -77,7 +77,7 @@ final class LinkProber {
             peers.replicate(
                 .linkAsked(number: question.number, padding: padding), to: question.node, isAfterStored: false)
         }
-        guard linkWatch.judge(lacksCopies: lacksCopies(), now: now.bootMilliseconds),
+        guard linkWatch.judge(lacksReplicas: lacksReplicas(), now: now.bootMilliseconds),
             settings.mutant != .strandingHidden
         else { return }
         let isStranded = linkWatch.isStranded
@@ -109,13 +109,13 @@ final class LinkProber {
 
     /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
     /// Dead nodes alone do not count, since another owner would do no better.
-    private func lacksCopies() -> Bool {
+    private func lacksReplicas() -> Bool {
         let troubled = linkWatch.troubled
         guard !troubled.isEmpty else { return false }
         let dead = Set(log.state.present.map(\.member.id).filter { !lives($0) })
         return log.state.placement.entries.contains { entry in
             guard entry.replicas.contains(me), entry.replicas.contains(where: troubled.contains) else { return false }
-            return entry.replicas.count { !troubled.contains($0) && !dead.contains($0) } < entry.copiesNeeded
+            return entry.replicas.count { !troubled.contains($0) && !dead.contains($0) } < entry.replicasNeeded
         }
     }
 

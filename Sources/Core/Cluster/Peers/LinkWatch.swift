@@ -116,9 +116,9 @@ struct LinkWatch: Sendable {
 
     // MARK: The node
 
-    /// Updates `isStranded` from whether link trouble leaves changes short of copies. Returns true if it changed.
-    mutating func judge(lacksCopies: Bool, now: Int64) -> Bool {
-        guard lacksCopies else {
+    /// Updates `isStranded` from whether link trouble leaves changes short of replicas. Returns true if it changed.
+    mutating func judge(lacksReplicas: Bool, now: Int64) -> Bool {
+        guard lacksReplicas else {
             let patience = Self.wellMilliseconds << min(relapses, Self.doublingsMax)
             guard isStranded, now - lackedAt >= patience else { return false }
             isStranded = false

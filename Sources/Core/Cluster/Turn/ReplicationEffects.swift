@@ -46,7 +46,8 @@ final class ReplicationEffects {
             case .renewed(let shard):
                 failover.noteRenewed(shard)
                 owner.renew(
-                    shard, epoch: log.state.placement[shard].epoch, copies: log.state.placement[shard].copiesNeeded)
+                    shard, epoch: log.state.placement[shard].epoch,
+                    replicaCount: log.state.placement[shard].replicasNeeded)
             case .deactivated(let shard):
                 gone.append(shard)
                 loader.deactivate(shard)

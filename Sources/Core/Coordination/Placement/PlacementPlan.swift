@@ -46,7 +46,7 @@ package struct PlacementPlan: Hashable, Sendable {
             current: mutant == .planFromNothing ? Placement() : current,
             candidates: mutant == .zonesIgnored ? holders.map(\.anywhere) : holders, replicas: count, seed: seed)
         planner.refill()
-        planner.balanceCopies()
+        planner.balanceReplicas()
         planner.balanceOwners()
         replicas = planner.result + [planner.registry(current[Shard.registry])]
     }

@@ -127,8 +127,8 @@ struct Planner {
     /// How far a member is above its share.
     private func excess(_ member: Int) -> Int { loads[member] * PlacementShares.unit - shares[member] }
 
-    /// Moves copies from the most to the least loaded members until no move improves the balance.
-    mutating func balanceCopies() {
+    /// Moves replicas from the most to the least loaded members until no move improves the balance.
+    mutating func balanceReplicas() {
         var holdings = ids.map { _ in [Int]() }
         for shard in 0..<Self.shardCount {
             for member in sets[shard] { holdings[member].append(shard) }

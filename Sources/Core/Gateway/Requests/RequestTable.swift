@@ -76,7 +76,7 @@ struct PendingRequest {
         }
 
         /// Whether its answer waits until the shard's changes are on enough disks, which may never happen.
-        var waitsForCopies: Bool {
+        var waitsForReplicas: Bool {
             switch self {
             case .publish, .get, .status, .register, .activity, .forget, .devices, .transfer: true
             case .channel, .recovery, .reload, .document: false

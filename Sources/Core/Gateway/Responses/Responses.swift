@@ -100,7 +100,7 @@ extension Ack {
     init(_ ack: Acknowledgement, sequence: Int64) {
         self.init(
             sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
-            version: Int64(clamping: ack.version.sequence), copies: ack.copies, repeated: ack.isRepeated)
+            version: Int64(clamping: ack.version.sequence), copies: ack.replicaCount, repeated: ack.isRepeated)
     }
 }
 

@@ -44,9 +44,9 @@ public struct ShardRow: Hashable, Sendable {
 public enum ReplicationMessage: Hashable, Sendable {
     /// The changes in one of the owner's batches that concern the receiver. `stream` numbers these messages
     /// consecutively, per sender run and receiver.
-    case copies(stream: UInt64, sections: [CopySection])
+    case copies(stream: UInt64, sections: [ReplicationSection])
     /// Everything up to `stream` is durable, except the refused sections.
-    case copied(stream: UInt64, refused: [CopyRefusal])
+    case copied(stream: UInt64, refused: [SectionRefusal])
     /// New owners ask for promises.
     case promise([PromiseRequest])
     /// Promises made, durably.
@@ -67,7 +67,7 @@ public enum ReplicationMessage: Hashable, Sendable {
 }
 
 /// The changes of one shard.
-public struct CopySection: Hashable, Sendable {
+public struct ReplicationSection: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
     /// The version of this change.
@@ -92,7 +92,7 @@ public struct CopySection: Hashable, Sendable {
 }
 
 /// A section that was not taken.
-public struct CopyRefusal: Hashable, Sendable {
+public struct SectionRefusal: Hashable, Sendable {
     /// Which shard.
     public var shard: UInt16
     /// The latest version that the refusing replica has.

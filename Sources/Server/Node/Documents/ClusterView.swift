@@ -14,7 +14,7 @@ struct ClusterView {
     /// A node's part of the placement.
     private struct Share {
         var owned = 0
-        var copies = 0
+        var replicas = 0
     }
 
     /// Shards of a cluster, with the registry.
@@ -31,7 +31,7 @@ struct ClusterView {
     private(set) var behind = 0
     private(set) var epochMax: UInt64 = 0
     let rows: Int
-    private var copies: CopyCount
+    private var replicas: ReplicaCount
     private var rebalance: RebalanceView
     /// Shards of this node that are not served because of a planned move.
     private var inTransit: Int = 0
@@ -42,19 +42,19 @@ struct ClusterView {
         self.now = now
         rows = core.rowCount
         rebalance = RebalanceView(core, now: now)
-        copies = CopyCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
-        for row in core.members where !row.member.zone.isEmpty { copies.zones[row.member.id] = row.member.zone }
+        replicas = ReplicaCount(wanted: min(settings.cluster.replicas, core.state.present.count { $0.takesShards }))
+        for row in core.members where !row.member.zone.isEmpty { replicas.zones[row.member.id] = row.member.zone }
         for shard in 0...Shard.registry { count(core, shard) }
     }
 
     private mutating func count(_ core: NodeCore, _ shard: UInt16) {
         let entry = core.entry(of: shard)
         if let owner = entry.owner { shares[owner, default: Share()].owned += 1 }
-        for node in entry.replicas { shares[node, default: Share()].copies += 1 }
+        for node in entry.replicas { shares[node, default: Share()].replicas += 1 }
         epochMax = max(epochMax, entry.epoch)
         let activeBefore = active
         switch ShardsDocument.State(core, shard) {
-        case .elsewhere, .copy: break
+        case .elsewhere, .replica: break
         case .behind: behind += 1
         // Without a lease this node refuses requests for the shard, and another node may own it by now.
         case .active where !core.hasLease(now: now): closed += 1
@@ -74,7 +74,7 @@ struct ClusterView {
         guard core.role(of: shard) == .owner(.active) else { return }
         let inStep = entry.replicas.filter { $0 == owner || core.isInStep(shard, $0) && isUp($0) }
         if isMoving, inStep.count < entry.replicas.count || !entry.former.isEmpty { rebalance.isSwitching = true }
-        copies.add(entry, inStep: inStep, isMoving: isMoving)
+        replicas.add(entry, inStep: inStep, isMoving: isMoving)
     }
 
     /// The nodes that must meet to found the cluster. A lone voter first asks all nodes whether a cluster exists.
@@ -109,8 +109,8 @@ struct ClusterView {
         if core.voters.count == 1, facts.members.count > 2, core.coordinatorID == core.id {
             facts.loneVoter = core.knownName(of: core.voters[0])
         }
-        if core.coordinatorID == core.id, Set(copies.zones.values).count < copies.zones.count {
-            var spread = ZoneSpread(zones: copies.zones)
+        if core.coordinatorID == core.id, Set(replicas.zones.values).count < replicas.zones.count {
+            var spread = ZoneSpread(zones: replicas.zones)
             for shard in 0...Shard.registry { spread.add(replicas: core.entry(of: shard).replicas) }
             facts.sharedZones = spread.warnings(voters: core.voters)
         }
@@ -134,12 +134,12 @@ struct ClusterView {
         }
         json.endArray()
         Figures.shards.write(self, &json)
-        Figures.copies.write(copies, &json) { json in
-            write(core, copies.lacking, "lacking", &json)
-            write(core, copies.needed, "needed", &json)
+        Figures.replicas.write(replicas, &json) { json in
+            write(core, replicas.lacking, "lacking", &json)
+            write(core, replicas.needed, "needed", &json)
             json.name("needed_zones")
             json.beginArray()
-            for (zone, count) in copies.neededZones.sorted(by: { $0.key < $1.key }) {
+            for (zone, count) in replicas.neededZones.sorted(by: { $0.key < $1.key }) {
                 json.beginObject()
                 json.member("zone", zone)
                 json.count("shards", count)
@@ -216,7 +216,7 @@ struct ClusterView {
         json.member("data", member.data)
         json.member("producers", member.producers)
         json.count("owned", share.owned)
-        json.count("copies", share.copies)
+        json.count("copies", share.replicas)
         if let offset = core.clockOffset(of: member.id) { json.member("clock_offset_ms", offset) }
         if let time = core.roundTrip(to: member.id) { json.member("round_trip_ms", time) }
         if let left = core.flapPenalty(of: member.id, now: now) { json.member("flap_penalty_ms", left) }

@@ -103,7 +103,7 @@ extension ShardsDocument.State {
     init(_ core: NodeCore, _ shard: UInt16) {
         switch core.role(of: shard) {
         case .none: self = .elsewhere
-        case .learner, .replica: self = core.isValid(shard) ? .copy : .behind
+        case .learner, .replica: self = core.isValid(shard) ? .replica : .behind
         case .owner(.active) where !core.state.placement[shard].isAfterLoss: self = .active
         case .owner(.closed): self = .closed
         case .owner(.asking): self = .waiting

@@ -23,7 +23,7 @@ struct EventTrace {
         case words(StaticString)
         case from(String)
         case handedOn(to: String)
-        case replicated(copies: Int)
+        case replicated(replicaCount: Int)
         case dispatched(ticket: UInt64, sequence: UInt64)
         case retried(reason: String)
         case settled(EventOutcome)
@@ -86,7 +86,8 @@ extension EventTrace.Text: CustomStringConvertible {
         case .words(let words): "\(words)"
         case .from(let user): user.isEmpty ? "received from a producer" : "received from \(user)"
         case .handedOn(let name): "forwarded to \(name)"
-        case .replicated(let copies): copies == 1 ? "stored on 1 replica" : "stored on \(copies) replicas"
+        case .replicated(let replicaCount):
+            replicaCount == 1 ? "stored on 1 replica" : "stored on \(replicaCount) replicas"
         case .dispatched: "queued for APNs"
         case .retried(let reason): "deferred for a retry: \(reason)"
         case .settled(let outcome): outcome.reason.isEmpty ? outcome.name : "\(outcome.name): \(outcome.reason)"
@@ -110,7 +111,7 @@ extension EventTrace {
     mutating func note(_ ack: Acknowledgement, at milliseconds: Int64) {
         guard !ack.isRepeated else { return }
         let id = TraceID(event: EventID.mark(of: ack.eventID), key: ack.keyHash)
-        note(id, .replicate, at: milliseconds, .replicated(copies: ack.copies))
+        note(id, .replicate, at: milliseconds, .replicated(replicaCount: ack.replicaCount))
     }
 
     /// Notes what the core says of an event.

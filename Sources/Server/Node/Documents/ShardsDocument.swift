@@ -13,7 +13,7 @@ struct ShardsDocument {
         /// Owned here by an epoch that may not be served; the coordinator gives it a new one.
         case closed
         /// A copy is here that is in step.
-        case copy
+        case replica = "copy"
         /// A copy is here that is behind.
         case behind
         /// Nothing of it is here.

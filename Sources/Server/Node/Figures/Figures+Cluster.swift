@@ -46,7 +46,7 @@ extension Figures {
             .gauge("rows", "Rows in this node's replicas, including tombstones.") { $0.rows },
         ])
 
-    static let copies = FigureSection<CopyCount>(
+    static let replicas = FigureSection<ReplicaCount>(
         ["copies"],
         [
             .gauge("wanted", "Target number of replicas per shard.") { $0.wanted },

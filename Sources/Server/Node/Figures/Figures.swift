@@ -11,7 +11,7 @@ enum Figures {
     static let all: [FigureGroup] = [
         top.group, ingest.group, route.group, replicate.group, admit.group, dispatch.group, settle.group,
         startsByType.group, apps.group, appRefusals.group, producers.group, cluster.group, lease.group, shards.group,
-        copies.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
+        replicas.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
         process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group,
     ]
 

@@ -422,7 +422,7 @@ struct NodeHealth {
         case .devices: return "the start is waiting for device tokens"
         case .lease: return "the node has no lease"
         case .disk: return "disk writes are failing"
-        case .copies: return "waiting for replication"
+        case .replicas: return "waiting for replication"
         case .move: return "the shard is moving to another node"
         case .lanes: return "the APNs send queue is full"
         case .channel: return "the channel does not exist at APNs"

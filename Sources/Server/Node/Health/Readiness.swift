@@ -75,7 +75,7 @@ struct Readiness {
         let entry: ShardEntry = core.entry(of: shard)
         guard let owner = entry.owner else { return true }
         // A shard without a quorum needs an operator, and must not keep the node from serving the others.
-        guard entry.replicas.count(where: live.contains) >= entry.copiesNeeded,
+        guard entry.replicas.count(where: live.contains) >= entry.replicasNeeded,
             entry.formerNodes.count(where: live.contains) >= entry.formerReadsNeeded
         else { return false }
         switch core.role(of: shard) {

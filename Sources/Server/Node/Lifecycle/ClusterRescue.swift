@@ -22,7 +22,7 @@ package enum ClusterRescue {
         /// Names of all members.
         package let members: [String]
         /// Shards of which the directory has a copy.
-        package let copies: Int
+        package let replicaCount: Int
     }
 
     /// Reads a node's directory and, if `isMeant`, makes that node the only voter. Fails with `nothing-to-recover`,
@@ -41,7 +41,7 @@ package enum ClusterRescue {
         if isMeant { try write(plan.writes, to: store) }
         return Report(
             cluster: plan.cluster, term: plan.term, index: plan.index, voters: plan.voters, members: plan.members,
-            copies: plan.copies)
+            replicaCount: plan.replicaCount)
     }
 
     /// Commits the rows in one transaction and closes the store.

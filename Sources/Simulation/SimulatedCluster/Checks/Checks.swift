@@ -3,7 +3,7 @@ internal import Delivery
 internal import Wire
 
 /// The invariant checks that run throughout a simulation. Most observe the messages that nodes send to each other and
-/// to APNs; `log` and `copies` inspect the nodes' state directly.
+/// to APNs; `log` and `replicas` inspect the nodes' state directly.
 struct Checks: Sendable {
     typealias Problem = (Violation.Invariant, String)
 
@@ -19,14 +19,15 @@ struct Checks: Sendable {
     var ceiling: ClusterSpending = ClusterSpending()
     var states = StateChecks()
     var log: LogChecks
-    var copies: CopyChecks
+    var replicas: ReplicaChecks
     var placement: PlacementChecks
 
-    /// `watched` lists the shards whose copies are checked, `placed` all shards that the coordinator assigns to nodes.
+    /// `watched` lists the shards whose replicas are checked, `placed` all shards that the coordinator assigns to
+    /// nodes.
     init(nodes: Int, watched: [UInt16], placed: [UInt16], replicas: Int, rebalanceAfterMilliseconds: Int64) {
         self.nodes = nodes
         log = LogChecks(nodes: nodes)
-        copies = CopyChecks(nodes: nodes, watched: watched)
+        self.replicas = ReplicaChecks(nodes: nodes, watched: watched)
         leases = LeaseChecks(nodes: nodes)
         placement = PlacementChecks(
             shards: placed, replicas: replicas, rebalanceAfterMilliseconds: rebalanceAfterMilliseconds)
@@ -37,7 +38,7 @@ struct Checks: Sendable {
         let member = core.member
         leases.started(node)
         log.started(node, at: core.stateIndex)
-        copies.started(node)
+        replicas.started(node)
         return membership.started(member, isFromBackup: isFromBackup)
     }
 

@@ -89,9 +89,9 @@ struct PlacementChecks: Sendable {
     private mutating func grant(_ id: NodeID, at time: Int64) {
         if gone[id] == .max { gone[id] = time }
         guard known.insert(id).inserted, entries.contains(where: { $0.epoch > 0 }) else { return }
-        let copies = entries.reduce(0) { $0 + $1.replicas.count }
+        let replicaCount = entries.reduce(0) { $0 + $1.replicas.count }
         // Shares are whole numbers, and a plan leaves one copy of difference between any two members.
-        granted += copies / candidates.count + (placesEveryShard ? candidates.count : 0)
+        granted += replicaCount / candidates.count + (placesEveryShard ? candidates.count : 0)
     }
 
     private func isFit(_ id: NodeID, _ state: ClusterState, at time: Int64) -> Bool {

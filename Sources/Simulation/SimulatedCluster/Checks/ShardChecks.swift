@@ -55,7 +55,7 @@ struct ShardChecks: Sendable {
         return nil
     }
 
-    private mutating func copied(_ section: CopySection, _ sender: NodeID) -> Checks.Problem? {
+    private mutating func copied(_ section: ReplicationSection, _ sender: NodeID) -> Checks.Problem? {
         if let problem = owns(section.shard, section.version.epoch, sender) { return problem }
         var hash = TraceHash()
         for row in section.rows.lazy.map(\.content) {

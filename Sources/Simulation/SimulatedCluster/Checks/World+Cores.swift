@@ -122,11 +122,12 @@ extension World {
         guard first.core.possibleVoters.count == 1, first.core.voters.count == Seat.voters(of: nodes.count),
             nodes.allSatisfy({ $0.core.stateIndex == first.core.stateIndex && $0.core.voters == first.core.voters })
         else { return false }
-        let copies = min(replicas, nodes.count)
+        let replicaCount = min(replicas, nodes.count)
         let homes = Dictionary(uniqueKeysWithValues: nodes.map { ($0.id ?? .none, $0) })
         return shards.allSatisfy { shard in
             let entry = first.core.state.placement[shard]
-            guard entry.replicas.count == copies, entry.former.isEmpty, let owner = entry.owner.flatMap({ homes[$0] }),
+            guard entry.replicas.count == replicaCount, entry.former.isEmpty,
+                let owner = entry.owner.flatMap({ homes[$0] }),
                 owner.core.role(of: shard) == .owner(.active)
             else { return false }
             return entry.replicas.dropFirst().allSatisfy { replica in

@@ -7,17 +7,17 @@ internal import Wire
 /// Checks at the end of a run, and the check that acknowledged events are durable.
 extension World {
     /// I14: an acknowledged event, or a newer one of its name, is stored on the required number of disks.
-    mutating func checkCopies(of mark: EventMark, _ ack: Acknowledgement, mayBeOld: Bool, _ node: SimulatedNode) {
+    mutating func checkReplicas(of mark: EventMark, _ ack: Acknowledgement, mayBeOld: Bool, _ node: SimulatedNode) {
         // The answer to a repeat may wait for its shard until the name's time is over, and the event's rows are gone.
         if ack.isRepeated, checks.deliveries.isForgotten(mark) { return }
-        let (claimed, epoch) = (ack.copies, ack.version.epoch)
+        let (claimed, epoch) = (ack.replicaCount, ack.version.epoch)
         let shard = shardNumber(ofProducer: mark.producer)
         let isLost = scheme.lostShards.contains(shard)
         // A shard that lost too many copies restarts with a single one. The placement in the log may already have a
         // later epoch than the one that the owner still serves.
         let entry = node.core.state.placement[shard]
         let least = isLost ? 1 : min(2, nodes.count, checks.placement.fewestReplicas)
-        let needed = entry.epoch > epoch ? least : max(least, entry.copiesNeeded)
+        let needed = entry.epoch > epoch ? least : max(least, entry.replicasNeeded)
         let newest = nodes.map { $0.disk.newest(producer(of: mark)) }
         // A disk that was lost with the event on it still counts as a copy, until the owner can know that its replica
         // was replaced. A repeated event gets the ack that it had, however long a copy has been gone. So does one of
@@ -27,18 +27,18 @@ extension World {
             (mayBeOld || mayCountOn(diskLostAt: $0.lostAt, node) || unreplacedLosses.contains($0.lostAt))
                 && $0.lostEvents[mark.producer].map { $0 >= mark } ?? false
         }
-        let copies = lost + newest.count { $0.map { $0 >= mark } ?? false }
-        guard copies < needed || claimed < needed else { return }
+        let replicaCount = lost + newest.count { $0.map { $0 >= mark } ?? false }
+        guard replicaCount < needed || claimed < needed else { return }
         let found = newest.map { $0.map { "\($0.instance)/\($0.number)" } ?? "none" }.joined(separator: ", ")
         fail(
-            .acknowledgedIsCopied, node,
-            "\(mark) is acknowledged with \(claimed) copies, and \(copies) of the \(needed) that it takes are on disk:"
-                + " \(found)")
+            .acknowledgedIsReplicated, node,
+            "\(mark) is acknowledged with \(claimed) copies, and \(replicaCount) of the \(needed) that it takes"
+                + " are on disk: \(found)")
     }
 
     /// Whether a replica lacks the newest change of a watched shard.
-    var isCopyUnderWay: Bool {
-        checks.copies.watched.contains { shard in
+    var isReplicationUnderWay: Bool {
+        checks.replicas.watched.contains { shard in
             let replicas = nodes[0].core.state.placement[shard].replicas
             let cores = nodes.map(\.core).filter { replicas.contains($0.id ?? .none) }
             return Set(cores.map { $0.watermark(of: shard) }).count > 1

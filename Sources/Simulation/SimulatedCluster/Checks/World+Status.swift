@@ -95,7 +95,7 @@ extension World {
         guard let first = checks.receipts.owner(of: mark), isCurrent(first.node, first.run) else { return false }
         let shard = shardNumber(ofProducer: mark.producer)
         return nodes[first.node].core.opened(shard)?.epoch == first.epoch
-            && !checks.copies.wasOpened(shard, after: first.epoch)
+            && !checks.replicas.wasOpened(shard, after: first.epoch)
     }
 
     /// Whether the event's name was forgotten, or its shard lost more copies than replication tolerates.

@@ -25,7 +25,7 @@ extension World {
         guard violation == nil else { return }
         var begun: [UInt16] = []
         var purged: [UInt16] = []
-        if let problem = checks.copies.turned(node.core, on: node.index, at: time, begun: &begun, purged: &purged) {
+        if let problem = checks.replicas.turned(node.core, on: node.index, at: time, begun: &begun, purged: &purged) {
             return fail(problem.0, node, problem.1)
         }
         inspectPlacement(node)
@@ -97,7 +97,7 @@ extension World {
             for command in ClusterCommand.decode(entry.payload) ?? [] {
                 switch command {
                 case .place(let list):
-                    for item in list where checks.copies.isWatched(item.shard) { checkPlacing(item, by: coordinator) }
+                    for item in list where checks.replicas.isWatched(item.shard) { checkPlacing(item, by: coordinator) }
                 case .remove(let id): checkRemoval(id, by: coordinator)
                 default: break
                 }
@@ -141,7 +141,7 @@ extension World {
             guard let node = self.node(withID: replica), node.core.watermark(of: item.shard).epoch < former.epoch
             else { continue }
             return fail(
-                .acknowledgedIsCopied, coordinator,
+                .acknowledgedIsReplicated, coordinator,
                 "makes \(node.name) a replica of shard \(item.shard) in the place of one that has a copy; it has"
                     + " none of epoch \(former.epoch)")
         }
@@ -151,8 +151,8 @@ extension World {
     mutating func checkPromises(_ responses: [PromiseResponse], by node: SimulatedNode) {
         guard let response = responses.first(where: { node.core.promised(of: $0.shard) < $0.epoch }) else { return }
         fail(
-            .acknowledgedIsCopied, node, "names epoch \(response.epoch) of shard \(response.shard) without promising it"
-        )
+            .acknowledgedIsReplicated, node,
+            "names epoch \(response.epoch) of shard \(response.shard) without promising it")
     }
 
     /// Checks that a shard's epoch is open on W replicas when a node starts to serve it.
@@ -161,22 +161,22 @@ extension World {
         let entry = node.core.state.placement[shard]
         guard entry.epoch == opened.epoch else { return }
         let begin = ShardVersion(epoch: opened.epoch, count: 1)
-        let copies = entry.replicas.count { replica in
+        let replicaCount = entry.replicas.count { replica in
             guard let home = self.node(withID: replica) else { return true }
             return home.core.watermark(of: shard) >= begin
                 || mayCountOn(diskLostAt: home.lostAt, node)
         }
-        guard copies < entry.copiesNeeded else { return }
+        guard replicaCount < entry.replicasNeeded else { return }
         fail(
-            .acknowledgedIsCopied, node,
-            "it serves epoch \(opened.epoch) of shard \(shard), which is open on \(copies) of \(entry.copiesNeeded)"
-                + " copies")
+            .acknowledgedIsReplicated, node,
+            "it serves epoch \(opened.epoch) of shard \(shard), which is open on \(replicaCount)"
+                + " of \(entry.replicasNeeded) copies")
     }
 
     /// I13: at most one of the nodes that serve a shard has a lease by its own clock, however outdated their state is.
     private mutating func checkSole(_ node: SimulatedNode) {
         guard node.mayServe(at: time) else { return }
-        for shard in checks.copies.watched where node.core.role(of: shard) == .owner(.active) {
+        for shard in checks.replicas.watched where node.core.role(of: shard) == .owner(.active) {
             for other in nodes where other !== node && other.mayServe(at: time) {
                 guard other.core.role(of: shard) == .owner(.active) else { continue }
                 if node.overstaysUnawares(at: time) || other.overstaysUnawares(at: time) { continue }
@@ -200,8 +200,8 @@ extension World {
             else { continue }
             return fail(
                 .deletedStaysDeleted, node,
-                "forgets deletions of shard \(shard) up to \(CopyChecks.text(purge)), and \(home.name) is at"
-                    + " \(CopyChecks.text(home.core.watermark(of: shard)))")
+                "forgets deletions of shard \(shard) up to \(ReplicaChecks.text(purge)), and \(home.name) is at"
+                    + " \(ReplicaChecks.text(home.core.watermark(of: shard)))")
         }
     }
 
@@ -252,7 +252,7 @@ extension World {
 
     /// I23: once the sending loop has read that a shard has moved away, it chooses no more items of that shard.
     mutating func checkPlace(_ node: SimulatedNode, _ producer: Int) {
-        guard let leftAt = checks.copies.leftAt(node.index, shardNumber(ofProducer: producer)) else { return }
+        guard let leftAt = checks.replicas.leftAt(node.index, shardNumber(ofProducer: producer)) else { return }
         guard node.mailReadBeforeChoice > leftAt else { return }
         fail(
             .leaseBeforeWrite, node,

@@ -81,8 +81,8 @@ package struct MutantHunt: Sendable {
         MutantHunt(.reassignWithoutLeaseEnd, .none, [.versionsAreUnique], hint: 1),
         // This mutant breaks liveness, which I6 and I10 check.
         MutantHunt(.edgeTriggered, .none, [.coordinatorReturns, .restartIsSeen], hint: 21),
-        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.formerNotKept, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
+        MutantHunt(.swapInUnsyncedLearner, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
             .leaseBeforeState, .none, faults: [.weather, .cuts, .crashes, .restarts, .slowDisks, .aimed],
             [.versionsAreUnique], hint: 115),
@@ -95,25 +95,25 @@ package struct MutantHunt: Sendable {
     ]
 
     private static let shards = [
-        MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsCopied], hint: 7),
-        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsCopied], hint: 2),
-        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsCopied], hint: 17),
-        MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.epochNotOpened, .none, [.acknowledgedIsCopied], hint: 1),
-        MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.copiesOnOwnerOnly, .none, [.acknowledgedIsReplicated], hint: 1),
+        MutantHunt(.twoCopiesAreEnough, .none, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
+        MutantHunt(.noQuorumRead, .none, [.acknowledgedIsReplicated], hint: 2),
+        MutantHunt(.noEpochFence, .fence, [.acknowledgedIsReplicated], hint: 1),
+        MutantHunt(.promiseNotPersisted, .fence, [.acknowledgedIsReplicated], hint: 3),
+        MutantHunt(.epochNamedUnpromised, .none, [.acknowledgedIsReplicated], hint: 17),
+        MutantHunt(.lowestWatermarkWins, .none, [.acknowledgedIsReplicated], hint: 1),
+        MutantHunt(.epochNotOpened, .none, [.acknowledgedIsReplicated], hint: 1),
+        MutantHunt(.copiedBeforeStored, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.gapAccepted, .gaps, [.replicasAgree], hint: 1),
         MutantHunt(.divergentTailKept, .none, [.replicasAgree], hint: 5),
         MutantHunt(.tombstonesDroppedEarly, .gaps, [.deletedStaysDeleted, .replicasAgree], hint: 1),
-        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsCopied], hint: 7),
+        MutantHunt(.formerNotRead, .moves, nodes: 5, [.acknowledgedIsReplicated], hint: 7),
         MutantHunt(.countReusedAfterRestart, .none, faults: [.restarts, .slowDisks], [.versionsAreUnique], hint: 248),
     ]
 
     private static let owner = [
-        MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsCopied], hint: 3),
-        MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsCopied], hint: 14),
+        MutantHunt(.oldDirectoryTrusted, .disks, [.acknowledgedIsReplicated], hint: 3),
+        MutantHunt(.retryLacksRows, .disks, [.replicasAgree, .acknowledgedIsReplicated], hint: 14),
         MutantHunt(.sickDiskHidden, .disks, [.sickNodesAreRelieved], hint: 21),
         MutantHunt(.strandingHidden, .links, faults: [.offline], [.strandedNodesAreRelieved], hint: 1),
         MutantHunt(.sendWithoutLease, .none, [.leaseBeforeWrite, .versionsAreUnique], hint: 1),
@@ -126,14 +126,14 @@ package struct MutantHunt: Sendable {
         MutantHunt(
             .lostAnswersGivenUp, .none, faults: [.resets, .apple, .outages], [.lastStateArrives, .responsesAreTrue],
             hint: 1),
-        MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.ackBeforeCommit, .none, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(
             .sendBeforeCommit, .none, [.timestampsGrow, .versionsAreUnique, .deviceNeverGoesBack], hint: 2),
         MutantHunt(.endNotFinal, .none, [.deviceNeverGoesBack], hint: 14),
         MutantHunt(.repeatsForgotten, .none, [.alertsOnce], hint: 17),
         MutantHunt(.lanesKeepMovedShards, .none, [.leaseBeforeWrite], hint: 6),
         MutantHunt(.startSentAgain, .none, [.alertsOnce], hint: 1),
-        MutantHunt(.registryForgotten, .none, [.acknowledgedIsCopied], hint: 2),
+        MutantHunt(.registryForgotten, .none, [.acknowledgedIsReplicated], hint: 2),
         MutantHunt(.registryNotHeard, .none, [.replicasAgree], hint: 1),
         MutantHunt(.tokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 1),
         MutantHunt(.startTokenStaysStored, .tokens, [.deletedStaysDeleted], hint: 3),
@@ -151,7 +151,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.lostEventsStayOpen, .followers, faults: [.crashes, .restarts], [.responsesAreTrue], hint: 15),
         MutantHunt(.formerSendsDenied, .expiry, [.responsesAreTrue], hint: 2),
         // With three nodes all shards have the same replicas, and both halves are mostly copied together.
-        MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsCopied], hint: 1),
+        MutantHunt(.secondHalfNotAwaited, .pairs, nodes: 5, [.acknowledgedIsReplicated], hint: 1),
         MutantHunt(.fallbackAfterLostAnswer, .fallbacks, faults: [.resets, .apple], [.alertsOnce], hint: 3),
         MutantHunt(.namesBeyondLimit, .limits, [.queuesAreBounded], hint: 1),
         MutantHunt(.eventIsNoUse, .memory, [.keysAreKept], hint: 1),
@@ -161,6 +161,7 @@ package struct MutantHunt: Sendable {
         MutantHunt(.creditKept, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(.receiptToldTwice, .none, [.responsesAreTrue], hint: 1),
         MutantHunt(
-            .outdatedRequestTaken, .echoes, [.acknowledgedIsCopied, .deviceNeverGoesBack, .responsesAreTrue], hint: 26),
+            .outdatedRequestTaken, .echoes, [.acknowledgedIsReplicated, .deviceNeverGoesBack, .responsesAreTrue],
+            hint: 26),
     ]
 }

@@ -95,7 +95,7 @@ extension World {
     mutating func checkDirectory(of node: SimulatedNode, grantedBy coordinator: SimulatedNode) {
         guard let id = node.id, id == node.outdated else { return }
         fail(
-            .acknowledgedIsCopied, coordinator,
+            .acknowledgedIsReplicated, coordinator,
             "gives a lease to \(node.name), whose data directory is an old copy")
     }
 

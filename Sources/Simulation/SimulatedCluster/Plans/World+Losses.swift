@@ -58,7 +58,7 @@ extension World {
         report.shardsRecovered += stuck.count
         for item in found {
             let missing = item.missing.compactMap { node(withID: $0)?.index }
-            checks.copies.forget(item.shard, above: bestSurviving(item, leader), missing: missing)
+            checks.replicas.forget(item.shard, above: bestSurviving(item, leader), missing: missing)
             for id in item.missing { checks.placement.giveUp(id) }
             giveUp(item.shard)
         }

@@ -5,7 +5,7 @@ internal import Wire
 /// A node's response to a request, reduced to what the simulated producer needs.
 enum ProducerResponse: Sendable {
     /// The event is stored.
-    case acknowledged(copies: Int, isRepeated: Bool)
+    case acknowledged(replicaCount: Int, isRepeated: Bool)
     /// The token is registered.
     case registered
     /// The channel exists.
@@ -24,7 +24,7 @@ enum ProducerResponse: Sendable {
     init?(_ message: GatewayMessage) {
         switch message {
         case .ack(let ack):
-            self = .acknowledged(copies: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)
+            self = .acknowledged(replicaCount: ack.copies, isRepeated: ack.repeated || ack.activity?.repeated == true)
         case .registered: self = .registered
         case .activity(let report): self = .records(report.starts)
         case .devices(_, let document):

@@ -14,8 +14,8 @@ package struct SimulationReport: Sendable {
     package var elections = 0
     /// Undisturbed restarts, which all nodes were required to notice in time.
     package var restartsSeen = 0
-    /// Copies that moved to members that had joined.
-    package var copiesMoved = 0
+    /// Replicas that moved to members that had joined.
+    package var replicasMoved = 0
     /// One when the run ended with shards at rest in more than one zone.
     package var zonesAtRest = 0
     /// Activities that began by push.

@@ -29,7 +29,7 @@ package struct Violation: Hashable, Sendable {
         /// A version is never used again with other content.
         case versionsAreUnique = "I13"
         /// An acknowledged event is on enough copies.
-        case acknowledgedIsCopied = "I14"
+        case acknowledgedIsReplicated = "I14"
         /// A device does not go back, and nothing follows an end.
         case deviceNeverGoesBack = "I15"
         /// Timestamps grow with versions and lead by at most 30 s.

@@ -219,7 +219,7 @@ extension World {
         _ ack: Acknowledgement, to origin: UInt64, isChannel: Bool, isHalf: Bool = false, _ node: SimulatedNode
     ) {
         guard let mark = EventMark(eventID: ack.eventID).map({ half($0, isChannel: isChannel) }) else { return }
-        checkCopies(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
+        checkReplicas(of: mark, ack, mayBeOld: ack.isRepeated || isHalf, node)
         if !ack.isRepeated {
             if checks.deliveries.isForgotten(mark) { checks.receipts.beginAgain(mark) }
             checks.receipts.acknowledged(

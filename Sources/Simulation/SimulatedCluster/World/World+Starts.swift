@@ -80,7 +80,7 @@ extension World {
                 guard found?.address != device.token else { continue }
                 let isKeeper = node.core.state.placement.owner(of: Shard.registry) == node.id
                 return fail(
-                    isKeeper ? .acknowledgedIsCopied : .replicasAgree, node,
+                    isKeeper ? .acknowledgedIsReplicated : .replicasAgree, node,
                     "a push-to-start token of name \(device.producer) was registered and is "
                         + (found == nil ? "not known" : "another one") + " here")
             }

@@ -221,12 +221,12 @@ struct World {
         if violation == nil, let story { finish(story) }
         awaitLostChannels()
         // A change that the owner has just made, such as dropping tombstones, is given time to reach its replicas.
-        for _ in 0..<10 where violation == nil && isCopyUnderWay { advance(to: time + 100) }
+        for _ in 0..<10 where violation == nil && isReplicationUnderWay { advance(to: time + 100) }
         if violation == nil { checkRest() }
         if violation == nil { checkFans() }
         if violation == nil { askStatuses() }
         report.messages += network.sent
-        report.copiesMoved += checks.placement.moved
+        report.replicasMoved += checks.placement.moved
         report.failovers += checks.shards.changesOfOwner
     }
 

@@ -57,7 +57,7 @@ enum MeshBenchmark {
         let header = MeshRun.header
         let rows = 100
         let section = { (shard: Int) in
-            CopySection(
+            ReplicationSection(
                 shard: UInt16(shard), version: ShardVersion(epoch: 3, count: 9),
                 previous: ShardVersion(epoch: 3, count: 8),
                 rows: [
@@ -66,18 +66,18 @@ enum MeshBenchmark {
                         value: [UInt8](repeating: 2, count: 700))
                 ])
         }
-        let copies = DataMessage.replication(.copies(stream: 1, sections: (0..<rows).map(section)))
+        let replicas = DataMessage.replication(.copies(stream: 1, sections: (0..<rows).map(section)))
         let ping = ControlMessage.membership(.ping(sequence: 1, Gossip(wallMilliseconds: 0)))
         let pingBytes = MeshFrame.encode(ping, header)
         var writer = DataFrameWriter(header)
-        _ = writer.append(copies)
+        _ = writer.append(replicas)
         let frame = writer.bytes
         let times = Measure.interleaved(
             rounds: arguments["rounds", default: 9], repetitions: 200,
             [
                 {
                     writer.reset(header)
-                    _ = writer.append(copies)
+                    _ = writer.append(replicas)
                 }, { _ = MeshFrame.decodeData(frame) }, { _ = MeshFrame.encode(ping, header) },
                 { _ = MeshFrame.decodeControl(pingBytes) },
             ])

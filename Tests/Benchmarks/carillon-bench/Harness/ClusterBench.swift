@@ -58,7 +58,7 @@ final class ClusterBench {
             do throws(Fault) {
                 let responses = try cluster.nodes.map { node throws(Fault) in try shards(of: node.name) }
                 if isHealthy(responses) { return map.take(responses[0]) }
-                seen = responses.map { "\($0.active) served, \($0.copies) copies" }.joined(separator: "; ")
+                seen = responses.map { "\($0.active) served, \($0.replicas) copies" }.joined(separator: "; ")
             } catch {
                 seen = "\(error)"
             }
@@ -69,9 +69,9 @@ final class ClusterBench {
 
     private func isHealthy(_ responses: [ShardsResponse]) -> Bool {
         let all = responses[0].owners.count
-        let copies = min(3, responses.count) * all
+        let replicas = min(3, responses.count) * all
         return responses.reduce(0) { $0 + $1.active } == all
-            && responses.reduce(0) { $0 + $1.active + $1.copies } >= copies
+            && responses.reduce(0) { $0 + $1.active + $1.replicas } >= replicas
             && responses.allSatisfy { $0.active >= all / responses.count * 9 / 10 }
     }
 

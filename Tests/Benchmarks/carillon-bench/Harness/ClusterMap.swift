@@ -51,7 +51,7 @@ struct ShardsResponse {
     /// Shards that the node serves.
     private(set) var active = 0
     /// Shards of which it has a copy that is in step.
-    private(set) var copies = 0
+    private(set) var replicas = 0
 
     /// Asks a node through an admin's client.
     init(_ admin: CarillonProducer) throws(Fault) {
@@ -63,7 +63,7 @@ struct ShardsResponse {
             owners.append(owner)
             switch Self.value("state", text) {
             case "active": active += 1
-            case "copy": copies += 1
+            case "copy": replicas += 1
             default: break
             }
         }

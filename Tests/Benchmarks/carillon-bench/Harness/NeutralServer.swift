@@ -87,7 +87,7 @@ func writeFile(_ path: String, _ bytes: [UInt8]) {
 
 /// `words` as a C argument vector that holds until `body` returns.
 func withArguments<Result>(_ words: [String], _ body: ([UnsafePointer<CChar>?]) -> Result) -> Result {
-    let copies = words.map { strdup($0) }
-    defer { for copy in copies { free(copy) } }
-    return body(copies.map { UnsafePointer($0) } + [nil])
+    let replicas = words.map { strdup($0) }
+    defer { for copy in replicas { free(copy) } }
+    return body(replicas.map { UnsafePointer($0) } + [nil])
 }

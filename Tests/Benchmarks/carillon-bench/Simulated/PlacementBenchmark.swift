@@ -39,7 +39,7 @@ enum PlacementBenchmark {
     private struct Figures {
         var nodes: Int
         var owners = (max: 0.0, min: 0.0)
-        var copies = 0.0
+        var replicaSpread = 0.0
         var join = 0.0
         var loss = 0.0
         var ownersAfterLoss = 0.0
@@ -52,7 +52,7 @@ enum PlacementBenchmark {
             var state = ClusterState()
             let placement = placed(first, into: &state, count)
             owners = (Figures.owners(first, count).max() ?? 0, Figures.owners(first, count).min() ?? 0)
-            copies = Figures.copies(first, count).max() ?? 0
+            replicaSpread = Figures.replicaShares(first, count).max() ?? 0
             bytes = state.encode().count
             let joined = timed(placement, members(0..<count + 1))
             join = Double(moved(first, joined)) / (Double(first.count * min(replicas, count)) / Double(count + 1))
@@ -76,7 +76,7 @@ enum PlacementBenchmark {
             return counts.values.map { Double($0) * Double(count) / Double(plan.count) }
         }
 
-        private static func copies(_ plan: [[NodeID]], _ count: Int) -> [Double] {
+        private static func replicaShares(_ plan: [[NodeID]], _ count: Int) -> [Double] {
             var counts: [NodeID: Int] = [:]
             for node in plan.joined() { counts[node, default: 0] += 1 }
             return counts.values.map { Double($0) * Double(count) / Double(plan.joined().count) }
@@ -88,7 +88,7 @@ enum PlacementBenchmark {
 
         var row: [FigureTable.Value] {
             let figures = [
-                owners.max, owners.min, copies, join, loss, ownersAfterLoss, milliseconds[0], milliseconds[1],
+                owners.max, owners.min, replicaSpread, join, loss, ownersAfterLoss, milliseconds[0], milliseconds[1],
                 milliseconds.count > 2 ? milliseconds[2] : 0, Double(bytes),
             ]
             return [.text("\(nodes)")] + figures.map(FigureTable.Value.number)

@@ -89,7 +89,7 @@ enum LatencyBenchmark {
         try measure(bench, names, &copying) { () throws(Fault) in
             try waitUntil("\(victim) has all copies") { () throws(Fault) in
                 let shards = try bench.shards(of: victim)
-                return shards.active + shards.copies == Placement.entryCount
+                return shards.active + shards.replicas == Placement.entryCount
             }
         }
         try measure(bench, names, &moving) { () throws(Fault) in

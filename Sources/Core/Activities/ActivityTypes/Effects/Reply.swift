@@ -51,8 +51,8 @@ package struct Acknowledgement: Hashable, Sendable {
     package var keyHash: UInt64 = 0
     /// The instance it belongs to.
     package var instance: UInt32
-    /// How many copies are durable.
-    package var copies: Int
+    /// How many replicas are durable.
+    package var replicaCount: Int
     /// Whether the event ID was seen before, so that nothing was done.
     package var isRepeated: Bool
     /// What has become of it so far: `accepted` unless repeated.
@@ -60,12 +60,12 @@ package struct Acknowledgement: Hashable, Sendable {
 
     /// Makes an acknowledgement.
     package init(
-        eventID: [UInt8], version: Version, instance: UInt32, copies: Int, isRepeated: Bool, outcome: EventOutcome
+        eventID: [UInt8], version: Version, instance: UInt32, replicaCount: Int, isRepeated: Bool, outcome: EventOutcome
     ) {
         self.eventID = eventID
         self.version = version
         self.instance = instance
-        self.copies = copies
+        self.replicaCount = replicaCount
         self.isRepeated = isRepeated
         self.outcome = outcome
     }

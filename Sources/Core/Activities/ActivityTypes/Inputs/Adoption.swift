@@ -6,8 +6,8 @@ package struct Adoption: Sendable {
     package var shard: UInt16
     /// Ownership epoch: goes into the versions of its names.
     package var epoch: UInt64
-    /// How many copies an acknowledged event of the shard has.
-    package var copies: Int
+    /// How many replicas an acknowledged event of the shard has.
+    package var replicaCount: Int
     /// Every row of its table that has a value and was not read ahead, in any order.
     package var rows: [RowContent]
     /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
@@ -20,12 +20,12 @@ package struct Adoption: Sendable {
 
     /// Makes an adoption.
     package init(
-        shard: UInt16, epoch: UInt64, copies: Int = 1, rows: [RowContent],
+        shard: UInt16, epoch: UInt64, replicaCount: Int = 1, rows: [RowContent],
         isReassertion: Bool = false, isPartial: Bool = false, isIncremental: Bool = false
     ) {
         self.shard = shard
         self.epoch = epoch
-        self.copies = copies
+        self.replicaCount = replicaCount
         self.rows = rows
         self.isReassertion = isReassertion
         self.isPartial = isPartial

@@ -15,7 +15,7 @@ package enum Delay: Hashable, Sendable {
     /// The disk takes no writes.
     case disk
     /// Too few replicas have stored the record yet.
-    case copies
+    case replicas
     /// The name's shard is moving to another node.
     case move
     /// The lanes have no room for more.
@@ -39,7 +39,7 @@ package enum Delay: Hashable, Sendable {
         case .turn: "turn"
         case .lease: "no-lease"
         case .disk: "disk"
-        case .copies: "copies"
+        case .replicas: "copies"
         case .move: "shard-moves"
         case .lanes: "lanes-full"
         case .apns: "apns-trouble"

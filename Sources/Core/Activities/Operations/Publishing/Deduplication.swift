@@ -35,10 +35,10 @@ final class Deduplication {
         {
             return .failure(Fault(.reusedID, "an earlier start with this ID has another audience; use a new ID"))
         }
-        let (epoch, copies) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].copies)
+        let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
         return .success(
             Acknowledgement(
                 eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
-                instance: known.instance, copies: copies, isRepeated: true, outcome: known.outcome))
+                instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
     }
 }

@@ -127,7 +127,7 @@ package final class Publisher {
 
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let addsAudience = event.audience != nil && keyState.newest != nil && instance == keyState.instance
-        let (epoch, copies) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].copies)
+        let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
         let stored =
             addsAudience
             ? keyState.acceptAddedStart(event, epoch: epoch, now: now)
@@ -139,7 +139,7 @@ package final class Publisher {
         if stored.isEnd { cards.noteEnd(of: keyState) }
         if let lifecycle = event.storedLifecycle { scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds) }
         var response = Acknowledgement(
-            eventID: event.eventID, version: stored.record.version, instance: instance, copies: copies,
+            eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)

@@ -79,7 +79,7 @@ package final class Retention {
             guard keyState.isUsed else { continue }
             if cards.isRenewing(keyState) { keyState.noteUse(now: now, notBefore: nil) }
             let isOver = keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
-            if isOver, keyState.waiting == nil, !mayAwaitCopies(keyState) {
+            if isOver, keyState.waiting == nil, !mayAwaitReplicas(keyState) {
                 guard events.keys.isKnownChannel(keyState) else {
                     forget(keyState, unoffered: .failed(reason: "no-follower"))
                     continue
@@ -183,8 +183,8 @@ package final class Retention {
         }
     }
 
-    /// Whether an event of the key may still wait for its copies. It would be acknowledged when it is gone already.
-    private func mayAwaitCopies(_ keyState: KeyState) -> Bool {
+    /// Whether an event of the key may still wait for its replicas. It would be acknowledged when it is gone already.
+    private func mayAwaitReplicas(_ keyState: KeyState) -> Bool {
         keyState.lifetime.wasUsedHere && keyState.newest?.batch ?? 0 > context.shards[keyState.shard].committed
     }
 }

@@ -57,14 +57,14 @@ package final class OwnedShards {
         }
         let earlier = places[Int(adoption.shard)].adoption
         places[Int(adoption.shard)] = ShardPlace(
-            isOwned: true, epoch: adoption.epoch, copies: adoption.copies, adoption: earlier + 1)
+            isOwned: true, epoch: adoption.epoch, replicaCount: adoption.replicaCount, adoption: earlier + 1)
         return true
     }
 
-    /// Goes on with a served shard in its next epoch, in which an acknowledged event has so many copies.
-    package func renew(_ shard: UInt16, epoch: UInt64, copies: Int) {
+    /// Goes on with a served shard in its next epoch, in which an acknowledged event has so many replicas.
+    package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         guard owns(shard) else { return }
-        (places[Int(shard)].epoch, places[Int(shard)].copies) = (epoch, copies)
+        (places[Int(shard)].epoch, places[Int(shard)].replicaCount) = (epoch, replicaCount)
     }
 
     /// Whether this run has acknowledged an event. One that is not committed is refused when its shard goes; its

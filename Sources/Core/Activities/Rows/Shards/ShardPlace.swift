@@ -14,8 +14,8 @@ package struct ShardPlace {
     package var putBack: UInt64 = 0
     /// The epoch of its versions.
     package var epoch: UInt64 = 0
-    /// How many copies an acknowledged event has.
-    package var copies = 1
+    /// How many replicas an acknowledged event has.
+    package var replicaCount = 1
     /// Counts adoptions, so that commits of this one do not release effects held during an earlier one.
     package var adoption: UInt64 = 0
     /// The last batch with rows of the shard, which may be the open batch.

@@ -202,7 +202,7 @@ package final class KeyInspector {
             if context.lanesAreFull { return .lanes }
             return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
         }
-        if keyState.offeredBatch > shard.committed { return .copies }
+        if keyState.offeredBatch > shard.committed { return .replicas }
         // The key keeps a channel that APNs has rejected until the loss is confirmed.
         if keyState.unsettled.isEmpty, let reason = events.monitor.misses[keyState]?.outcome.reason,
             reason == "ChannelNotRegistered" || reason == "BadChannelId"

@@ -4,7 +4,7 @@ extension ReplicationMessage {
     public static let sectionsMax = 2 * (Int(Shard.count) + 1)
     /// Begin a new `copies` message when the sections of one have reached so many bytes: a frame is encrypted at one
     /// go, and everything else waits for that.
-    public static let copiesBytesWanted = 262_144
+    public static let replicationBytesWanted = 262_144
     /// Most padding bytes in a link probe.
     public static let paddingMax = 16_384
 }
@@ -46,7 +46,7 @@ extension ReplicationMessage: MeshMessage {
         case .copies(let stream, let sections):
             self = .copies(
                 stream: coder.coded(stream),
-                sections: coder.coded(sections, limit: Self.sectionsMax, smallest: CopySection.smallest))
+                sections: coder.coded(sections, limit: Self.sectionsMax, smallest: ReplicationSection.smallest))
         case .copied(let stream, let refused):
             self = .copied(
                 stream: coder.coded(stream), refused: coder.coded(refused, limit: Self.sectionsMax, smallest: 26))

@@ -1,8 +1,8 @@
 internal import CoreTypes
 internal import Wire
 
-/// Counts the missing copies of the shards that a node serves, and finds the nodes whose loss would stop a shard.
-struct CopyCount {
+/// Counts the missing replicas of the shards that a node serves, and finds the nodes whose loss would stop a shard.
+struct ReplicaCount {
     /// How many copies each shard should have.
     let wanted: Int
     /// How many shards have fewer up-to-date copies than wanted.
@@ -23,9 +23,9 @@ struct CopyCount {
     mutating func add(_ entry: ShardEntry, inStep: [NodeID], isMoving: Bool = false) {
         if (isMoving ? entry.replicas : inStep).count < wanted { short += 1 }
         for node in entry.replicas where !isMoving && !inStep.contains(node) { lacking[node, default: 0] += 1 }
-        // A new owner needs this many copies to form both a read quorum and a write quorum.
-        let enough = max(entry.copiesNeeded, ShardEntry.readsNeeded(of: entry.replicas.count))
-        func needs(_ copies: Int) -> Bool { !entry.former.isEmpty || inStep.count - copies < enough }
+        // A new owner needs this many replicas to form both a read quorum and a write quorum.
+        let enough = max(entry.replicasNeeded, ShardEntry.readsNeeded(of: entry.replicas.count))
+        func needs(_ replicas: Int) -> Bool { !entry.former.isEmpty || inStep.count - replicas < enough }
         let places = inStep.compactMap { zones[$0] }
         for (index, zone) in places.enumerated() where places.firstIndex(of: zone) == index {
             if needs(places.count { $0 == zone }) { neededZones[zone, default: 0] += 1 }

@@ -1,5 +1,5 @@
 /// The mesh encoding of replicated changes and their refusals.
-extension CopySection: MeshCoded {
+extension ReplicationSection: MeshCoded {
     /// Most rows of a section.
     public static let rowsMax = 65_536
     /// Fewest bytes of a section.
@@ -19,7 +19,7 @@ extension CopySection: MeshCoded {
     }
 }
 
-extension CopyRefusal: MeshCoded {
+extension SectionRefusal: MeshCoded {
     static var blank: Self { Self(shard: 0, watermark: .zero, promised: 0) }
 
     mutating func code(_ coder: inout Coder) {

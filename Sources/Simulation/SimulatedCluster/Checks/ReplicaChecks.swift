@@ -4,7 +4,7 @@ internal import Wire
 
 /// Checks I13, I14 and I18 by inspecting every node: which node serves a shard, which version its epoch builds on, and
 /// whether all copies have the same rows at the same version.
-struct CopyChecks: Sendable {
+struct ReplicaChecks: Sendable {
     private struct Moment: Hashable, Sendable {
         var shard: UInt16
         var version: ShardVersion
@@ -135,7 +135,7 @@ struct CopyChecks: Sendable {
         openings[at].append((epoch, base))
         guard committed[at].epoch < epoch, base < committed[at] else { return nil }
         return (
-            .acknowledgedIsCopied,
+            .acknowledgedIsReplicated,
             "it opens epoch \(epoch) of shard \(shard) on \(Self.text(base)), and"
                 + " \(Self.text(committed[at])) was committed"
         )
@@ -153,7 +153,7 @@ struct CopyChecks: Sendable {
             return nil
         }
         return (
-            .acknowledgedIsCopied,
+            .acknowledgedIsReplicated,
             "it commits \(Self.text(version)) of shard \(shard), and epoch \(newer.epoch) has begun on"
                 + " \(Self.text(newer.base))"
         )

@@ -13,7 +13,7 @@ extension ShardSet {
         if generation > peer.generation { peerChanged(node, generation: generation, now: now) }
         switch message {
         case .copies(let stream, let sections):
-            copies(stream, sections, from: peer)
+            takeSections(stream, sections, from: peer)
         case .copied(let stream, let refused):
             copied(stream, refused, from: peer, now: now)
         case .promise(let requests):
@@ -34,7 +34,7 @@ extension ShardSet {
         checkAll()
     }
 
-    private func copies(_ stream: UInt64, _ sections: [CopySection], from peer: ShardPeer) {
+    private func takeSections(_ stream: UInt64, _ sections: [ReplicationSection], from peer: ShardPeer) {
         let received = peer.received
         let isNew = received == 0 || ShardPeer.isNewer(stream, than: received)
         guard stream == received &+ 1 || (isNew && stream & 0xffff_ffff == 1) else {
@@ -62,7 +62,7 @@ extension ShardSet {
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func take(_ section: CopySection, from peer: ShardPeer, writes: inout [StoreWrite]) {
+    private func take(_ section: ReplicationSection, from peer: ShardPeer, writes: inout [StoreWrite]) {
         let shard = shards[Int(section.shard)]
         guard fits(section, from: peer), shard.checkKinds(of: section.rows, from: peer) else {
             counters.sectionsRefused += 1
@@ -78,7 +78,7 @@ extension ShardSet {
         if section.shard == Shard.registry, !section.rows.isEmpty { effects.append(.registryChanged(section.rows)) }
     }
 
-    private func fits(_ section: CopySection, from peer: ShardPeer) -> Bool {
+    private func fits(_ section: ReplicationSection, from peer: ShardPeer) -> Bool {
         let shard = shards[Int(section.shard)]
         let epoch = section.version.epoch
         let promised = shard.promised
@@ -98,7 +98,7 @@ extension ShardSet {
         if peer.isAcknowledgementDue {
             peer.isAcknowledgementDue = false
             let refused = peer.refused.keys.sorted().map {
-                CopyRefusal(
+                SectionRefusal(
                     shard: $0, watermark: shards[Int($0)].table.watermark, promised: shards[Int($0)].promised)
             }
             let message = ReplicationMessage.copied(stream: peer.received, refused: refused)
