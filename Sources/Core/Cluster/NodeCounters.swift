@@ -9,7 +9,7 @@ package struct NodeCounters: Hashable, Sendable {
     /// Messages for nodes that are not known.
     package var unaddressable: UInt64 = 0
     /// Shards taken over from other nodes.
-    package var takeOvers: UInt64 = 0
+    package var failovers: UInt64 = 0
     /// Unsettled events with an alert that were taken over after their release, and so ring no more.
     package var alertsCutShort: UInt64 = 0
     /// Shards let go.

@@ -82,12 +82,12 @@ extension Coordinator {
 }
 
 extension ShardJudge {
-    /// Whether the take-over is overdue and the owner still reports that it is waiting to read copies.
+    /// Whether the failover is overdue and the owner still reports that it is waiting to read copies.
     func isUnread(_ entry: ShardEntry, _ facts: ShardFacts.Row) -> Bool {
         guard let owner = entry.owner, situation.has(owner, .mayAct), facts.epoch == entry.epoch, !facts.isActive else {
             return false
         }
-        return situation.now - facts.since >= settings.takeOverMilliseconds
+        return situation.now - facts.since >= settings.failoverMilliseconds
             && facts.waitingAt >= situation.now - settings.waitingMilliseconds
     }
 

@@ -47,7 +47,7 @@ extension Coordinator {
         if !round.placed.isEmpty { commands.append(.place(round.placed)) }
         if !round.confirmed.isEmpty { commands.append(.confirm(round.confirmed)) }
         for (owner, shards) in round.letGo.sorted(by: { $0.key < $1.key }) {
-            effects.append(.send(.handOver(term: term, shards), to: owner))
+            effects.append(.send(.handoff(term: term, shards), to: owner))
         }
         for (owner, shards) in round.lost.sorted(by: { $0.key < $1.key }) {
             effects.append(.send(.acceptLoss(term: term, shards), to: owner))
@@ -84,15 +84,15 @@ extension Coordinator {
         let movesMax: Int
         let isBraked: Bool
         var hasRoom: Bool { !isBraked && underway < movesMax }
-        /// Hand-overs, by whether their owner is hindered. Others may take seconds, and must not hold those up.
-        var handOvers: [Bool: Int] = [:]
+        /// Handoffs, by whether their owner is hindered. Others may take seconds, and must not hold those up.
+        var handoffs: [Bool: Int] = [:]
         var closed = 0
         var isQuiet = true
         var placed: [PlacedShard] = []
         var confirmed: [Progress.ShardEpoch] = []
         var letGo: [NodeID: [Progress.ShardEpoch]] = [:]
         var lost: [NodeID: [Progress.ShardEpoch]] = [:]
-        /// Owners that cannot serve and have ignored a hand-over request for `deafMilliseconds`.
+        /// Owners that cannot serve and have ignored a handoff request for `deafMilliseconds`.
         var deaf: Set<NodeID> = []
     }
 
@@ -126,17 +126,17 @@ extension Coordinator {
             if pending.startConfirm(shard, epoch: entry.epoch, now: now) {
                 round.confirmed.append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
             }
-        case .handOver:
+        case .handoff:
             guard let owner = entry.owner else { break }
             let isHindered = hindered[owner] != nil
-            guard round.handOvers[isHindered, default: 0] < settings.handOversMax else { break }
-            round.handOvers[isHindered, default: 0] += 1
+            guard round.handoffs[isHindered, default: 0] < settings.handoffsMax else { break }
+            round.handoffs[isHindered, default: 0] += 1
             // The request may predate the owner's trouble, so the shorter of the two durations counts.
             let asked = facts.ask(ownerOf: shard, now: now)
             if let since = hindered[owner], min(asked, now - since) >= settings.deafMilliseconds {
                 round.deaf.insert(owner)
             }
-            if pending.startHandOver(shard, epoch: entry.epoch, now: now) {
+            if pending.startHandoff(shard, epoch: entry.epoch, now: now) {
                 round.letGo[owner, default: []].append(Progress.ShardEpoch(shard: shard, epoch: entry.epoch))
             }
         case .acceptLoss:

@@ -47,7 +47,7 @@ package final class Coordinator {
     var clocks: ClockWatch
     /// When this coordinator first saw that each member cannot serve, in milliseconds since boot.
     var hindered: [NodeID: Int64] = [:]
-    /// Members that cannot serve and ignore hand-over requests. They get no lease until other members own their shards.
+    /// Members that cannot serve and ignore handoff requests. They get no lease until other members own their shards.
     var withheld: Set<NodeID> = []
     /// Shards of which an operator accepts the loss.
     var accepted: [UInt16: AcceptedLoss] = [:]
@@ -184,7 +184,7 @@ package final class Coordinator {
         case .waiting(let shards):
             guard isActive else { return }
             facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
-        case .charter, .lease, .leaseRefused, .notCoordinator, .handOver, .acceptLoss, .channelLost, .channelOver,
+        case .charter, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost, .channelOver,
             .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
             return
         }

@@ -22,8 +22,8 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var brakeWindowMilliseconds: Int64 = 10_000
     /// How long moves then stay stopped.
     package var brakeMilliseconds: Int64 = 300_000
-    /// How long an owner may take for its take-over before the entry may be changed for other reasons than its loss.
-    package var takeOverMilliseconds: Int64 = 5000
+    /// How long an owner may take for its failover before the entry may be changed for other reasons than its loss.
+    package var failoverMilliseconds: Int64 = 5000
     /// How long an owner's report that it is waiting for copies is valid. The owner repeats it every second.
     package var waitingMilliseconds: Int64 = 3000
     /// How long a member may be unable to serve before its shards go to members that can.
@@ -33,8 +33,8 @@ package struct CoordinatorSettings: Hashable, Sendable {
     package var deafMilliseconds: Int64 = 3000
     /// Most shards that get new copies at a time, in the whole cluster.
     package var movesMax = 64
-    /// Most shards in a planned hand-over at a time. Owners that cannot serve have as many again.
-    package var handOversMax = 128
+    /// Most shards in a planned handoff at a time. Owners that cannot serve have as many again.
+    package var handoffsMax = 128
     /// Shards that are placed at all; nil: every one. For the simulation, which has few keys and no time for four
     /// thousand empty shards.
     package var placedOnly: Set<UInt16>?

@@ -17,7 +17,7 @@ struct PendingProposals: Sendable {
     private var subjects: [Subject: Int64] = [:]
     private var places = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
     private var confirms = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
-    private var handOvers = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
+    private var handoffs = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
 
     init(settings: CoordinatorSettings = CoordinatorSettings()) {
         patience = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
@@ -44,9 +44,9 @@ struct PendingProposals: Sendable {
     /// Whether a confirmation of this epoch was proposed, however long ago.
     func hasProposedConfirm(_ shard: UInt16, epoch: UInt64) -> Bool { confirms[Int(shard)].epoch == epoch }
 
-    /// Whether to ask the owner of this epoch for a hand-over now.
-    mutating func startHandOver(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
-        Self.start(&handOvers[Int(shard)], epoch, now, patience)
+    /// Whether to ask the owner of this epoch for a handoff now.
+    mutating func startHandoff(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
+        Self.start(&handoffs[Int(shard)], epoch, now, patience)
     }
 
     private static func start(

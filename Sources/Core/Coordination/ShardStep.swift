@@ -14,7 +14,7 @@ enum ShardStep: Hashable {
     /// The shard's former replicas can be forgotten.
     case confirm
     /// The owner should release the shard.
-    case handOver
+    case handoff
     /// The owner should not wait for survivors that do not answer it: an operator has accepted their loss too.
     case acceptLoss
 }
@@ -181,7 +181,7 @@ struct ShardJudge {
         guard !wanted.isEmpty else { return .none }
         let missing = wanted.filter { !entry.replicas.contains($0) }
         let isRegistry = shard == Shard.registry
-        if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handOver }
+        if situation.has(owner, .draining), entry.replicas.contains(where: { isWilling($0) }) { return .handoff }
         let learners = isRegistry ? listeners(entry.replicas) : missing
         guard isSame(learners, entry.learners) else {
             // A move ends only when all its learners have caught up.
@@ -195,14 +195,14 @@ struct ShardJudge {
                 ? swap(entry, to: [owner] + wanted.filter { $0 != owner }, isRegistry: isRegistry)
                 : part(entry, owner, wanted, isRegistry: isRegistry)
         }
-        return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handOver : .none
+        return wanted.first.map { $0 != owner && isWilling($0) } ?? false ? .handoff : .none
     }
 
     /// Moves a shard off an owner that should no longer hold a copy. Only a replica can take over, so if no wanted node
     /// is one yet, all but one of them first become replicas beside the owner.
     private func part(_ entry: ShardEntry, _ owner: NodeID, _ wanted: [NodeID], isRegistry: Bool) -> ShardStep {
         let known = wanted.filter(entry.replicas.contains)
-        guard known.isEmpty else { return known.contains(where: mayAct) ? .handOver : .wait }
+        guard known.isEmpty else { return known.contains(where: mayAct) ? .handoff : .wait }
         return swap(entry, to: [owner] + wanted.prefix(max(1, replicas - 1)), isRegistry: isRegistry)
     }
 
@@ -218,12 +218,12 @@ struct ShardJudge {
 
     private func givesUp(_ node: NodeID) -> Bool { situation.has(node, .draining) || situation.has(node, .hindered) }
 
-    /// Changes the learners, but not during a take-over, which the new epoch would restart. The registry is small and
+    /// Changes the learners, but not during a failover, which the new epoch would restart. The registry is small and
     /// needed everywhere, so it is exempt from the limit on moves.
     private func learn(
         _ entry: ShardEntry, _ facts: ShardFacts.Row, _ learners: [NodeID], isRegistry: Bool
     ) -> ShardStep {
-        let isCalm = facts.isActive || situation.now - facts.since >= settings.takeOverMilliseconds
+        let isCalm = facts.isActive || situation.now - facts.since >= settings.failoverMilliseconds
         guard isCalm, !isSame(learners, entry.learners) else { return .wait }
         var next = entry
         next.epoch += 1

@@ -17,7 +17,7 @@ package enum ClusterNotice: Hashable, Sendable {
     /// This node's lease began or ended.
     case lease(isHeld: Bool)
     /// Shards that this node now serves, and how long it took, in milliseconds since it was given them.
-    case tookOver(shards: Int, milliseconds: Int64)
+    case failoverCompleted(shards: Int, milliseconds: Int64)
     /// Shards that this node serves no more.
     case letGo(shards: Int)
     /// Two replicas differ although they should not; they are brought in step.

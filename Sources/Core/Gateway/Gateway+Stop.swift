@@ -9,7 +9,7 @@ extension Gateway {
         /// The node has not been told to stop.
         case serving
         /// The node hands its shards to others. It still takes events, and routes them to their new owners.
-        case handingOver
+        case handingOff
         /// The node finishes what it has accepted. It refuses new events, and making or deleting channels.
         case finishing
     }
@@ -23,7 +23,7 @@ extension Gateway {
     /// node leaves the cluster for good. Only the first call counts.
     package mutating func beginStop(isFinal: Bool, _ core: NodeCore) {
         guard stage == .serving else { return }
-        stage = .handingOver
+        stage = .handingOff
         let others = core.state.present.map(\.member).filter { $0.id != core.id && !$0.producers.isEmpty }
         let goAway = GoAway(
             reason: "the node is shutting down", endpoints: others.prefix(16).map(\.producers), afterMilliseconds: 1000)

@@ -180,8 +180,8 @@ actor CoreLoop {
 
     // MARK: Stopping
 
-    /// Begins an orderly stop. `handle` is signalled when the hand-over of shards is complete or impossible.
-    func handOver(isFinal: Bool) {
+    /// Begins an orderly stop. `handle` is signalled when the handoff of shards is complete or impossible.
+    func handOff(isFinal: Bool) {
         gateway.beginStop(isFinal: isFinal, core)
         carryOutGateway(now: Moment.now())
     }

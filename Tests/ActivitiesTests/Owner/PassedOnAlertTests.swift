@@ -21,7 +21,7 @@ import Testing
     }
 
     /// The alert has rung on one token and may have on two. Two lanes give it back, one of them before the recall.
-    private func handOver(tokensMax: Int = 4) throws -> CoreDriver {
+    private func handOff(tokensMax: Int = 4) throws -> CoreDriver {
         var settings = OwnerSettings(apps: ["shop"])
         settings.passedOnTokensMax = tokensMax
         var driver = CoreDriver(settings: settings)
@@ -49,13 +49,13 @@ import Testing
     }
 
     @Test func onlyTheNextOwnerAlertsAndOnlyWhereTheAlertHasNotArrived() throws {
-        var driver = try handOver()
+        var driver = try handOff()
         #expect(alertingAtNextOwner(&driver) == ["early", "late"] && driver.summary.quieted == 0)
         #expect(alertingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
     }
 
     @Test func aCrashBeforeTheRowsAreReplacedLosesNothing() throws {
-        var driver = try handOver()
+        var driver = try handOff()
         driver.restart()
         #expect(alertingAtNextOwner(&driver) == ["early", "late"])
     }
@@ -72,8 +72,8 @@ import Testing
         #expect(alertingAtNextOwner(&driver) == ["phone"])
     }
 
-    @Test func aSecondHandOverPassesOnWhatIsLeft() throws {
-        var driver = try handOver()
+    @Test func aSecondHandoffPassesOnWhatIsLeft() throws {
+        var driver = try handOff()
         driver.restart()
         let offers = (driver.commit() + driver.wait(milliseconds: 2_000)).offers
         let goal = try #require(offers.first { !$0.item.quiet }).item
@@ -137,12 +137,12 @@ import Testing
     }
 
     @Test func anAlertBeyondTheBoundIsCutShort() throws {
-        var driver = try handOver(tokensMax: 3)
+        var driver = try handOff(tokensMax: 3)
         #expect(alertingAtNextOwner(&driver).isEmpty && driver.summary.quieted == 1)
     }
 
     @Test func aRowThatWasLeftOverSaysNothingOfALaterAlert() throws {
-        var driver = try handOver()
+        var driver = try handOff()
         let rows = driver.disk.filter { $0.key.kind == StoredKind.behind.rawValue }
         #expect(rows.count == 2 && rows.values.allSatisfy { TokenDoubt(bytes: $0) == nil })
         driver.restart()

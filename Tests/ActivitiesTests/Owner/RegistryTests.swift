@@ -172,7 +172,7 @@ import Wire
         #expect(owner.core.status.deviceTokenCount == 2 && owner.rows(of: Shard.registry).count == 2)
     }
 
-    @Test func oldTokensGoWithoutATakeOver() {
+    @Test func oldTokensGoWithoutAFailover() {
         let day: Int64 = 24 * 3_600_000
         var owner = OwnerDriver()
         owner.adopt([Shard.registry])

@@ -41,10 +41,10 @@ import Wire
         (0..<minutes * 6).flatMap { _ in driver.wait(milliseconds: 10_000) }
     }
 
-    @Test(arguments: [false, true]) func whatWasPlannedDoesNotOutliveItsProducer(isTakenOver: Bool) {
+    @Test(arguments: [false, true]) func whatWasPlannedDoesNotOutliveItsProducer(isFailover: Bool) {
         var driver = CoreDriver()
         planned(&driver)
-        if isTakenOver { driver.restart(afterMilliseconds: 1_000) }
+        if isFailover { driver.restart(afterMilliseconds: 1_000) }
         driver.core.use(Rights(users: ["p2"]), now: driver.now)
         let early = offers(&driver, minutes: 5)
         #expect(early.offers.isEmpty && early.outcomes.isEmpty)

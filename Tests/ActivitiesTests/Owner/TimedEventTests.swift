@@ -61,7 +61,7 @@ import Wire
             id, CoreDriver.activity(), kind, alerts: true, notBefore: driver.now.wallMilliseconds + Self.hour)
     }
 
-    @Test(arguments: [EventKind.update, .end]) func aTakeOverSendsNothingBeforeItsTime(kind: EventKind) {
+    @Test(arguments: [EventKind.update, .end]) func aFailoverSendsNothingBeforeItsTime(kind: EventKind) {
         var driver = showing()
         driver.publishDurably(timed("b", driver, kind))
         for pause: Int64 in [500, 60_000] {

@@ -124,7 +124,7 @@ import Wire
         #expect(node.consensus.role == .follower && requests.isEmpty && node.consensus.nextDeadline > node.now)
     }
 
-    @Test func theLeadIsHandedOver() {
+    @Test func theLeadIsHandedOff() {
         var node = ConsensusDriver()
         node.win()
         node.agree(3)

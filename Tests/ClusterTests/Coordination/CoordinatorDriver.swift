@@ -134,7 +134,7 @@ struct CoordinatorDriver {
             message, header, state: state, lastIndex: 0, voters: voters.voters, hasQuorum: true, now: now)
     }
 
-    /// What owners say of shards that are changing. Take-overs and copies need no time where enough members live.
+    /// What owners say of shards that are changing. Failovers and copies need no time where enough members live.
     private var reports: [NodeID: Progress] {
         var reports: [NodeID: Progress] = [:]
         func alive(_ ids: [NodeID]) -> [NodeID] { ids.filter { !dead.contains($0) } }
@@ -166,7 +166,7 @@ struct CoordinatorDriver {
                 #expect(Set(set.voters).symmetricDifference(voters.voters).count <= 1 && !set.voters.isEmpty)
                 voters = set
             case .send(.leaseRefused(_, _, let reason), let member): refusals[member] = reason
-            case .send(.handOver(_, let items), let owner) where !deaf.contains(owner):
+            case .send(.handoff(_, let items), let owner) where !deaf.contains(owner):
                 for item in items { released[item.shard] = item.epoch }
             case .send(.acceptLoss(_, let items), _): for item in items { told[item.shard] = item.epoch }
             case .send: break

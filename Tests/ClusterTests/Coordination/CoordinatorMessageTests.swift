@@ -79,7 +79,7 @@ import Wire
         var coordinator = leading()
         #expect(hear(&coordinator, request(member(other)), sender: me).isEmpty)
         #expect(hear(&coordinator, request(member(other)), sender: other, generation: 9).isEmpty)
-        #expect(hear(&coordinator, .handOver(term: 9, []), sender: other).isEmpty)
+        #expect(hear(&coordinator, .handoff(term: 9, []), sender: other).isEmpty)
         #expect(hear(&coordinator, .lease(request: 1, term: 9, milliseconds: 1, index: 0), sender: other).isEmpty)
         let odd = Progress(
             active: [Progress.ShardEpoch(shard: 65_535, epoch: 1)],

@@ -52,7 +52,7 @@ import Wire
     @Test(arguments: [0, 500, 750] as [Int64])
     func aClusterOfOneGrowsToThree(apart milliseconds: Int64) {
         var driver = CoordinatorDriver.settled(nodes: 1, voters: 1)
-        driver.run(milliseconds: driver.settings.takeOverMilliseconds)
+        driver.run(milliseconds: driver.settings.failoverMilliseconds)
         driver.join(2)
         driver.run(milliseconds: milliseconds)
         driver.join(3)
@@ -124,7 +124,7 @@ import Wire
         #expect(driver.state.placement.owned(by: two).isEmpty)
     }
 
-    @Test func aDrainingMemberHandsOverAtOnce() {
+    @Test func aDrainingMemberHandsOffAtOnce() {
         var driver = CoordinatorDriver.settled()
         driver.members[two]?.isDraining = true
         let isDone = driver.run(upTo: 6000) { $0.state.placement.owned(by: two).isEmpty }

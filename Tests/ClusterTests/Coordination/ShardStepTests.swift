@@ -51,7 +51,7 @@ import Wire
                     isMove: false))
         entry = ShardEntry(epoch: 10, replicas: nodes(4, 1, 3), learners: nodes(5))
         let synced = nodes(1, 3, 5)
-        #expect(judge.step(7, entry, facts(10, synced), goal: goal) == .handOver)
+        #expect(judge.step(7, entry, facts(10, synced), goal: goal) == .handoff)
         #expect(
             judge.step(7, entry, facts(10, synced, isReleased: true), goal: goal)
                 == .place(ShardEntry(epoch: 11, replicas: goal, former: nodes(4, 1, 3)), isMove: false))

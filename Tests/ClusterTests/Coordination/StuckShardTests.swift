@@ -160,7 +160,7 @@ import Wire
         driver.run(milliseconds: 2000)
         let stuck = driver.acceptLoss(of: [7, 8])
         #expect(stuck.map(\.shard) == [7] && stuck.first?.missing.isEmpty == true)
-        driver.run(milliseconds: driver.settings.takeOverMilliseconds + 1000)
+        driver.run(milliseconds: driver.settings.failoverMilliseconds + 1000)
         #expect(driver.state.placement[7].isAfterLoss && driver.told.isEmpty, "the survivors are asked first")
         #expect(driver.acceptLoss(of: [7]).count == 1)
         driver.run(milliseconds: 500)
@@ -171,7 +171,7 @@ import Wire
         #expect(driver.stuck.count == 0)
     }
 
-    @Test func aTakeOverOfAMomentIsNotStuck() {
+    @Test func aFailoverOfAMomentIsNotStuck() {
         var driver = CoordinatorDriver(nodes: 3)
         driver.run(milliseconds: 12_000)
         driver.kill(CoordinatorDriver.id(2))

@@ -40,7 +40,7 @@ import Testing
         net.clocksSet[name] = 2 * Self.hour
         net.start(name)
         net.advance(3_000)
-        #expect(net.nodes[name]?.core.counters.takeOvers == 0)
+        #expect(net.nodes[name]?.core.counters.failovers == 0)
     }
 
     @Test func whenAllClocksAreSetTheNewTimeIsRight() {

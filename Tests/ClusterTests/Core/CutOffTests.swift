@@ -47,7 +47,7 @@ import Wire
         #expect(net.until(60_000) { owned($0, victim) > 1_000 && $0.isWhole })
     }
 
-    @Test func aCoordinatorHandsOverTheLeadToo() throws {
+    @Test func aCoordinatorHandsOffTheLeadToo() throws {
         var net = whole()
         let lead = try coordinator(net)
         lose(&net, lead)

@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func aCoordinatorHandsOverTheLeadFirst() throws {
+    @Test func aCoordinatorHandsOffTheLeadFirst() throws {
         var net = cluster()
         try leave(&net, try coordinator(net))
     }

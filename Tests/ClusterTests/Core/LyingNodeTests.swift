@@ -68,7 +68,7 @@ import Wire
         let synced = shards.map { Progress.ShardMember(shard: $0.shard, epoch: $0.epoch, member: liar.id) }
         let messages: [CoordinationMessage] = [
             .lease(request: number, term: number, milliseconds: .max, index: number),
-            .leaseRefused(request: number, term: number, .removed), .handOver(term: number, shards),
+            .leaseRefused(request: number, term: number, .removed), .handoff(term: number, shards),
             .leaseRequest(request: number, liar, wallMilliseconds: Int64(bitPattern: number), isProven: true),
             .progress(Progress(active: shards, synced: synced, released: shards)), .acceptLoss(term: number, shards),
             .waiting(shards), .served(shards),

@@ -161,7 +161,7 @@ import Wire
         node.core.shards?.place(shard, entry, batch: batch, now: net.now.bootMilliseconds)
         #expect(node.core.role(of: shard) == .owner(.promising))
         node.core.run?.handoff.hand([Progress.ShardEpoch(shard: shard, epoch: entry.epoch)], now: net.now)
-        node.core.run?.turns.watchHanding(now: net.now)
+        node.core.run?.turns.watchHandoffs(now: net.now)
         #expect(node.core.role(of: shard) == .owner(.closed))
     }
 
@@ -195,7 +195,7 @@ import Wire
         }
     }
 
-    @Test func aRegistryOfManyTurnsIsKnownThroughoutItsTakeOver() throws {
+    @Test func aRegistryOfManyTurnsIsKnownThroughoutItsFailover() throws {
         var net = NodeNet(["n1", "n2", "n3"])
         #expect(net.until(30_000) { $0.isWhole })
         func keeper(_ net: NodeNet) -> String? { net.up.first { net.nodes[$0]!.core.owner.owns(Shard.registry) } }

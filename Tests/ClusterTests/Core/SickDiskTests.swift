@@ -49,7 +49,7 @@ import Wire
         #expect(disk(victim, seenBy: lead, net) == .well)
     }
 
-    @Test func aCoordinatorHandsOverTheLeadToo() throws {
+    @Test func aCoordinatorHandsOffTheLeadToo() throws {
         var net = whole()
         let lead = try coordinator(net)
         net.sick[lead] = .readOnly

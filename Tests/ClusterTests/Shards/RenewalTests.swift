@@ -48,11 +48,11 @@ import Wire
         #expect(place(hand.entry(epoch, replicas, former: [0, 1, 2])).contains(.deactivated(shard: shard)))
     }
 
-    @Test func aShardThatIsBeingHandedOverRestarts() {
+    @Test func aShardThatIsBeingHandedOffRestarts() {
         #expect(place(hand.entry(2, [0, 1, 2]), keepsServing: false).contains(.deactivated(shard: shard)))
     }
 
-    @Test func aRenewalThatTakesTooLongEndsAsATakeOver() {
+    @Test func aRenewalThatTakesTooLongEndsAsAFailover() {
         var effects = place(hand.entry(2, [0, 1, 2]))
         effects += hand.turn(owner, batch: 11) { $0.write([hand.write(1, [7])], batch: 11, now: 0) }
         let limit = ShardSettings().renewalMilliseconds

@@ -60,7 +60,7 @@ import Wire
     }
 
     /// A node that stops gives its keys away before it goes: nobody waits for the end of its lease.
-    @Test(.timeLimit(.minutes(4))) func whoStopsHandsOver() async throws {
+    @Test(.timeLimit(.minutes(4))) func whoStopsHandsOff() async throws {
         let trio = try NodeTrio()
         defer { trio.end() }
         for name in NodeTrio.names { try trio.start(name) }

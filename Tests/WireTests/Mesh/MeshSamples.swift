@@ -88,7 +88,7 @@ enum MeshSamples {
                         synced: [Progress.ShardMember(shard: 1, epoch: 3, member: beta)],
                         released: [Progress.ShardEpoch(shard: 17, epoch: 5)])))
         ),
-        ("hand-over", .coordination(.handOver(term: 4, [Progress.ShardEpoch(shard: 17, epoch: 5)]))),
+        ("hand-over", .coordination(.handoff(term: 4, [Progress.ShardEpoch(shard: 17, epoch: 5)]))),
         ("accept-loss", .coordination(.acceptLoss(term: 4, [Progress.ShardEpoch(shard: 17, epoch: 5)]))),
         ("directory-asked", .coordination(.directoryAsked)),
         (

@@ -42,14 +42,14 @@ final class Demo {
             screen.note("Sabotage: \(sabotage.rawValue). The final checks should fail.")
         }
         let view = DemoView(screen: screen, plan: plan, control: control, channelID: channelID, commentary, watch)
-        let takeOver = try TakeOver(
+        let failover = try DemoFailover(
             cluster, control, channelID: channelID, target: commentary.activity, screen)
-        try play(commentary, crowd, view, takeOver)
+        try play(commentary, crowd, view, failover)
         screen.close()
         let verdict = try Promises(control, crowd, commentary, board, wickets: wickets)
-            .check(screen, takeOver)
+            .check(screen, failover)
         watch.stop()
-        takeOver.close()
+        failover.close()
         Waiting.until { await commentary.close() }
         return verdict
     }
@@ -80,7 +80,9 @@ final class Demo {
     }
 
     /// Publishes ball after ball, evenly over the time of the plan, then the end.
-    private func play(_ commentary: Commentary, _ crowd: Crowd, _ view: DemoView, _ takeOver: TakeOver) throws(Fault) {
+    private func play(_ commentary: Commentary, _ crowd: Crowd, _ view: DemoView, _ failover: DemoFailover)
+        throws(Fault)
+    {
         let balls = Ball.final()
         let turn = DemoPlan.turn(of: balls)
         let began = Clock.bootMilliseconds()
@@ -92,9 +94,9 @@ final class Demo {
             while next < balls.count, elapsed >= span * Int64(next) / Int64(balls.count) {
                 try publish(balls[next], commentary)
                 next += 1
-                if next == turn, cluster.canKill, plan.kills { try takeOver.strike() }
+                if next == turn, cluster.canKill, plan.kills { try failover.strike() }
             }
-            try takeOver.watch()
+            try failover.watch()
             try view.refresh(at: elapsed)
             Waiting.pause(milliseconds: 20)
         }
@@ -103,20 +105,20 @@ final class Demo {
         board.finish()
         commentary.expectEnd(ball: board.ball)
         try hand(MatchPayload.end(board), important: true, commentary)
-        try awaitTakeOver(takeOver)
+        try awaitFailover(failover)
         try view.settle(board)
         try crowd.everybodyBack()
     }
 
-    /// Waits for a take-over that is still under way, and brings the killed node back.
-    private func awaitTakeOver(_ takeOver: TakeOver) throws(Fault) {
-        guard takeOver.hasKilled else { return }
+    /// Waits for a failover that is still under way, and brings the killed node back.
+    private func awaitFailover(_ failover: DemoFailover) throws(Fault) {
+        guard failover.hasKilled else { return }
         let deadline = Clock.bootMilliseconds() + 20_000
-        while !takeOver.wasTakenOver, Clock.bootMilliseconds() < deadline {
-            try takeOver.watch()
+        while !failover.didFailOver, Clock.bootMilliseconds() < deadline {
+            try failover.watch()
             Waiting.pause(milliseconds: 20)
         }
-        try takeOver.restart()
+        try failover.restart()
     }
 
     private func publish(_ ball: Ball, _ commentary: Commentary) throws(Fault) {

@@ -20,7 +20,7 @@ struct Promises {
     }
 
     /// Judges every promise and says so, a line each.
-    func check(_ screen: Screen, _ takeOver: TakeOver) throws(Fault) -> Bool {
+    func check(_ screen: Screen, _ failover: DemoFailover) throws(Fault) -> Bool {
         let final = try reached(.field(name: "ball", value: .integer(Int64(board.ball))))
         let ended = try reached(.ended)
         let state = try control.state()
@@ -57,19 +57,19 @@ struct Promises {
                 verdict(
                     screen, state.counter("decode_failures") == 0, "every device decoded every state",
                     state.counter("decode_failures")),
-            ] + losses(screen, takeOver)
+            ] + losses(screen, failover)
         return !verdicts.contains(false)
     }
 
     /// What must be true when a node was killed on the way.
-    private func losses(_ screen: Screen, _ takeOver: TakeOver) -> [Bool] {
-        guard takeOver.hasKilled else { return [] }
-        let gap = takeOver.gapMilliseconds.map { Humanised.duration(milliseconds: $0) } ?? "never"
-        let reasons = takeOver.waitForHealth(withinMilliseconds: 60_000)
+    private func losses(_ screen: Screen, _ failover: DemoFailover) -> [Bool] {
+        guard failover.hasKilled else { return [] }
+        let gap = failover.gapMilliseconds.map { Humanised.duration(milliseconds: $0) } ?? "never"
+        let reasons = failover.waitForHealth(withinMilliseconds: 60_000)
         return [
             verdict(
-                screen, takeOver.wasTakenOver,
-                "the match failed over to \(takeOver.successor) (time to the next update: \(gap))"),
+                screen, failover.didFailOver,
+                "the match failed over to \(failover.successor) (time to the next update: \(gap))"),
             verdict(
                 screen, reasons.isEmpty, "the killed node rejoined and the cluster is healthy",
                 reasons.joined(separator: "; ")),

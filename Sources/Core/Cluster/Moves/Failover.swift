@@ -24,7 +24,7 @@ final class Failover {
     /// A summary of the contents of all shards taken over since the start.
     private(set) var adopted: RecoverySummary = RecoverySummary()
     /// Shards given to the owner since the last notice of that, and how long the slowest took.
-    private var takingOver: (shards: Int, milliseconds: Int64) = (0, 0)
+    private var unreportedFailovers: (shards: Int, milliseconds: Int64) = (0, 0)
     /// Shards that are being taken over, and from whom.
     private var taken: [UInt16: NodeID] = [:]
     /// When shards were given to this node, for the notice.
@@ -64,7 +64,7 @@ final class Failover {
     /// The shard has stayed in service across a change of epoch, so nothing is loaded.
     func noteRenewed(_ shard: UInt16) { placedAt[shard] = nil }
 
-    /// Gives shards whose take-over is done to the owner: as many in one turn as take some ten milliseconds, so that
+    /// Gives shards whose failover is done to the owner: as many in one turn as take some ten milliseconds, so that
     /// pings are answered meanwhile.
     func adoptActivated(now: Moment) {
         loader.readRegistry()
@@ -92,13 +92,14 @@ final class Failover {
                         isIncremental: shard == Shard.registry))
                 shards.noteAdopted(shard)
                 if let since = placedAt.removeValue(forKey: shard) {
-                    takingOver.milliseconds = max(takingOver.milliseconds, now.bootMilliseconds - since)
+                    unreportedFailovers.milliseconds = max(
+                        unreportedFailovers.milliseconds, now.bootMilliseconds - since)
                 }
             }
         }
         if !adoptions.isEmpty {
-            outbox.counters.takeOvers += UInt64(adoptions.count)
-            takingOver.shards += adoptions.count
+            outbox.counters.failovers += UInt64(adoptions.count)
+            unreportedFailovers.shards += adoptions.count
             let summary = owner.loader.adopt(adoptions, now: now)
             adopted.add(summary)
             outbox.counters.alertsCutShort += UInt64(summary.quieted)
@@ -106,12 +107,14 @@ final class Failover {
             tellFormerOwners(formers)
         }
         for request in waiting { intake.resume(request, now: now) }
-        guard loader.activated.isEmpty, takingOver.shards > 0 else { return }
-        outbox.emit(.clusterNotice(.tookOver(shards: takingOver.shards, milliseconds: takingOver.milliseconds)))
-        takingOver = (0, 0)
+        guard loader.activated.isEmpty, unreportedFailovers.shards > 0 else { return }
+        outbox.emit(
+            .clusterNotice(
+                .failoverCompleted(shards: unreportedFailovers.shards, milliseconds: unreportedFailovers.milliseconds)))
+        unreportedFailovers = (0, 0)
     }
 
-    /// Tells former owners which shards are served now. They pace their hand-overs by these confirmations.
+    /// Tells former owners which shards are served now. They pace their handoffs by these confirmations.
     private func tellFormerOwners(_ formers: [NodeID: [Progress.ShardEpoch]]) {
         for (node, shards) in formers.sorted(by: { $0.key < $1.key })
         where membership.row(node)?.state == .alive {

@@ -18,7 +18,7 @@ final class Handoff {
     private let health: HealthMonitor
     private let bridge: OwnerBridge
 
-    private var handing: Handing = Handing()
+    private var tracker: HandoffTracker = HandoffTracker()
     private var moves: PlannedMoves = PlannedMoves()
 
     init(
@@ -36,15 +36,15 @@ final class Handoff {
         self.bridge = bridge
     }
 
-    var nextDeadline: Int64? { handing.nextDeadline }
-    var shardsInTransit: Int { handing.count }
-    var keysInTransit: Int { handing.keyCount }
+    var nextDeadline: Int64? { tracker.nextDeadline }
+    var shardsInTransit: Int { tracker.count }
+    var keysInTransit: Int { tracker.keyCount }
 
     /// Whether the shard is paused for its handoff.
-    func contains(_ shard: UInt16) -> Bool { handing.contains(shard) }
+    func contains(_ shard: UInt16) -> Bool { tracker.contains(shard) }
 
     /// Whether the shard is being handed off, or has just been moved as planned.
-    func isMoving(_ shard: UInt16, now: Int64) -> Bool { handing.contains(shard) || moves.contains(shard, now: now) }
+    func isMoving(_ shard: UInt16, now: Int64) -> Bool { tracker.contains(shard) || moves.contains(shard, now: now) }
 
     func notePlaced(_ shard: UInt16, before: ShardEntry, now: Int64) {
         let isOrderly = before.replicas.allSatisfy { node in
@@ -53,40 +53,40 @@ final class Handoff {
         moves.note(shard, from: before, to: log.state.placement[shard], isOrderly: isOrderly, now: now)
     }
 
-    func cancel(_ shard: UInt16) { handing.forget(shard) }
+    func cancel(_ shard: UInt16) { tracker.forget(shard) }
 
     /// Hands off every shard from now on, without limits shortly before `giveUpAt`.
-    func beginDrain(giveUpAt: Int64, now: Int64) { handing.drain(giveUpAt: giveUpAt, now: now) }
+    func beginDrain(giveUpAt: Int64, now: Int64) { tracker.drain(giveUpAt: giveUpAt, now: now) }
 
-    func endDrain() { handing.finish() }
+    func endDrain() { tracker.finish() }
 
     /// Queues the shards that the coordinator wants released, if this node owns them at the given epochs. A draining
     /// node ignores the request, since it releases all its shards anyway.
     func hand(_ items: [Progress.ShardEpoch], now: Moment) {
-        guard !handing.isDraining else { return }
-        for item in items where isMine(item) { handing.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
+        guard !tracker.isDraining else { return }
+        for item in items where isMine(item) { tracker.want(item.shard, epoch: item.epoch, now: now.bootMilliseconds) }
     }
 
     /// Handles a new owner's confirmation that it serves shards that this node handed over.
     func hearServed(_ items: [Progress.ShardEpoch], now: Moment) {
         for item in items where item.epoch >= log.state.placement[item.shard].epoch {
             if log.state.placement[item.shard].owner != me {
-                handing.moveOn(item.shard, now: now.bootMilliseconds)
+                tracker.moveOn(item.shard, now: now.bootMilliseconds)
             }
-            handing.noteServed(item.shard)
+            tracker.noteServed(item.shard)
         }
     }
 
     /// Begins the next round of handoffs if one is due, and returns whether it did.
-    func beginRound(now: Int64) -> Bool { handing.beginLook(now: now) }
+    func beginRound(now: Int64) -> Bool { tracker.beginLook(now: now) }
 
     /// Pauses more shards and releases the quiet ones. Returns those, to be reported to the coordinator.
     func releaseQuietShards(now: Moment) -> [Progress.ShardEpoch] {
-        beginHanding(now: now)
+        beginHandoff(now: now)
         var released: [Progress.ShardEpoch] = []
-        for (shard, item) in handing.shards.sorted(by: { $0.key < $1.key }) {
+        for (shard, item) in tracker.shards.sorted(by: { $0.key < $1.key }) {
             guard log.state.placement[shard].owner == me else {
-                handing.moveOn(shard, now: now.bootMilliseconds)
+                tracker.moveOn(shard, now: now.bootMilliseconds)
                 continue
             }
             guard mayGo(shard, item, now: now) else { continue }
@@ -122,12 +122,12 @@ final class Handoff {
 
     /// Whether a paused shard is let go now. Its alerts are passed on at the last moment, because a recall holds up the
     /// phones that this node could still reach.
-    private func mayGo(_ shard: UInt16, _ item: Handing.Item, now: Moment) -> Bool {
+    private func mayGo(_ shard: UInt16, _ item: HandoffTracker.Item, now: Moment) -> Bool {
         let isQuiet = isQuiet(shard)
         guard isQuiet || now.bootMilliseconds >= item.until else { return false }
         if item.passesOnUntil == nil {
             let passesOn = !health.isHindered && owner.handoff.passOnAlerts(of: shard)
-            handing.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
+            tracker.notePassingOn(shard, until: passesOn ? now.bootMilliseconds + settings.passOnMilliseconds : .min)
             if passesOn {
                 bridge.translateOwner(now: now)
                 return false
@@ -138,19 +138,19 @@ final class Handoff {
     }
 
     /// Starts handing over as many shards as the limits allow.
-    private func beginHanding(now: Moment) {
-        guard handing.isDraining else {
-            for (shard, request) in handing.wanted.sorted(by: { $0.key < $1.key }) {
+    private func beginHandoff(now: Moment) {
+        guard tracker.isDraining else {
+            for (shard, request) in tracker.wanted.sorted(by: { $0.key < $1.key }) {
                 guard hasRoom(now: now) else { return }
                 guard !lingers(shard, since: request.since, now: now) else { continue }
-                handing.removeRequest(shard)
+                tracker.removeRequest(shard)
                 if isMine(Progress.ShardEpoch(shard: shard, epoch: request.epoch)) { begin(shard, now: now) }
             }
             return
         }
-        for shard in 0...Shard.registry where log.state.placement[shard].owner == me && !handing.contains(shard) {
+        for shard in 0...Shard.registry where log.state.placement[shard].owner == me && !tracker.contains(shard) {
             guard hasRoom(now: now) else { return }
-            guard hasSuccessor(log.state.placement[shard]), !lingers(shard, since: handing.drainsSince, now: now)
+            guard hasSuccessor(log.state.placement[shard]), !lingers(shard, since: tracker.drainsSince, now: now)
             else { continue }
             begin(shard, now: now)
         }
@@ -166,15 +166,15 @@ final class Handoff {
     /// a drain: a shard that is left over is not served until the lease lapses.
     private func hasRoom(now: Moment) -> Bool {
         health.isHindered || shardsInTransit < settings.handedShardsMax && keysInTransit < settings.keysInTransitMax
-            || now.bootMilliseconds >= handing.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
+            || now.bootMilliseconds >= tracker.giveUpAt - settings.drainMilliseconds - settings.recallMilliseconds
     }
 
-    /// Pauses a shard for its hand-over. A node that is cut off from APNs has no answers to wait for, only the
+    /// Pauses a shard for its handoff. A node that is cut off from APNs has no answers to wait for, only the
     /// records that its lanes give back.
     private func begin(_ shard: UInt16, now: Moment) {
         let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)
         let patience = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
-        handing.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + patience)
+        tracker.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + patience)
     }
 }

@@ -63,7 +63,7 @@ final class CoordinationReceiver {
             let isNewTerm = lease.handle(message, from: header.sender, now: now.bootMilliseconds)
             // The report sent at the election may have arrived before the new leader began to coordinate.
             if isNewTerm { shards.reportAll() }
-        case .handOver(let term, let shards):
+        case .handoff(let term, let shards):
             guard term == log.consensus?.term, trust.mayCoordinate(header.sender, now) else { return }
             handoff.hand(shards, now: now)
         case .acceptLoss(let term, let items):

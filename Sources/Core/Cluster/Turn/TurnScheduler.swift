@@ -76,12 +76,12 @@ final class TurnScheduler {
         owner.devicesKnownUntil = links.registryHeardUntil(now: now)
         owner.endTurn(now: now)
         bridge.translateOwner(now: now)
-        watchHanding(now: now)
+        watchHandoffs(now: now)
     }
 
     /// Releases quiet shards and reports them to the coordinator. Ends a drain when it is complete, times out, or no
     /// other node can take over.
-    func watchHanding(now: Moment) {
+    func watchHandoffs(now: Moment) {
         guard handoff.beginRound(now: now.bootMilliseconds), drain.beginRound(now: now) else { return }
         let released = handoff.releaseQuietShards(now: now)
         if !released.isEmpty {

@@ -15,11 +15,11 @@ public enum CoordinationMessage: Hashable, Sendable {
     /// The sender is not the coordinator, and names the node that it believes is.
     case notCoordinator(request: UInt64, coordinator: NodeID)
     /// How far the sender has carried out the placement: owned shards that are active at their epoch, learners that are
-    /// synced, and shards that it has released for a hand-over.
+    /// synced, and shards that it has released for a handoff.
     case progress(Progress)
     /// The coordinator tells an owner to release these shards for another replica to own. It is repeated until the
     /// owner reports `released`. Entries with a past epoch are ignored.
-    case handOver(term: UInt64, [Progress.ShardEpoch])
+    case handoff(term: UInt64, [Progress.ShardEpoch])
     /// The coordinator tells an owner that waits for missing copies that an operator has accepted their loss. The owner
     /// starts these shards with the data that it could read. It is repeated until then; past epochs are ignored.
     case acceptLoss(term: UInt64, [Progress.ShardEpoch])

@@ -101,7 +101,7 @@ extension Figures {
             ) { $0.node.unheard },
             .counter(
                 "take_overs", "Shards acquired by this node.", metric: "carillon_cluster_take_overs_total"
-            ) { $0.node.takeOvers },
+            ) { $0.node.failovers },
             .counter(
                 "alerts_cut_short", "Alerts interrupted by a restart or owner change; some devices may miss them.",
                 metric: "carillon_cluster_alerts_cut_short_total"

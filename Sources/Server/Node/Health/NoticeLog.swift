@@ -150,7 +150,7 @@ final class NoticeLog {
             } else {
                 log.warning("lease lost", stage: .dispatch)
             }
-        case .tookOver(let shards, let milliseconds): noteTakeOver(shards, milliseconds)
+        case .failoverCompleted(let shards, let milliseconds): noteFailover(shards, milliseconds)
         case .letGo(let shards): log.notice("shards released", stage: .route, ["shards": .count(shards)])
         case .digestsDiffer(let shard, let member):
             log.error(
@@ -226,7 +226,7 @@ final class NoticeLog {
         }
     }
 
-    private func noteTakeOver(_ shards: Int, _ milliseconds: Int64) {
+    private func noteFailover(_ shards: Int, _ milliseconds: Int64) {
         log.notice(
             "shards acquired", stage: .route, ["shards": .count(shards), "duration_ms": .integer(milliseconds)])
         guard recovery == nil else { return }

@@ -22,9 +22,9 @@ package final class CarillonNode: Sendable {
     /// A callback for when the node must be started anew.
     package typealias WhenOver = @Sendable (_ keepsDirectory: Bool) -> Void
 
-    /// The longest wait for a hand-over before a stop, in milliseconds.
-    private static let handOverMilliseconds: Int32 = 16_000
-    /// The longest wait for a hand-over when the node leaves for good, in milliseconds.
+    /// The longest wait for a handoff before a stop, in milliseconds.
+    private static let handoffMilliseconds: Int32 = 16_000
+    /// The longest wait for a handoff when the node leaves for good, in milliseconds.
     private static let leaveMilliseconds: Int32 = 55_000
     /// The longest wait for HTTP requests in progress after the handoff, in milliseconds.
     private static let requestsMilliseconds: Int64 = 3_000
@@ -152,7 +152,7 @@ package final class CarillonNode: Sendable {
         return core
     }
 
-    /// Stops at once without a hand-over, because an outdated data directory must not be used. Returns false when a
+    /// Stops at once without a handoff, because an outdated data directory must not be used. Returns false when a
     /// thread is stuck; no other node may then start in this process.
     package func abandon() -> Bool {
         let hasEnded = endLoop(within: 0, patience: Self.responseMilliseconds)
@@ -194,12 +194,12 @@ package final class CarillonNode: Sendable {
     }
 
     /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
-    private func handOver(isFinal: Bool, patience: Int64) -> Bool {
-        guard tasks.wait(milliseconds: patience, { [loop] in await loop.handOver(isFinal: isFinal) }) else {
+    private func handOff(isFinal: Bool, patience: Int64) -> Bool {
+        guard tasks.wait(milliseconds: patience, { [loop] in await loop.handOff(isFinal: isFinal) }) else {
             return false
         }
         // The core gives up earlier; this is for a core thread that is stuck.
-        loop.handle.waitForHandoff(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handOverMilliseconds))
+        loop.handle.waitForHandoff(milliseconds: Int64(isFinal ? Self.leaveMilliseconds : Self.handoffMilliseconds))
         return true
     }
 
@@ -220,7 +220,7 @@ package final class CarillonNode: Sendable {
     func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
         log.notice(isFinal ? "node leaving the cluster" : "node stopping")
         beginStop()
-        var isWell = handOver(isFinal: isFinal, patience: patience)
+        var isWell = handOff(isFinal: isFinal, patience: patience)
         if isWell { web?.finishRequests(withinMilliseconds: Self.requestsMilliseconds) }
         if isWell { isWell = tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)

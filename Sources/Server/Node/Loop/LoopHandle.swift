@@ -11,8 +11,8 @@ final class LoopHandle: Sendable {
     let reloads = TaskThread(name: "reload")
     /// Called when the node must restart; the argument says whether it keeps its data directory.
     private let whenOver: CarillonNode.WhenOver
-    /// Signalled when the hand-over of shards is complete or impossible.
-    private let handedOver = Wakeup()
+    /// Signalled when the handoff of shards is complete or impossible.
+    private let handedOff = Wakeup()
     /// Whether the cluster had removed this node by then.
     private let wasRemoved = Lock(false)
     /// The settings of the latest reload that was taken.
@@ -28,7 +28,7 @@ final class LoopHandle: Sendable {
     var hasLeft: Bool { wasRemoved.withLock { $0 } }
     var reloadedSettings: Settings? { reloaded.withLock { $0 } }
 
-    func waitForHandoff(milliseconds: Int64) { handedOver.wait(milliseconds: milliseconds) }
+    func waitForHandoff(milliseconds: Int64) { handedOff.wait(milliseconds: milliseconds) }
 
     /// Waits for the loop's thread to exit; returns false on a timeout.
     func join(milliseconds: Int64) -> Bool {
@@ -43,7 +43,7 @@ final class LoopHandle: Sendable {
 
     func didHandOff(hasLeft: Bool) {
         wasRemoved.withLock { $0 = hasLeft }
-        handedOver.signal()
+        handedOff.signal()
     }
 
     func didEnd() { ended.signal() }

@@ -7,7 +7,7 @@ struct Nemesis: Sendable {
     private(set) var takenOverAt: Int64 = .min
     private(set) var acknowledgedBy: Int?
     private(set) var acknowledgedAt: Int64 = .min
-    private(set) var takeOvers = 0
+    private(set) var failovers = 0
     /// Disks that may still be lost for good.
     var disksToLose = 2
     /// No aimed strike happens before this time, so that the cluster can recover in between.
@@ -25,7 +25,7 @@ struct Nemesis: Sendable {
     mutating func takeOver(_ node: Int, at time: Int64) {
         takenOverBy = node
         takenOverAt = time
-        takeOvers += 1
+        failovers += 1
     }
 
     mutating func acknowledged(by node: Int, at time: Int64) {

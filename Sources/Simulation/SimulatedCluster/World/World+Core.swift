@@ -173,7 +173,7 @@ extension World {
             fail(.replicasAgree, node, "finds that a replica of shard \(shard) differs at the same version")
         case .clockOff(_, let offset) where abs(offset) > CoordinatorSettings().clockOffMaxMilliseconds:
             scheme.clockRefusedAt = time
-        case .tookOver(let shards, _):
+        case .failoverCompleted(let shards, _):
             hash.mix(shards)
             nemesis.takeOver(node.index, at: time)
             if isAimed, dice.chance(perMille: 150) { strike(node.index, within: 600) }

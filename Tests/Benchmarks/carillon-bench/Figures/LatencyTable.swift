@@ -37,7 +37,7 @@ struct LatencyTable {
                 + [
                     row.seconds, Double(histogram.count), Double(row.pings.unanswered), milliseconds(0.5),
                     milliseconds(0.99), milliseconds(1), Double(histogram.count - histogram.count(upTo: 50_000)),
-                    row.megabytesPerSecond, row.acksPerSecond, row.ackMilliseconds, Double(row.pings.takeOvers),
+                    row.megabytesPerSecond, row.acksPerSecond, row.ackMilliseconds, Double(row.pings.failovers),
                     Double(row.pings.leasesEnded), Double(row.pings.suspicions), Double(row.pings.elections),
                 ].map { .number($0) })
         if !row.note.isEmpty { notes.append("\(row.name): \(row.note)") }

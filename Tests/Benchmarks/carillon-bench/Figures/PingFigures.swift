@@ -13,7 +13,7 @@ struct PingFigures {
     /// Pings without an answer.
     private(set) var unanswered: Int64 = 0
     /// Shards taken over.
-    private(set) var takeOvers: Int64 = 0
+    private(set) var failovers: Int64 = 0
     /// Members that were suspected.
     private(set) var suspicions: Int64 = 0
     /// Elections begun.
@@ -37,7 +37,7 @@ struct PingFigures {
         }
         func count(_ name: String, in value: JSONValue?) -> Int64 { value?[name]?.integer ?? 0 }
         unanswered = count("unanswered", in: pings)
-        takeOvers = count("take_overs", in: mesh)
+        failovers = count("take_overs", in: mesh)
         suspicions = count("suspicions", in: mesh)
         elections = count("elections", in: mesh)
         dataBytes = count("received_bytes", in: mesh["data"])
@@ -57,7 +57,7 @@ struct PingFigures {
     private mutating func combine(_ other: PingFigures, _ sign: Int64) {
         for (upTo, times) in other.counts { counts[upTo, default: 0] += sign * times }
         unanswered += sign * other.unanswered
-        takeOvers += sign * other.takeOvers
+        failovers += sign * other.failovers
         suspicions += sign * other.suspicions
         elections += sign * other.elections
         leasesEnded += sign * other.leasesEnded

@@ -81,7 +81,7 @@ package final class Dispatcher {
         if count > OfferBuilder.smallAudienceMax, due.record.timestampSeconds < now.wallSeconds - 1 {
             due.requireFreshTimestamp()
         }
-        // Without an audience the timestamp may stay stale, which saves a take-over from rewriting every such record.
+        // Without an audience the timestamp may stay stale, which saves a failover from rewriting every such record.
         if count > 0 { refreshTimestamp(due, of: keyState) }
         return due
     }
@@ -146,7 +146,7 @@ package final class Dispatcher {
 
     /// Offers a record that cannot be put back, because it may have reached a device, to the subscribers that lack it.
     private func finishGivenBack(_ keyState: KeyState) {
-        guard keyState.recordToPutBack == nil, let event = keyState.owedBeforeHandOver, !withhold(keyState) else {
+        guard keyState.recordToPutBack == nil, let event = keyState.owedBeforeHandoff, !withhold(keyState) else {
             return
         }
         serveOwed(event, of: keyState)

@@ -75,7 +75,7 @@ extension KeyState {
     package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
     /// The recalled record that a lane has given back, and that is yet to be offered again.
-    package var owedBeforeHandOver: StoredEvent? {
+    package var owedBeforeHandoff: StoredEvent? {
         owed.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
     }
 

@@ -58,7 +58,7 @@ extension CoordinationMessage: MeshMessage {
         case .leaseRefused: .leaseRefused
         case .notCoordinator: .notCoordinator
         case .progress: .progress
-        case .handOver: .handOver
+        case .handoff: .handoff
         case .acceptLoss: .acceptLoss
         case .waiting: .waiting
         case .served: .served
@@ -81,7 +81,7 @@ extension CoordinationMessage: MeshMessage {
         case .leaseRefused: .leaseRefused(request: 0, term: 0, .removed)
         case .notCoordinator: .notCoordinator(request: 0, coordinator: .blank)
         case .progress: .progress(.blank)
-        case .handOver: .handOver(term: 0, [])
+        case .handoff: .handoff(term: 0, [])
         case .acceptLoss: .acceptLoss(term: 0, [])
         case .waiting: .waiting([])
         case .served: .served([])
@@ -113,7 +113,7 @@ extension CoordinationMessage: MeshMessage {
         case .notCoordinator(let request, let coordinator):
             self = .notCoordinator(request: coder.coded(request), coordinator: coder.coded(coordinator))
         case .progress(let progress): self = .progress(coder.coded(progress))
-        case .handOver(let term, let shards): self = .handOver(term: coder.coded(term), coder.coded(shards: shards))
+        case .handoff(let term, let shards): self = .handoff(term: coder.coded(term), coder.coded(shards: shards))
         case .acceptLoss(let term, let shards): self = .acceptLoss(term: coder.coded(term), coder.coded(shards: shards))
         case .waiting(let shards): self = .waiting(coder.coded(shards: shards))
         case .served(let shards): self = .served(coder.coded(shards: shards))

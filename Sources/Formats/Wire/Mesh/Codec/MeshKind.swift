@@ -25,7 +25,7 @@ enum MeshKind: UInt8, CaseIterable {
     case leaseRefused = 68
     case notCoordinator = 69
     case progress = 70
-    case handOver = 71
+    case handoff = 71
     case channelLost = 72
     case tokenRefused = 73
     case acceptLoss = 74
@@ -79,7 +79,7 @@ enum MeshKind: UInt8, CaseIterable {
         case .leaseRefused: "lease-refused"
         case .notCoordinator: "not-coordinator"
         case .progress: "progress"
-        case .handOver: "hand-over"
+        case .handoff: "hand-over"
         case .channelLost: "channel-lost"
         case .tokenRefused: "token-refused"
         case .acceptLoss: "accept-loss"

@@ -9,7 +9,7 @@ import Testing
 @testable import Owner
 
 /// A shard is handed over while APNs puts a start off. A restart of the driver stands for the next owner.
-@Suite struct StartHandOverTests {
+@Suite struct StartHandoffTests {
     private func pause(_ driver: inout CoreDriver) -> [OwnerEffect] {
         driver.core.handoff.pause(driver.core.shard(of: CoreDriver.activity()))
         return driver.endTurn() + driver.commit()

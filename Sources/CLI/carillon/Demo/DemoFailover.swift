@@ -7,9 +7,9 @@ internal import Overview
 internal import Terminal
 internal import Wire
 
-/// Kills the owner of the match in the middle of the second innings, watches the take-over, and restarts the
+/// Kills the owner of the match in the middle of the second innings, watches the failover, and restarts the
 /// killed node.
-final class TakeOver {
+final class DemoFailover {
     private enum State {
         case waiting
         /// Killed, and nobody serves the channel yet.
@@ -20,7 +20,7 @@ final class TakeOver {
         case restarted
     }
 
-    /// For how long the killed node stays away after the take-over.
+    /// For how long the killed node stays away after the failover.
     private static let restMilliseconds: Int64 = 3000
     /// Between two questions to the nodes.
     private static let askMilliseconds: Int64 = 50
@@ -51,7 +51,7 @@ final class TakeOver {
     }
 
     /// Whether a node was killed and somebody else went on with its channel.
-    var wasTakenOver: Bool { !successor.isEmpty && gapMilliseconds != nil }
+    var didFailOver: Bool { !successor.isEmpty && gapMilliseconds != nil }
     /// Whether there was a kill.
     var hasKilled: Bool { !victim.isEmpty }
 
@@ -70,7 +70,7 @@ final class TakeOver {
         screen.note("Killed \(owner), the owner of \(target.name), with SIGKILL.")
     }
 
-    /// Follows the take-over and restarts the killed node when that is due. Cheap enough to call often.
+    /// Follows the failover and restarts the killed node when that is due. Cheap enough to call often.
     func watch() throws(Fault) {
         guard hasKilled else { return }
         let now = Clock.bootMilliseconds()

@@ -1,8 +1,8 @@
 import Glibc
 import Testing
 
-/// Alerts at hand-overs in a seeded world. `CARILLON_SEED=n` replays one seed, `CARILLON_SEEDS=n` runs more of them.
-@Suite struct HandOverWorldTests {
+/// Alerts at handoffs in a seeded world. `CARILLON_SEED=n` replays one seed, `CARILLON_SEEDS=n` runs more of them.
+@Suite struct HandoffWorldTests {
     private static let usualSeeds: UInt64 = 40
 
     private static func environment(_ name: String) -> UInt64? {
@@ -16,9 +16,9 @@ import Testing
 
     @Test func alertsSoundOnceAndStatesKeepTheirOrder() {
         let seeds = Self.seeds
-        var total = HandOverWorld.Figures()
+        var total = HandoffWorld.Figures()
         for seed in seeds {
-            var world = HandOverWorld(seed: seed)
+            var world = HandoffWorld(seed: seed)
             world.live(steps: 200)
             guard world.problems.isEmpty else {
                 let trace = world.trace.suffix(seeds.count == 1 ? .max : 80).joined(separator: "\n")

@@ -7,7 +7,7 @@ import Wire
 @testable import Cluster
 
 /// The node n1 drains while APNs takes seconds to answer for one of its names.
-@Suite struct SlowHandOverTests {
+@Suite struct SlowHandoffTests {
     private let phone = CoreDriver.token("phone")
 
     /// Publishes an event that stays in its lane.

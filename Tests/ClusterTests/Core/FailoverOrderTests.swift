@@ -9,7 +9,7 @@ import Wire
 @testable import Cluster
 
 /// A node that has many rows to read serves the shards that callers ask for first.
-@Suite struct TakeOverOrderTests {
+@Suite struct FailoverOrderTests {
     private static let keys = (0..<3_000).map { CoreDriver.activity("n\($0)") }
 
     /// A node that has just restarted, and a name that it has not read yet.

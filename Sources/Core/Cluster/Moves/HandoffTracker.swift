@@ -6,7 +6,7 @@ import Wire
 ///
 /// The number of shards and names in transit is limited, and they count until their new owner serves them. A key is
 /// therefore unavailable only while that small group is loaded.
-struct Handing: Sendable {
+struct HandoffTracker: Sendable {
     private static let everyMilliseconds: Int64 = 10
     /// How long to wait for a new owner to confirm that it serves a shard, in milliseconds.
     private static let unservedMilliseconds: Int64 = 500
@@ -80,10 +80,10 @@ struct Handing: Sendable {
         unserved[shard] = Item(until: now + Self.unservedMilliseconds, keyCount: item.keyCount)
     }
 
-    /// Cancels the hand-over of a shard.
+    /// Cancels the handoff of a shard.
     mutating func forget(_ shard: UInt16) { shards[shard] = nil }
 
-    /// Records that the new owner serves the shard, which may make room for the next hand-over.
+    /// Records that the new owner serves the shard, which may make room for the next handoff.
     mutating func noteServed(_ shard: UInt16) {
         if unserved.removeValue(forKey: shard) != nil { lookAt = .min }
     }
@@ -100,7 +100,7 @@ struct Handing: Sendable {
         self.giveUpAt = giveUpAt
     }
 
-    /// Begins the next look at the hand-overs if one is due, and returns whether it did.
+    /// Begins the next look at the handoffs if one is due, and returns whether it did.
     mutating func beginLook(now: Int64) -> Bool {
         guard nextDeadline != nil, now >= lookAt else { return false }
         waitNoLonger(now: now)

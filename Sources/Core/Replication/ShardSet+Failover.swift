@@ -105,7 +105,7 @@ extension ShardSet {
         }
     }
 
-    /// Queues a shard so that `endTurn` tries to advance its take-over.
+    /// Queues a shard so that `endTurn` tries to advance its failover.
     func evaluate(_ shard: HeldShard) {
         guard !shard.isToEvaluate else { return }
         shard.isToEvaluate = true
@@ -119,12 +119,12 @@ extension ShardSet {
         var writes: [StoreWrite] = []
         for shard in queued {
             shard.isToEvaluate = false
-            advanceTakeOver(shard, batch: batch, now: now, writes: &writes)
+            advanceFailover(shard, batch: batch, now: now, writes: &writes)
         }
         if !writes.isEmpty { effects.append(.store(writes)) }
     }
 
-    private func advanceTakeOver(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
+    private func advanceFailover(_ shard: HeldShard, batch: UInt64, now: Int64, writes: inout [StoreWrite]) {
         switch shard.stage {
         case .promising:
             guard shard.mayOpenAtOnce(mutant: settings.mutant) else { return }
@@ -144,7 +144,7 @@ extension ShardSet {
         }
     }
 
-    /// Continues a take-over after a loss without the survivors that have not answered, because an operator accepts the
+    /// Continues a failover after a loss without the survivors that have not answered, because an operator accepts the
     /// loss of their copies too. Does nothing unless the shard is asking or fetching.
     package func acceptLoss(_ number: UInt16) {
         guard isAfterLoss(number) else { return }

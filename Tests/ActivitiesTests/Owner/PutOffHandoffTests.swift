@@ -5,7 +5,7 @@ import Owner
 import Testing
 
 /// A shard is handed over while APNs puts an update off. A restart of the driver stands for the next owner.
-@Suite struct PutOffHandOverTests {
+@Suite struct PutOffHandoffTests {
     private let phone = CoreDriver.token("phone")
     private let putOff = LaneReport.Outcome.deferred(reason: "503")
 

@@ -12,7 +12,7 @@ import Wire
 
 /// One activity whose shard is handed over again and again while real lanes send its alerts. Each step does one thing,
 /// so a crash can fall between any two. Every owner has a new core and new lanes.
-struct HandOverWorld {
+struct HandoffWorld {
     /// How many alerts have rung at a later owner than the one that passed them on.
     struct Figures {
         var newest = 0
@@ -130,9 +130,9 @@ struct HandOverWorld {
         take(driver.send(.unregister(input, end: nil)))
     }
 
-    // MARK: Hand-overs
+    // MARK: Handoffs
 
-    /// Takes the next step of a hand-over when its time has come, in the order of `NodeCore.mayGo`.
+    /// Takes the next step of a handoff when its time has come, in the order of `NodeCore.mayGo`.
     private mutating func moveOn() {
         stepsLeft -= 1
         let isQuiet = phase != .serving && driver.core.handoff.isQuiet(shard)
@@ -321,7 +321,7 @@ struct HandOverWorld {
         phones[token] = phone
     }
 
-    /// Finishes the hand-over that is under way, and lets APNs accept everything until nothing is left to do.
+    /// Finishes the handoff that is under way, and lets APNs accept everything until nothing is left to do.
     private mutating func comeToRest() {
         isKind = true
         var calm = 0
