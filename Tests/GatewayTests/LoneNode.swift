@@ -129,9 +129,9 @@ final class LoneNode {
     func hand(_ message: ProducerMessage, of user: String) { hand(content: .frames(message.frames()), of: user) }
 
     func hand(content: Forward.Content, of user: String) {
-        guard let record = core.identity, let charter = core.charter else { return }
+        guard let record = core.identity, let bootstrapConfig = core.bootstrapConfig else { return }
         let header = MeshHeader(
-            cluster: charter.cluster, sender: record.id, generation: record.generation, target: record.id,
+            cluster: bootstrapConfig.cluster, sender: record.id, generation: record.generation, target: record.id,
             targetGeneration: record.generation)
         let forward = Forward(
             request: 1, hops: 0, user: Array(user.utf8), session: 1, content: content)
@@ -141,9 +141,9 @@ final class LoneNode {
 
     /// Hands a caller's question on to another node, which answers with these frames, and says others unasked.
     func handOn(_ question: ProducerMessage, response: GatewayMessage, unasked: [GatewayMessage] = []) -> [String] {
-        guard let record = core.identity, let charter = core.charter else { return [] }
+        guard let record = core.identity, let bootstrapConfig = core.bootstrapConfig else { return [] }
         let header = MeshHeader(
-            cluster: charter.cluster, sender: other.id, generation: 1, target: record.id,
+            cluster: bootstrapConfig.cluster, sender: other.id, generation: 1, target: record.id,
             targetGeneration: record.generation)
         let session = gateway.sessions.newest(user: Array("scores".utf8))!
         _ = session.credit.takeRequest()

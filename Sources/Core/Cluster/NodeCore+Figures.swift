@@ -23,7 +23,7 @@ extension NodeCore {
     package var identity: NodeIdentity? { run?.directory.identity }
 
     /// The cluster's identity, shard seed and first voters; nil until the node belongs to a cluster.
-    package var charter: Charter? { log.charter }
+    package var bootstrapConfig: BootstrapConfiguration? { log.bootstrapConfig }
 
     /// What the log has built so far: members, placement, channels.
     package var state: ClusterState { log.state }
@@ -54,10 +54,10 @@ extension NodeCore {
     package var isReadyForCallers: Bool { !isRemoved && !isKeptWaiting && !isLeftBehind }
 
     /// Extra processes that use the name of a running member.
-    package var twins: [Twin] { membership?.provenTwins ?? [] }
+    package var duplicates: [DuplicateNode] { membership?.provenDuplicates ?? [] }
 
     /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
-    package func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? { run?.twins.refusal(now: now) }
+    package func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? { run?.duplicates.refusal(now: now) }
 
     /// Whether the shard is active here, but not served until its rows have been read ahead.
     package func isReadingAhead(_ shard: UInt16) -> Bool { run?.loader.isReadingAhead(shard) ?? false }
@@ -78,7 +78,7 @@ extension NodeCore {
     package var zone: String { description.zone }
 
     /// The cluster's identity; nil until there is one.
-    package var cluster: NodeID? { charter?.cluster }
+    package var cluster: NodeID? { bootstrapConfig?.cluster }
 
     /// The members that the log names.
     package var present: [EnrolledMember] { log.state.present }
@@ -120,7 +120,7 @@ extension NodeCore {
     /// The member with this name. If there are several, prefers one that is alive or suspect, then the latest run.
     package func member(named name: String) -> Member? { membership?.member(named: name) }
 
-    /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
+    /// A node's name, taken from the log or the bootstrap configuration if possible and otherwise from gossip.
     package func knownName(of id: NodeID) -> String? { run?.trust.knownName(of: id) }
 
     /// A node's clock minus this node's, in milliseconds; nil until it was measured.

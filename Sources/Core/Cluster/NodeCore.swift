@@ -129,7 +129,7 @@ package final class NodeCore {
     }
 
     private func hearRoom(in header: MeshHeader, now: Moment) {
-        guard header.cluster == log.charter?.cluster, log.state.members[header.sender]?.isRemoved == false,
+        guard header.cluster == log.bootstrapConfig?.cluster, log.state.members[header.sender]?.isRemoved == false,
             memory.hear(header.roomMebibytes, from: header.sender, now: now.bootMilliseconds)
         else { return }
         owner.memoryRoom = memory.room

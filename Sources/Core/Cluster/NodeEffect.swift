@@ -11,7 +11,7 @@ package enum MeshTarget: Hashable, Sendable {
     /// A configured address whose node is not known yet. The configured name selects its certificate.
     case seed(name: String, control: String)
     /// A second process that uses a member's name, at a different address from that member.
-    case twin(Member)
+    case duplicate(Member)
 }
 
 /// What a node's core wants done. The order of effects is the order in which they are to be carried out. Large cases

@@ -73,8 +73,8 @@ extension Coordinator {
 
     /// Changes the voter set by one step: first drops removed voters, then adds missing ones, then drops stand-ins. All
     /// other members are learners.
-    func reconcileVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) {
-        let next = nextVoters(situation, voters, charter)
+    func reconcileVoters(_ situation: Situation, _ voters: VoterSet, _ bootstrapConfig: BootstrapConfiguration) {
+        let next = nextVoters(situation, voters, bootstrapConfig)
         let learners = situation.present.map(\.member.id).filter { !next.contains($0) }
         let set = VoterSet(voters: next, learners: learners)
         guard set != voters, pending.start(.voters, now: situation.now) else { return }
@@ -86,24 +86,25 @@ extension Coordinator {
     /// The goal is an odd number, since one more voter would tolerate no additional failure. A living voter that the
     /// configuration does not name stays until a named one replaces it, because another coordinator may be configured
     /// differently.
-    func nextVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
+    func nextVoters(_ situation: Situation, _ voters: VoterSet, _ bootstrapConfig: BootstrapConfiguration) -> [NodeID] {
         let now = voters.voters
-        let wanted = wantedVoters(situation, voters, charter)
-        if let gone = now.first(where: { isGone($0, situation, charter) && $0 != me }), now.count > 1 {
+        let wanted = wantedVoters(situation, voters, bootstrapConfig)
+        if let gone = now.first(where: { isGone($0, situation, bootstrapConfig) && $0 != me }), now.count > 1 {
             return now.filter { $0 != gone }
         }
-        if let new = newVoter(now, wanted, situation, voters, charter) { return now + [new] }
+        if let new = newVoter(now, wanted, situation, voters, bootstrapConfig) { return now + [new] }
         guard now.count > wanted.count, let spare = spareVoter(now, wanted, situation) else { return now }
         return now.filter { $0 != spare }
     }
 
     private func newVoter(
-        _ now: [NodeID], _ wanted: [NodeID], _ situation: Situation, _ voters: VoterSet, _ charter: Charter
+        _ now: [NodeID], _ wanted: [NodeID], _ situation: Situation, _ voters: VoterSet,
+        _ bootstrapConfig: BootstrapConfiguration
     ) -> NodeID? {
         let missing = wanted.filter { !now.contains($0) && mayVote($0, situation, voters) }
         let makesOdd = now.count % 2 == 0 || missing.count > 1
         let replaces = now.contains { !wanted.contains($0) && $0 != me }
-        return now.count < charter.voters.count || makesOdd || replaces ? missing.first : nil
+        return now.count < bootstrapConfig.voters.count || makesOdd || replaces ? missing.first : nil
     }
 
     /// An unwanted voter that may be dropped: one that has long been dead, or any if that makes the count odd.
@@ -114,13 +115,13 @@ extension Coordinator {
         return spare.first { !situation.isAlive($0) } ?? spare.first
     }
 
-    /// Whether a voter is no member any more. One that the charter names and that has not asked to be enrolled yet is
-    /// only late, unless another node has its name.
-    private func isGone(_ voter: NodeID, _ situation: Situation, _ charter: Charter) -> Bool {
+    /// Whether a voter is no member any more. One that the bootstrap configuration names and that has not asked to be
+    /// enrolled yet is only late, unless another node has its name.
+    private func isGone(_ voter: NodeID, _ situation: Situation, _ bootstrapConfig: BootstrapConfiguration) -> Bool {
         if let member = situation.state.members[voter] {
             return member.isRemoved || member.leaves && !holdsShards(voter, situation)
         }
-        guard let name = charter.voters.first(where: { $0.id == voter })?.name else { return true }
+        guard let name = bootstrapConfig.voters.first(where: { $0.id == voter })?.name else { return true }
         return situation.state.member(named: name) != nil
     }
 
@@ -129,13 +130,16 @@ extension Coordinator {
         voters.learners.contains(node) && situation.has(node, .mayAct)
     }
 
-    /// The members named as voters by the configuration, or else by the charter, whatever their IDs are now. Other
-    /// members stand in for missing ones, up to the charter's number of voters; current voters are preferred.
-    private func wantedVoters(_ situation: Situation, _ voters: VoterSet, _ charter: Charter) -> [NodeID] {
-        let names = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
+    /// The members named as voters by the configuration, or else by the bootstrap configuration, whatever their IDs are
+    /// now. Other members stand in for missing ones, up to the bootstrap configuration's number of voters; current
+    /// voters are preferred.
+    private func wantedVoters(_ situation: Situation, _ voters: VoterSet, _ bootstrapConfig: BootstrapConfiguration)
+        -> [NodeID]
+    {
+        let names = settings.voters.isEmpty ? bootstrapConfig.voters.map(\.name) : settings.voters
         var wanted = names.compactMap { name -> NodeID? in
             if let member = situation.state.member(named: name) { return member.leaves ? nil : member.member.id }
-            let first = charter.voters.first { $0.name == name }?.id
+            let first = bootstrapConfig.voters.first { $0.name == name }?.id
             return first.flatMap { situation.state.members[$0] == nil ? $0 : nil }
         }
         let others = situation.present.map(\.member.id).filter { !wanted.contains($0) }
@@ -144,7 +148,7 @@ extension Coordinator {
             + others.filter {
                 !voters.voters.contains($0) && situation.has($0, .mayAct) && !situation.has($0, .draining)
             }
-        let count = min(names.count, charter.voters.count)
+        let count = min(names.count, bootstrapConfig.voters.count)
         for node in standIns where wanted.count < count { wanted.append(node) }
         return wanted
     }
@@ -152,11 +156,11 @@ extension Coordinator {
     /// Voters that are being added or dropped, or are dead. While there are any, one more failure may cost the
     /// majority.
     package func unsettledVoters(
-        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, now: Moment
+        state: ClusterState, view: [MemberRow], voters: VoterSet, bootstrapConfig: BootstrapConfiguration, now: Moment
     ) -> [NodeID] {
         guard isActive else { return [] }
         let situation = situation(state, view, now.bootMilliseconds)
-        let next = nextVoters(situation, voters, charter)
+        let next = nextVoters(situation, voters, bootstrapConfig)
         let coming = next.filter { !voters.voters.contains($0) }
         return coming + voters.voters.filter { !next.contains($0) || !situation.isAlive($0) }
     }

@@ -3,11 +3,11 @@ import Wire
 
 /// Moves the placement towards the plan, one step per shard at a time.
 extension Coordinator {
-    /// Whether shards may be placed. The first placement waits until all of the charter's voters are enrolled and
-    /// alive.
-    func canPlace(_ situation: Situation, _ charter: Charter) -> Bool {
+    /// Whether shards may be placed. The first placement waits until all of the bootstrap configuration's voters are
+    /// enrolled and alive.
+    func canPlace(_ situation: Situation, _ bootstrapConfig: BootstrapConfiguration) -> Bool {
         situation.state.placement.version > 0
-            || charter.voters.allSatisfy { voter in
+            || bootstrapConfig.voters.allSatisfy { voter in
                 situation.state.member(named: voter.name).map { situation.has($0.member.id, [.alive, .present]) }
                     ?? false
             }

@@ -67,7 +67,8 @@ package final class Coordinator {
     /// What the caller has not taken yet.
     package internal(set) var effects: [CoordinatorEffect] = []
 
-    /// A coordinator that does nothing until `begin`. `shardSeed` is the charter's and breaks ties of the plan.
+    /// A coordinator that does nothing until `begin`. `shardSeed` is the bootstrap configuration's and breaks ties of
+    /// the plan.
     package init(settings: CoordinatorSettings, me: NodeID, shardSeed: (UInt64, UInt64)) {
         self.settings = settings
         self.me = me
@@ -184,7 +185,8 @@ package final class Coordinator {
         case .waiting(let shards):
             guard isActive else { return }
             facts.takeWaiting(shards, from: header.sender, placement: state.placement, now: now.bootMilliseconds)
-        case .charter, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost, .channelOver,
+        case .bootstrapConfig, .lease, .leaseRefused, .notCoordinator, .handoff, .acceptLoss, .channelLost,
+            .channelOver,
             .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
             return
         }
@@ -194,7 +196,8 @@ package final class Coordinator {
     ///
     /// `view` is this node's membership table, and `voters` the log's latest voter set.
     package func tick(
-        state: ClusterState, view: [MemberRow], voters: VoterSet, charter: Charter, hasQuorum: Bool, now: Moment
+        state: ClusterState, view: [MemberRow], voters: VoterSet, bootstrapConfig: BootstrapConfiguration,
+        hasQuorum: Bool, now: Moment
     ) {
         let boot = now.bootMilliseconds
         guard isActive, boot >= nextReconcile else { return }
@@ -206,8 +209,8 @@ package final class Coordinator {
         observe(situation)
         var commands: [ClusterCommand] = []
         reconcileMembers(situation, voters, into: &commands)
-        reconcileVoters(situation, voters, charter)
-        if canPlace(situation, charter) {
+        reconcileVoters(situation, voters, bootstrapConfig)
+        if canPlace(situation, bootstrapConfig) {
             reconcileShards(situation, into: &commands)
             reconcileVersion(situation, into: &commands)
         }

@@ -197,7 +197,7 @@ package final class LeaseClient {
             }
             follow(other, now: now)
             nextRequest = min(nextRequest, now + settings.heartbeatMilliseconds / 4)
-        case .charter, .leaseRequest, .progress, .handoff, .acceptLoss, .waiting, .channelLost, .channelOver,
+        case .bootstrapConfig, .leaseRequest, .progress, .handoff, .acceptLoss, .waiting, .channelLost, .channelOver,
             .channelWanted, .channelUnwanted, .tokenRefused, .tokenUsed, .served, .directoryAsked, .directoryKnown:
             return
         }

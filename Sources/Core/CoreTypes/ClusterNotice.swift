@@ -3,7 +3,7 @@ package import Wire
 /// What an operator should know of the cluster.
 package enum ClusterNotice: Hashable, Sendable {
     /// The cluster was made by this node.
-    case chartered(cluster: NodeID, voters: Int)
+    case bootstrapped(cluster: NodeID, voters: Int)
     /// This node has joined.
     case joined(cluster: NodeID)
     /// This node may not join; it goes on asking.
@@ -11,7 +11,7 @@ package enum ClusterNotice: Hashable, Sendable {
     /// A member's state changed.
     case member(name: String, MemberState)
     /// Two processes run under one name; the cluster goes on with one of them.
-    case twin(name: String, goesOn: String, waits: String)
+    case duplicate(name: String, goesOn: String, waits: String)
     /// The coordinator has changed; `name` is nil if there is none.
     case coordinator(name: String?, term: UInt64)
     /// This node's lease began or ended.

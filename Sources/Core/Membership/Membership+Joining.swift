@@ -89,13 +89,13 @@ extension Membership {
         counters.nameConflicts += 1
         guard teller == member.id else { return }
         if bearer.id == me.id {
-            note(twinOfMyself: member, now: now)
+            note(duplicateOfMyself: member, now: now)
         } else if let index = table.index(of: bearer.id) {
-            note(twin: member, of: index, now: now)
+            note(duplicate: member, of: index, now: now)
         }
-        // Refuse only a proven twin. Usually the name's holder has just died and lost its disk, which has not been
+        // Refuse only a proven duplicate. Usually the name's holder has just died and lost its disk, which has not been
         // detected yet; the newcomer will ask again.
-        guard twins.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
+        guard duplicates.contains(where: { $0.isProven && $0.member.isSameRun(as: member) }) else { return }
         refuse(.nameTaken, "the name \(member.name) is in use by the running node \(bearer.id)", member)
     }
 

@@ -46,7 +46,7 @@ extension Membership {
     /// When `tick` is to be called, in milliseconds since boot.
     package var nextDeadline: Int64 {
         guard hasStarted else { return 0 }
-        var next = min(deadProbeDue, seedDue, twinsDeadline)
+        var next = min(deadProbeDue, seedDue, duplicatesDeadline)
         for relay in relays { next = min(next, relay.nackDeadline ?? relay.end) }
         if presentCount > 0 {
             if hasNews { next = min(next, gossipDue) }

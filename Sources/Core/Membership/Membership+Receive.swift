@@ -19,11 +19,11 @@ extension Membership {
         case .join(let name, var member):
             guard header.target == .none || header.target == me.id else { return counters.misaddressed += 1 }
             guard !mayPassOverMember(member, now: now) else { return }
-            member.isTwin = false
+            member.isDuplicate = false
             takeJoin(name, member, header, now: now)
         case .refused(let reason, let detail):
             guard header.target == me.id else { return counters.misaddressed += 1 }
-            if reason == .running || reason == .nameTaken { calledTwinAt = now.bootMilliseconds }
+            if reason == .running || reason == .nameTaken { calledDuplicateAt = now.bootMilliseconds }
             noteRefusal(reason, by: header.sender, detail, now: now)
         default:
             guard allows(header) else { return }
@@ -82,7 +82,7 @@ extension Membership {
     private func takeFromMember(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) {
         let isForThisRun = header.targetGeneration == 0 || header.targetGeneration == me.incarnation.generation
         var hasRefuted = false
-        if case .ack(let sequence, _) = message { proveTwins(sequence, header, now: now) }
+        if case .ack(let sequence, _) = message { proveDuplicates(sequence, header, now: now) }
         switch message {
         case .ping(_, let gossip), .ack(_, let gossip), .pingRequest(_, _, let gossip), .gossip(let gossip):
             hasRefuted = absorb(gossip, header, now: now)

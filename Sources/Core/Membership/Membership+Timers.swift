@@ -17,7 +17,7 @@ extension Membership {
         if !isLeaving { runExchange(now: now) }
         runDeadProbe(now: now)
         runSeeds(now: now)
-        runTwins(now: now)
+        runDuplicateTimers(now: now)
         recount()
         announceDeadline(time)
     }
@@ -49,7 +49,7 @@ extension Membership {
         if let ask = probe?.askDeadline { probe?.askDeadline = ask + extra }
         for index in table.indices { table[index].suspicion?.prolong(by: extra) }
         relays.removeAll()
-        prolongTwins(by: extra)
+        prolongDuplicates(by: extra)
         gossipDue = max(gossipDue, time)
         deadProbeDue = max(deadProbeDue, time)
         seedDue = max(seedDue, time)
@@ -126,7 +126,7 @@ extension Membership {
         if !isAlone { seedDelay = min(2 * seedDelay, settings.deadProbeMilliseconds) }
         guard !isLeaving else { return }
         var me = me
-        me.isTwin = isTwin
+        me.isDuplicate = isDuplicate
         var absent = seeds.filter { $0.isNamed && table.named($0.name)?.isPresent != true }
         for seed in seeds where !seed.isNamed && (isAlone || !absent.isEmpty) {
             effects.append(.sendToSeed(name: seed.name, control: seed.control, .join(clusterName: clusterName, me)))

@@ -21,7 +21,7 @@ extension Membership {
         let known = table[index].incarnation
         let described = table[index].member.incarnation
         guard member.incarnation > described, !isKeptOut(member, index, now: now) else { return }
-        forgetTwin(member)
+        forgetDuplicate(member)
         let before = table[index].state
         let isNewRun = member.incarnation.generation > described.generation
         if settings.mutant == .newRunIgnored, isNewRun, before.rank < MemberState.dead.rank { return }

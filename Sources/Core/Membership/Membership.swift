@@ -48,11 +48,11 @@ package final class Membership {
     var relays: [Relay] = []
     var toldRefusals: [ToldRefusal] = []
     /// Processes that have claimed the name of a living member.
-    var twins: [Twin] = []
+    var duplicates: [DuplicateNode] = []
 
     /// When this process was last told that another one has its name; nil once it is let in, or that is long ago.
-    var calledTwinAt: Int64?
-    package var isTwin: Bool { calledTwinAt != nil }
+    var calledDuplicateAt: Int64?
+    package var isDuplicate: Bool { calledDuplicateAt != nil }
 
     var hasStarted = false
     var startedAt: Int64 = 0
@@ -188,6 +188,6 @@ extension Membership {
             if peer.told != nil, mayTell(of: peer) { hasNews = true }
             if let suspicion = peer.suspicion { earliestSuspicion = min(earliestSuspicion, suspicion.deadline) }
         }
-        if presentCount > 0 { calledTwinAt = nil }
+        if presentCount > 0 { calledDuplicateAt = nil }
     }
 }

@@ -126,7 +126,7 @@ extension CoreLoop {
             case .notice(let notice): notices.note(notice)
             case .clusterNotice(let notice):
                 notices.note(notice)
-                if case .chartered = notice { health.noteFounding() }
+                if case .bootstrapped = notice { health.noteFounding() }
             case .stage(let id, let stage): history.note(id, stage, now: now)
             case .sendControl(let message, let target): mesh.send(message, to: target, now: now)
             case .sendReplication(let message, let member): mesh.send(.replication(message), to: member, now: now)

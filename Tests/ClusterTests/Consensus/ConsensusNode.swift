@@ -19,7 +19,7 @@ struct ConsensusNode {
     }
 
     let name: NodeID
-    let charter: VoterSet
+    let bootstrapConfig: VoterSet
     /// The offset of the node's clock from the world's.
     let offset: Int64
     /// How much faster it runs, in thousandths.
@@ -41,9 +41,9 @@ struct ConsensusNode {
     var hash: UInt64 = 0
     var proposals: [UInt64: [UInt8]] = [:]
 
-    init(name: NodeID, charter: VoterSet, offset: Int64, rate: Int64, compactAt: Int) {
+    init(name: NodeID, bootstrapConfig: VoterSet, offset: Int64, rate: Int64, compactAt: Int) {
         self.name = name
-        self.charter = charter
+        self.bootstrapConfig = bootstrapConfig
         self.offset = offset
         self.rate = rate
         self.compactAt = compactAt

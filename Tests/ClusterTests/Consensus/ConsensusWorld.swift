@@ -89,11 +89,13 @@ struct ConsensusWorld {
         let voterCount = [3, 3, 5, 4, 1, 2, 3, 5][Int(dice.below(8))]
         let count = voterCount + Int(dice.between(0, 2))
         let names = (0..<count).map { NodeID(high: 1, low: UInt64($0 + 1)) }
-        let charter = VoterSet(voters: Array(names.prefix(voterCount)), learners: Array(names.dropFirst(voterCount)))
+        let bootstrapConfig = VoterSet(
+            voters: Array(names.prefix(voterCount)), learners: Array(names.dropFirst(voterCount)))
         for name in names {
             nodes.append(
                 ConsensusNode(
-                    name: name, charter: charter, offset: dice.between(0, 100_000), rate: dice.between(-10, 10),
+                    name: name, bootstrapConfig: bootstrapConfig, offset: dice.between(0, 100_000),
+                    rate: dice.between(-10, 10),
                     compactAt: Int(dice.between(5, 60))))
         }
         for node in nodes.indices { start(node) }
@@ -168,7 +170,7 @@ struct ConsensusWorld {
             if !nodes[node].isSpoilt { note("row \(row.kind) of node \(node) is unreadable") }
         }
         let consensus = Consensus(
-            settings: settings, me: nodes[node].name, voters: nodes[node].charter, stored: stored,
+            settings: settings, me: nodes[node].name, voters: nodes[node].bootstrapConfig, stored: stored,
             random: dice.next(), now: nodes[node].local(time))
         if consensus.fault != nil, !nodes[node].isSpoilt { note("the log of node \(node) is damaged by itself") }
         nodes[node].begin(consensus)
@@ -197,7 +199,7 @@ struct ConsensusWorld {
         let rows = nodes[node].disk.keys.filter { $0.kind != .consensus }.sorted {
             $0.key.lexicographicallyPrecedes($1.key)
         }
-        guard isAlone, !rows.isEmpty, !faults.changes, nodes[node].charter.voters.count > 2 else { return }
+        guard isAlone, !rows.isEmpty, !faults.changes, nodes[node].bootstrapConfig.voters.count > 2 else { return }
         let row = rows[Int(dice.below(Int64(rows.count)))]
         nodes[node].isSpoilt = true
         figures.spoilt += 1

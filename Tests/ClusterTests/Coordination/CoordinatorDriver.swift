@@ -31,19 +31,21 @@ struct CoordinatorDriver {
     private(set) var told: [UInt16: UInt64] = [:]
     /// How many learners were added to shards other than the registry.
     private(set) var replicasBegun = 0
-    private let charter: Charter
+    private let bootstrapConfig: BootstrapConfiguration
     private var dead: Set<NodeID> = []
     /// The epochs in which owners have let shards go.
     private var released: [UInt16: UInt64] = [:]
 
-    /// Members 1 to `nodes` live, the first `voters` are those of the charter, and member 1 coordinates.
+    /// Members 1 to `nodes` live, the first `voters` are those of the bootstrap configuration, and member 1
+    /// coordinates.
     init(nodes: UInt64, voters: UInt64 = 3, adjust: (inout CoordinatorSettings) -> Void = { _ in }) {
         var settings = settings
         settings.movesMax = 1024
         adjust(&settings)
         self.settings = settings
-        let first = (1...voters).map { Charter.Voter(id: Self.id($0), name: "n\($0)") }
-        charter = Charter(cluster: NodeID(high: 99, low: 99), name: "test", shardSeed: [3, 4], voters: first)
+        let first = (1...voters).map { BootstrapConfiguration.Voter(id: Self.id($0), name: "n\($0)") }
+        bootstrapConfig = BootstrapConfiguration(
+            cluster: NodeID(high: 99, low: 99), name: "test", shardSeed: [3, 4], voters: first)
         self.voters = VoterSet(voters: first.map(\.id))
         coordinator = Coordinator(settings: settings, me: Self.id(1), shardSeed: (3, 4))
         coordinator.begin(term: 1, now: now)
@@ -124,12 +126,14 @@ struct CoordinatorDriver {
             let waits = waiting.sorted().filter { state.placement[$0].owner == member.id }
             hear(.waiting(waits.map { .init(shard: $0, epoch: state.placement[$0].epoch) }), from: member)
         }
-        coordinator.tick(state: state, view: view, voters: voters, charter: charter, hasQuorum: true, now: now)
+        coordinator.tick(
+            state: state, view: view, voters: voters, bootstrapConfig: bootstrapConfig, hasQuorum: true, now: now)
         carryOut()
     }
 
     private func hear(_ message: CoordinationMessage, from member: Member) {
-        let header = MeshHeader(cluster: charter.cluster, sender: member.id, generation: member.incarnation.generation)
+        let header = MeshHeader(
+            cluster: bootstrapConfig.cluster, sender: member.id, generation: member.incarnation.generation)
         coordinator.handle(
             message, header, state: state, lastIndex: 0, voters: voters.voters, hasQuorum: true, now: now)
     }

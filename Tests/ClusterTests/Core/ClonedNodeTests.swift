@@ -21,15 +21,15 @@ import Wire
             #expect(net.isWhole && net.maySend("n2") && !net.maySend("copy"))
         }
         for name in ["n1", "n3"] {
-            let twins = net.nodes[name]!.core.twins
-            #expect(twins.map(\.member.control) == [NodeNet.control("copy")])
-            #expect(twins.map(\.control) == [NodeNet.control("n2")])
+            let duplicates = net.nodes[name]!.core.duplicates
+            #expect(duplicates.map(\.member.control) == [NodeNet.control("copy")])
+            #expect(duplicates.map(\.control) == [NodeNet.control("n2")])
         }
         let told = net.nodes["copy"]!.core.refusal(now: net.now)?.reason
         #expect(told == .running)
         net.kill("copy")
         net.advance(10_000)
-        let left = net.nodes["n1"]!.core.twins.count
+        let left = net.nodes["n1"]!.core.duplicates.count
         #expect(left == 0 && net.isWhole && net.begunAnew == 0)
         #expect(net.nodes["n2"]!.core.identity?.id == id)
     }
@@ -65,7 +65,7 @@ import Wire
         net.freeze("n2", false)
         net.advance(20_000)
         #expect(net.isWhole && net.maySend("copy") && !net.maySend("n2"))
-        let seen = net.nodes["n1"]!.core.twins.map(\.member.control)
+        let seen = net.nodes["n1"]!.core.duplicates.map(\.member.control)
         #expect(seen == [NodeNet.control("n2")])
         net.kill("copy")
         #expect(net.until(90_000) { $0.isWhole && $0.maySend("n2") }, "it is let in again by itself")
@@ -80,7 +80,7 @@ import Wire
         for name in ["n1", "n3"] { net.start(name) }
         net.advance(1_500)
         net.cut = []
-        #expect(net.until(20_000) { $0.nodes["n1"]!.core.twins.count == 1 && $0.maySend("n2") })
+        #expect(net.until(20_000) { $0.nodes["n1"]!.core.duplicates.count == 1 && $0.maySend("n2") })
         #expect(net.begunAnew == 0 && !net.maySend("copy"))
     }
 }

@@ -64,9 +64,9 @@ import Wire
     @Test func onlyWhoMayLeadCanTellANodeThatItWasRemoved() throws {
         var net = whole()
         let core = net.nodes["n1"]!.core
-        let (record, charter) = (try #require(core.identity), try #require(core.charter))
+        let (record, bootstrapConfig) = (try #require(core.identity), try #require(core.bootstrapConfig))
         let header = MeshHeader(
-            cluster: charter.cluster, sender: NodeID(high: 7, low: 7), generation: 1, target: record.id,
+            cluster: bootstrapConfig.cluster, sender: NodeID(high: 7, low: 7), generation: 1, target: record.id,
             targetGeneration: record.generation)
         net.give("n1", .control(.membership(.refused(code: .removed, detail: "")), header))
         net.advance(100)

@@ -21,21 +21,21 @@ import Wire
     @Test func aLoneVoterWaitsUntilEverybodyHasSaidThatThereIsNoCluster() {
         var net = NodeNet(["n1", "n2"], voters: ["n1"], seeds: Self.names)
         net.advance(20_000)
-        #expect(net.nodes["n1"]!.core.charter == nil, "n3 may know one")
+        #expect(net.nodes["n1"]!.core.bootstrapConfig == nil, "n3 may know one")
         net.start("n3")
-        #expect(net.until(20_000) { $0.nodes["n3"]!.core.charter != nil })
+        #expect(net.until(20_000) { $0.nodes["n3"]!.core.bootstrapConfig != nil })
     }
 
     @Test func aVoterThatHasLostItsDiskMakesNoSecondCluster() throws {
         var net = grown()
-        let cluster = net.nodes["n1"]!.core.charter?.cluster
+        let cluster = net.nodes["n1"]!.core.bootstrapConfig?.cluster
         for name in Self.names { net.kill(name) }
         net.wipe("n1")
         net.start("n1")
         net.advance(10_000)
-        #expect(net.nodes["n1"]!.core.charter == nil, "nobody has answered")
+        #expect(net.nodes["n1"]!.core.bootstrapConfig == nil, "nobody has answered")
         for name in ["n2", "n3"] { net.start(name) }
-        #expect(net.until(20_000) { $0.nodes["n1"]!.core.charter?.cluster == cluster })
+        #expect(net.until(20_000) { $0.nodes["n1"]!.core.bootstrapConfig?.cluster == cluster })
         #expect(net.nodes["n1"]!.core.coordinatesTerm == nil)
     }
 

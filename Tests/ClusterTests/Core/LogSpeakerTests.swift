@@ -36,7 +36,8 @@ import Wire
     private func say(_ sender: NodeID, _ messages: [ConsensusMessage], to name: String, _ net: inout NodeNet) {
         let record = net.nodes[name]!.core.identity!
         let header = MeshHeader(
-            cluster: net.nodes[name]!.core.charter!.cluster, sender: sender, generation: 1 << 45, target: record.id,
+            cluster: net.nodes[name]!.core.bootstrapConfig!.cluster, sender: sender, generation: 1 << 45,
+            target: record.id,
             targetGeneration: record.generation)
         for message in messages { net.give(name, .control(.consensus(message), header)) }
     }

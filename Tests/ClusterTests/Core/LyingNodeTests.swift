@@ -22,7 +22,7 @@ import Wire
         let liar = net.nodes["n3"]!.core.identity!
         let target = net.nodes[name]!.core.identity!
         return MeshHeader(
-            cluster: net.nodes[name]!.core.charter!.cluster, sender: liar.id,
+            cluster: net.nodes[name]!.core.bootstrapConfig!.cluster, sender: liar.id,
             generation: max(liar.generation, generation), target: target.id, targetGeneration: target.generation)
     }
 

@@ -279,7 +279,7 @@ struct NodeNet {
         for effect in effects {
             switch effect {
             case .store(let batch, let writes, _): store(batch, writes, name)
-            case .sendControl(let message, .member(let member)), .sendControl(let message, .twin(let member)):
+            case .sendControl(let message, .member(let member)), .sendControl(let message, .duplicate(let member)):
                 post(name, Self.place(member.control), .control(message, header(name, member)))
             case .sendControl(let message, .seed(_, let control)):
                 post(name, Self.place(control), .control(message, header(name, nil)))
@@ -345,7 +345,7 @@ struct NodeNet {
         let node = nodes[name]!
         let record = node.core.identity!
         return MeshHeader(
-            cluster: node.core.charter?.cluster ?? .none, sender: record.id, generation: record.generation,
+            cluster: node.core.bootstrapConfig?.cluster ?? .none, sender: record.id, generation: record.generation,
             target: member?.id ?? .none, targetGeneration: member?.incarnation.generation ?? 0)
     }
 

@@ -67,15 +67,15 @@ enum StoredRows {
         let identity: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2]
         var record = NodeIdentity(randomBytes: identity[...], wallMilliseconds: 1_000)!
         record.mark()
-        let charter = Charter(
-            cluster: other, name: "test", shardSeed: [5, 6], voters: [Charter.Voter(id: me, name: "n1")])
+        let bootstrapConfig = BootstrapConfiguration(
+            cluster: other, name: "test", shardSeed: [5, 6], voters: [BootstrapConfiguration.Voter(id: me, name: "n1")])
         var state = ClusterState()
         for commands in commands { _ = state.apply(ClusterCommand.encode([commands])) }
         let snapshot = ConsensusSnapshot(
             index: 7, term: 2, voters: VoterSet(voters: [me], learners: [other]), state: state.encode())
         let entry = LogEntry(term: 2, index: 8, kind: .command, payload: ClusterCommand.encode(commands))
         return [
-            ("node", record.write), ("charter", StoreWrite(kind: .charter, key: [], value: charter.encoded())),
+            ("node", record.write), ("charter", StoreWrite(kind: .charter, key: [], value: bootstrapConfig.encoded())),
             ("ballot", ConsensusRows.write(Ballot(term: 3, vote: me, damagedTerm: 1))),
             ("entry", ConsensusRows.write(entry)), ("snapshot", ConsensusRows.write(snapshot)),
         ]

@@ -62,7 +62,7 @@ import Wire
         for name in ["n1", "n2"] {
             let record = net.nodes[name]!.core.identity!
             let header = MeshHeader(
-                cluster: net.nodes[name]!.core.charter!.cluster, sender: liar.id, generation: liar.generation,
+                cluster: net.nodes[name]!.core.bootstrapConfig!.cluster, sender: liar.id, generation: liar.generation,
                 target: record.id, targetGeneration: record.generation)
             net.give(name, .control(.membership(exchange(rows(10..<1_033))), header))
             #expect(net.nodes[name]!.core.members.count == 3)

@@ -7,7 +7,7 @@ extension Decoder {
     private static let listeners = ["n1", "n2"]
 
     static let control = Decoder("control") { bytes in
-        _ = Charter.decode(bytes)
+        _ = BootstrapConfiguration.decode(bytes)
         _ = VoterSet.decode(bytes)
         let nodes = listeners.map { ($0, SmallCluster.three.twin(of: $0)) }
         for frame in Parts.counted(bytes, most: 6) {

@@ -17,7 +17,7 @@ extension NodeCore {
     /// A second one that stands where this one does between two turns. This one must have no names yet.
     func twin(hasCoordinator: Bool) -> NodeCore {
         let twin = NodeCore(settings: settings, description: description, random: 1)
-        twin.restore(kind: StoredKind.charter.rawValue, key: [], value: charter!.encoded())
+        twin.restore(kind: StoredKind.charter.rawValue, key: [], value: bootstrapConfig!.encoded())
         // A new node takes its ID from the random bytes and its generation from the clock.
         let start = Moment(wallMilliseconds: Int64(generation), bootMilliseconds: 0)
         _ = twin.finishRestore(randomBytes: id!.bytes, now: start)

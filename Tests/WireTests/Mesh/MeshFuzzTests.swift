@@ -17,7 +17,9 @@ import Wire
             for message in messages { #expect(writer.append(message) == .taken) }
             #expect(writer.bytes == frame)
         }
-        if case .success(let charter) = Charter.decode(frame) { #expect(charter.encoded() == frame) }
+        if case .success(let bootstrapConfig) = BootstrapConfiguration.decode(frame) {
+            #expect(bootstrapConfig.encoded() == frame)
+        }
         _ = VoterSet.decode(frame)
     }
 
@@ -42,7 +44,7 @@ import Wire
 
     @Test(arguments: 0..<4) func changedFramesNeverTrap(seed: Int) {
         var random = SplitMix64(seed: UInt64(seed))
-        let seeds = MeshSamples.frames + [MeshSamples.charter.encoded(), MeshSamples.voters.encoded()]
+        let seeds = MeshSamples.frames + [MeshSamples.bootstrapConfig.encoded(), MeshSamples.voters.encoded()]
         for _ in 0..<1500 {
             var frame = seeds[Int(random.below(Int64(seeds.count)))]
             for _ in 0...random.below(3) { change(&frame, &random) }

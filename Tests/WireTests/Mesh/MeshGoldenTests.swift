@@ -48,18 +48,19 @@ import Wire
     }
 
     @Test func storedFormsAreTheBytesOfTheirVectors() throws {
-        let charter = MeshSamples.charter.encoded()
-        #expect(try golden("stored-charter", charter) == charter)
-        #expect(Charter.decode(charter) == .success(MeshSamples.charter))
+        let bootstrapConfig = MeshSamples.bootstrapConfig.encoded()
+        #expect(try golden("stored-charter", bootstrapConfig) == bootstrapConfig)
+        #expect(BootstrapConfiguration.decode(bootstrapConfig) == .success(MeshSamples.bootstrapConfig))
         let voters = MeshSamples.voters.encoded()
         #expect(try golden("stored-voters", voters) == voters)
         #expect(VoterSet.decode(voters) == .success(MeshSamples.voters))
     }
 
     @Test func storedFormsOfOthersAreRefused() {
-        #expect((try? Charter.decode([2] + MeshSamples.charter.encoded().dropFirst()).get()) == nil)
-        #expect((try? Charter.decode(MeshSamples.charter.encoded() + [0]).get()) == nil)
-        #expect((try? Charter.decode([]).get()) == nil)
+        #expect(
+            (try? BootstrapConfiguration.decode([2] + MeshSamples.bootstrapConfig.encoded().dropFirst()).get()) == nil)
+        #expect((try? BootstrapConfiguration.decode(MeshSamples.bootstrapConfig.encoded() + [0]).get()) == nil)
+        #expect((try? BootstrapConfiguration.decode([]).get()) == nil)
         #expect((try? VoterSet.decode(MeshSamples.voters.encoded().dropLast()).get()) == nil)
     }
 

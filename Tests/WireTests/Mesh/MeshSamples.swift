@@ -27,9 +27,12 @@ enum MeshSamples {
         .suspect, node: beta, incarnation: Incarnation(generation: 9, counter: 1), by: alpha)
     static let gossip = Gossip(
         updates: [.alive(member), verdict], stateIndex: 12, wallMilliseconds: 1_788_000_123_456, health: 2)
-    static let charter = Charter(
+    static let bootstrapConfig = BootstrapConfiguration(
         cluster: cluster, name: "größe", shardSeed: [1, .max],
-        voters: [Charter.Voter(id: alpha, name: "node-1"), Charter.Voter(id: beta, name: "node-2")])
+        voters: [
+            BootstrapConfiguration.Voter(id: alpha, name: "node-1"),
+            BootstrapConfiguration.Voter(id: beta, name: "node-2"),
+        ])
     static let voters = VoterSet(voters: [beta, alpha], learners: [cluster])
 
     static let control: [(name: String, message: ControlMessage)] = [
@@ -71,7 +74,7 @@ enum MeshSamples {
         ),
         ("snapshot-taken", .consensus(.snapshotTaken(term: 4, index: 90, offset: 65_539))),
         ("transfer", .consensus(.transfer(term: 4))),
-        ("charter", .coordination(.charter(charter))),
+        ("charter", .coordination(.bootstrapConfig(bootstrapConfig))),
         (
             "lease-request",
             .coordination(.leaseRequest(request: 11, member, wallMilliseconds: 1_788_000_123_456, isProven: true))

@@ -42,7 +42,7 @@ package struct ClusterRecovery: Sendable {
     }
 
     private var record: NodeIdentity?
-    private var charter: Charter?
+    private var bootstrapConfig: BootstrapConfiguration?
     private var log = StoredLog()
     /// Why this program must not write into the directory.
     private var obstacle: Fault?
@@ -62,8 +62,8 @@ package struct ClusterRecovery: Sendable {
             record = NodeIdentity(row: value)
             isRead = record != nil
         case .charter:
-            charter = try? Charter.decode(value).get()
-            isRead = charter != nil
+            bootstrapConfig = try? BootstrapConfiguration.decode(value).get()
+            isRead = bootstrapConfig != nil
         case .consensus, .logEntry, .logSnapshot: isRead = log.restore(kind: known, key: key, value: value)
         default: return
         }
@@ -73,9 +73,9 @@ package struct ClusterRecovery: Sendable {
     /// Plans the recovery. Throws when the disk holds no usable cluster state, or data that this version cannot read.
     package func plan() throws(Fault) -> Plan {
         if let obstacle { throw obstacle }
-        guard var record, let charter else { throw Fault(.nothingToRecover, "the node never joined a cluster") }
+        guard var record, let bootstrapConfig else { throw Fault(.nothingToRecover, "the node never joined a cluster") }
         let found = log.found()
-        var voters = found.snapshot?.voters ?? VoterSet(voters: charter.voters.map(\.id))
+        var voters = found.snapshot?.voters ?? VoterSet(voters: bootstrapConfig.voters.map(\.id))
         var state = ClusterState()
         if let snapshot = found.snapshot {
             guard let read = ClusterState(bytes: snapshot.state) else {
@@ -92,7 +92,7 @@ package struct ClusterRecovery: Sendable {
             throw Fault(.nothingToRecover, "the node's Raft log does not list it as a member")
         }
         func name(_ id: NodeID) -> String {
-            state.members[id]?.member.name ?? charter.voters.first { $0.id == id }?.name ?? "\(id)"
+            state.members[id]?.member.name ?? bootstrapConfig.voters.first { $0.id == id }?.name ?? "\(id)"
         }
         var writes = Self.writes(found, state, record.id)
         // The operator has chosen this directory, although the node had been told not to trust it.
@@ -101,7 +101,7 @@ package struct ClusterRecovery: Sendable {
             writes.append(record.write)
         }
         return Plan(
-            cluster: charter.name, term: found.log.lastTerm, index: found.log.lastIndex,
+            cluster: bootstrapConfig.name, term: found.log.lastTerm, index: found.log.lastIndex,
             voters: voters.voters.map(name), members: state.present.map(\.member.name),
             replicaCount: state.placement.replicated(on: record.id).count, writes: writes)
     }

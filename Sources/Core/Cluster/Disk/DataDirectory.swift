@@ -55,7 +55,7 @@ final class DataDirectory {
     var isKeptWaiting: Bool { log.isContradicted || !isConfirmed && identity.kept.generation == 0 }
 
     /// False until the directory's mark of this run is durable (`keepDirectory`).
-    var mayAskForLease: Bool { log.charter != nil && outbox.disk.durableBatch >= keptBatch }
+    var mayAskForLease: Bool { log.bootstrapConfig != nil && outbox.disk.durableBatch >= keptBatch }
 
     /// The nodes that do not join because they know a newer data directory of this node than the one it is using.
     func witnessesOfOldDirectory(now: Moment) -> [NodeID] { check.witnesses(now: now.bootMilliseconds) }
@@ -78,8 +78,8 @@ final class DataDirectory {
         if state == .alive { check.hurry() }
     }
 
-    /// Starts the check once the charter is known, from disk or from a peer. A directory of an earlier run is checked
-    /// in both cases, because a copy made before the node joined has the same node ID.
+    /// Starts the check once the bootstrap configuration is known, from disk or from a peer. A directory of an earlier
+    /// run is checked in both cases, because a copy made before the node joined has the same node ID.
     func beginDirectoryCheck(among voters: VoterSet, now: Int64) {
         if identity.kept.generation != identity.generation {
             check = DirectoryCheck(

@@ -7,7 +7,7 @@ import Primitives
 import Randomness
 import Wire
 
-/// Makes the node a member of a cluster: the stored one, one whose charter a peer sends, or a new one.
+/// Makes the node a member of a cluster: the stored one, one whose bootstrap configuration a peer sends, or a new one.
 final class Bootstrap {
     private let settings: NodeCoreSettings
     private let description: NodeDescription
@@ -47,11 +47,11 @@ final class Bootstrap {
     }
 
     /// Rejoins the stored cluster. Without one, a sole voter that has no seeds creates a cluster at once.
-    func start(charter: Charter?, stored: StoredLog, randomBytes: [UInt8], now: Moment) {
-        if let charter {
-            begin(charter, stored, now: now)
+    func start(bootstrapConfig: BootstrapConfiguration?, stored: StoredLog, randomBytes: [UInt8], now: Moment) {
+        if let bootstrapConfig {
+            begin(bootstrapConfig, stored, now: now)
         } else if settings.voters == [description.name], !settings.seeds.contains(where: \.isNamed) {
-            charterCluster([Charter.Voter(id: me, name: description.name)], randomBytes, now: now)
+            bootstrapCluster([BootstrapConfiguration.Voter(id: me, name: description.name)], randomBytes, now: now)
         } else {
             seedBytes = randomBytes
         }
@@ -63,7 +63,8 @@ final class Bootstrap {
     /// A sole voter may have lost its disk while the cluster survives on other nodes, and has no other voter to ask. It
     /// therefore waits until every seed has reported that it belongs to no cluster.
     func tryBootstrap(now: Moment) {
-        guard log.charter == nil, settings.voters.first == description.name, outbox.disk.durableBatch > 0, !meetsCluster
+        guard log.bootstrapConfig == nil, settings.voters.first == description.name, outbox.disk.durableBatch > 0,
+            !meetsCluster
         else {
             return
         }
@@ -71,10 +72,10 @@ final class Bootstrap {
             guard settings.seeds.allSatisfy({ !$0.isNamed || newcomer(named: $0.name) != nil }) else { return }
         }
         let voters = settings.voters.compactMap { name in
-            newcomer(named: name).map { Charter.Voter(id: $0, name: name) }
+            newcomer(named: name).map { BootstrapConfiguration.Voter(id: $0, name: name) }
         }
         guard voters.count == settings.voters.count else { return }
-        charterCluster(voters, seedBytes, now: now)
+        bootstrapCluster(voters, seedBytes, now: now)
     }
 
     func noteCluster(of header: MeshHeader) {
@@ -82,23 +83,26 @@ final class Bootstrap {
         clusterOf[header.sender] = header.cluster
     }
 
-    /// Sends the charter to a node that is configured with this cluster's name but has not joined yet.
+    /// Sends the bootstrap configuration to a node that is configured with this cluster's name but has not joined yet.
     func greet(_ header: MeshHeader, now: Moment) {
-        guard let charter = log.charter, header.cluster == .none, membership.row(header.sender) != nil else { return }
+        guard let bootstrapConfig = log.bootstrapConfig, header.cluster == .none, membership.row(header.sender) != nil
+        else { return }
         // The cluster may have been given another name since it was made.
-        let known = Charter(
-            cluster: charter.cluster, name: settings.clusterName, shardSeed: charter.shardSeed, voters: charter.voters)
-        peers.send(.coordination(.charter(known)), to: header.sender)
+        let known = BootstrapConfiguration(
+            cluster: bootstrapConfig.cluster, name: settings.clusterName, shardSeed: bootstrapConfig.shardSeed,
+            voters: bootstrapConfig.voters)
+        peers.send(.coordination(.bootstrapConfig(known)), to: header.sender)
     }
 
-    /// Joins the cluster of this charter. Only wiping the data directory undoes that.
-    func adopt(_ charter: Charter, now: Moment) {
-        guard log.charter == nil else { return }
-        outbox.write([StoreWrite(kind: .charter, key: [], value: charter.encoded())])
-        begin(charter, StoredLog(), now: now)
+    /// Joins the cluster of this bootstrap configuration. Only wiping the data directory undoes that.
+    func adopt(_ bootstrapConfig: BootstrapConfiguration, now: Moment) {
+        guard log.bootstrapConfig == nil else { return }
+        outbox.write([StoreWrite(kind: .charter, key: [], value: bootstrapConfig.encoded())])
+        begin(bootstrapConfig, StoredLog(), now: now)
     }
 
-    /// Whether a live node already belongs to a cluster of this name. That node will send its charter shortly.
+    /// Whether a live node already belongs to a cluster of this name. That node will send its bootstrap configuration
+    /// shortly.
     private var meetsCluster: Bool {
         membership.rows.contains { row in
             row.state == .alive && clusterOf[row.member.id].map { $0 != NodeID.none } ?? false
@@ -112,32 +116,34 @@ final class Bootstrap {
         return node == me || clusterOf[node] == NodeID.none ? node : nil
     }
 
-    private func charterCluster(_ voters: [Charter.Voter], _ randomBytes: [UInt8], now: Moment) {
+    private func bootstrapCluster(_ voters: [BootstrapConfiguration.Voter], _ randomBytes: [UInt8], now: Moment) {
         guard randomBytes.count >= 48, let cluster = NodeID(bytes: randomBytes[16..<32]) else { return }
         var seed: [UInt64] = []
         guard Coder.decode(Array(randomBytes[32..<48]), { seed = [$0.read(), $0.read()] }) else { return }
-        let charter = Charter(
+        let bootstrapConfig = BootstrapConfiguration(
             cluster: cluster, name: settings.clusterName, shardSeed: seed, voters: voters)
-        outbox.emit(.clusterNotice(.chartered(cluster: cluster, voters: voters.count)))
-        adopt(charter, now: now)
+        outbox.emit(.clusterNotice(.bootstrapped(cluster: cluster, voters: voters.count)))
+        adopt(bootstrapConfig, now: now)
     }
 
-    private func begin(_ charter: Charter, _ stored: StoredLog, now: Moment) {
-        membership.setCluster(charter.cluster)
-        owner.setShardSeed((charter.shardSeed[0], charter.shardSeed[1]))
+    private func begin(_ bootstrapConfig: BootstrapConfiguration, _ stored: StoredLog, now: Moment) {
+        membership.setCluster(bootstrapConfig.cluster)
+        owner.setShardSeed((bootstrapConfig.shardSeed[0], bootstrapConfig.shardSeed[1]))
         let consensus = Consensus(
-            settings: settings.consensus, me: me, voters: VoterSet(voters: charter.voters.map(\.id)),
+            settings: settings.consensus, me: me, voters: VoterSet(voters: bootstrapConfig.voters.map(\.id)),
             stored: stored, random: random.next(), now: now.bootMilliseconds)
         if settings.isRestored { consensus.beginAgain() }
         consensus.start()
-        log.join(charter, consensus: consensus)
+        log.join(bootstrapConfig, consensus: consensus)
         owner.featureLevel = log.featureLevel
-        let voters = settings.voters.isEmpty ? charter.voters.map(\.name) : settings.voters
+        let voters = settings.voters.isEmpty ? bootstrapConfig.voters.map(\.name) : settings.voters
         trust.begin(voters: voters, now: now.bootMilliseconds)
         var coordination = settings.coordinator
         coordination.voters = settings.voters
         leadership.join(
-            Coordinator(settings: coordination, me: me, shardSeed: (charter.shardSeed[0], charter.shardSeed[1])))
+            Coordinator(
+                settings: coordination, me: me, shardSeed: (bootstrapConfig.shardSeed[0], bootstrapConfig.shardSeed[1]))
+        )
         directory.beginDirectoryCheck(among: consensus.voters, now: now.bootMilliseconds)
     }
 }

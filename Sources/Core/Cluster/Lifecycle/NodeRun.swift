@@ -18,7 +18,7 @@ final class NodeRun {
     let removal: Removal
     let lease: LeaseKeeper
     let directory: DataDirectory
-    let twins: TwinDetector
+    let duplicates: DuplicateNodeDetector
     let links: LinkProber
     let health: HealthMonitor
     let channels: ChannelService
@@ -45,7 +45,7 @@ final class NodeRun {
         lease = LeaseKeeper(
             settings, me, membership, log, outbox, peers, removal, backup, random: random.next(), now: now)
         directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
-        twins = TwinDetector(settings, membership, log, outbox, directory, lease)
+        duplicates = DuplicateNodeDetector(settings, membership, log, outbox, directory, lease)
         links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
         let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers)
         health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
@@ -58,7 +58,7 @@ final class NodeRun {
         failover = Failover(settings, owner, membership, shards, log, outbox, peers, lease, bridge, loader, intake)
         let applier = LogApplier(
             me, owner, membership, shards, log, outbox, peers, lease, links, channels, leadership, handoff, failover)
-        let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, twins, links)
+        let gossip = MembershipEffects(me, membership, shards, outbox, removal, directory, duplicates, links)
         let replicas = ReplicationEffects(owner, shards, log, outbox, peers, bridge, loader, failover)
         let coordination = CoordinationReceiver(
             settings, owner, membership, shards, log, outbox, trust, lease, bridge, channels, leadership, handoff)
@@ -70,7 +70,7 @@ final class NodeRun {
             settings, description, me, owner, membership, log, outbox, peers, trust, directory, leadership,
             random: random)
         let control = ControlReceiver(
-            settings, me, generation, membership, log, outbox, trust, lease, directory, twins, coordination, loop,
+            settings, me, generation, membership, log, outbox, trust, lease, directory, duplicates, coordination, loop,
             bootstrap)
         let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links)
         inputs = InputDispatcher(
@@ -84,7 +84,7 @@ final class NodeRun {
         // The registry's owner sends only changes, so the stored copy is loaded first.
         loader.observeRegistry()
         bridge.alignBatches()
-        bootstrap.start(charter: store.charter, stored: store.log, randomBytes: randomBytes, now: now)
+        bootstrap.start(bootstrapConfig: store.bootstrapConfig, stored: store.log, randomBytes: randomBytes, now: now)
         loop.settle(now: now)
     }
 }

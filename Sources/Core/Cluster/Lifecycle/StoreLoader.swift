@@ -7,7 +7,7 @@ import Wire
 
 /// Decodes the stored rows at startup, and decides whether the node may start with them.
 final class StoreLoader {
-    private(set) var charter: Charter?
+    private(set) var bootstrapConfig: BootstrapConfiguration?
     private(set) var log: StoredLog = StoredLog()
     /// One fault for each corrupt row that was skipped.
     private(set) var faults: [Fault] = []
@@ -53,8 +53,8 @@ final class StoreLoader {
             identity = NodeIdentity(row: value)
             return identity != nil
         case .charter:
-            charter = try? Charter.decode(value).get()
-            return charter != nil
+            bootstrapConfig = try? BootstrapConfiguration.decode(value).get()
+            return bootstrapConfig != nil
         case .consensus, .logEntry, .logSnapshot:
             return log.restore(kind: kind, key: key, value: value)
         default: return shards.restore(kind: kind, key: key, value: value)

@@ -12,13 +12,13 @@ final class ClusterLog {
         case member(Joined)
     }
 
-    /// A class, so that reading one field does not copy the charter.
+    /// A class, so that reading one field does not copy the bootstrap configuration.
     private final class Joined {
-        let charter: Charter
+        let bootstrapConfig: BootstrapConfiguration
         let consensus: Consensus
 
-        init(charter: Charter, consensus: Consensus) {
-            self.charter = charter
+        init(bootstrapConfig: BootstrapConfiguration, consensus: Consensus) {
+            self.bootstrapConfig = bootstrapConfig
             self.consensus = consensus
         }
     }
@@ -39,7 +39,7 @@ final class ClusterLog {
     }
 
     private var joined: Joined? { if case .member(let joined) = phase { joined } else { nil } }
-    var charter: Charter? { joined?.charter }
+    var bootstrapConfig: BootstrapConfiguration? { joined?.bootstrapConfig }
     var consensus: Consensus? { joined?.consensus }
 
     /// The cluster's level. After a restart, a stored entry counts until a leader commits or removes it.
@@ -71,14 +71,14 @@ final class ClusterLog {
 
     /// The shard of a key; nil while the node belongs to no cluster.
     func shard(of key: Key) -> UInt16? {
-        guard let seed = joined?.charter.shardSeed, seed.count == 2 else { return nil }
+        guard let seed = joined?.bootstrapConfig.shardSeed, seed.count == 2 else { return nil }
         return Wire.shard(of: key, seed: (seed[0], seed[1]))
     }
 
     // MARK: Changes
 
-    func join(_ charter: Charter, consensus: Consensus) {
-        phase = .member(Joined(charter: charter, consensus: consensus))
+    func join(_ bootstrapConfig: BootstrapConfiguration, consensus: Consensus) {
+        phase = .member(Joined(bootstrapConfig: bootstrapConfig, consensus: consensus))
         let stored = consensus.log.slice(from: consensus.log.baseIndex + 1, countMax: .max, bytesMax: .max)
         storedUpgrades = FeatureLevel.allCases.dropFirst().compactMap { level in
             stored.first { ClusterCommand.level(of: $0) == level }?.index

@@ -86,10 +86,10 @@ final class Leadership {
         guard coordinatesTerm != nil else { return }
         resignIfHindered(now: now)
         guard coordinator?.nextDeadline ?? .max <= now.bootMilliseconds, let consensus = log.consensus,
-            let charter = log.charter
+            let bootstrapConfig = log.bootstrapConfig
         else { return }
         coordinator?.tick(
-            state: log.state, view: membership.rows, voters: consensus.voters, charter: charter,
+            state: log.state, view: membership.rows, voters: consensus.voters, bootstrapConfig: bootstrapConfig,
             hasQuorum: consensus.hasQuorum(now: now.bootMilliseconds), now: now)
     }
 
@@ -132,11 +132,14 @@ final class Leadership {
 
     /// The voters that are joining, leaving or not alive; empty on a node that does not coordinate.
     func unsettledVoters(now: Moment) -> [NodeID] {
-        guard coordinatesTerm != nil, let coordinator, let consensus = log.consensus, let charter = log.charter else {
+        guard coordinatesTerm != nil, let coordinator, let consensus = log.consensus,
+            let bootstrapConfig = log.bootstrapConfig
+        else {
             return []
         }
         return coordinator.unsettledVoters(
-            state: log.state, view: membership.rows, voters: consensus.voters, charter: charter, now: now)
+            state: log.state, view: membership.rows, voters: consensus.voters, bootstrapConfig: bootstrapConfig,
+            now: now)
     }
 
     func handle(_ request: PlacementRequest, for origin: UInt64, now: Moment) {

@@ -109,10 +109,12 @@ final class LogApplier {
     private func noteEnrolled(_ node: NodeID, now: Moment) {
         links.hurry()
         noteMembers()
-        guard membership.knowsEnrolled, let charter = log.charter, let member = log.state.members[node]?.member else {
+        guard membership.knowsEnrolled, let bootstrapConfig = log.bootstrapConfig,
+            let member = log.state.members[node]?.member
+        else {
             return
         }
-        membership.meet(member, cluster: charter.cluster, now: lease.clock.uncorrected(now))
+        membership.meet(member, cluster: bootstrapConfig.cluster, now: lease.clock.uncorrected(now))
     }
 
     /// Stops taking part. Continuing would serve from an outdated state and overwrite the stored snapshot with it.

@@ -15,14 +15,15 @@ final class ControlReceiver {
     private let trust: PeerTrust
     private let lease: LeaseKeeper
     private let directory: DataDirectory
-    private let twins: TwinDetector
+    private let duplicates: DuplicateNodeDetector
     private let coordination: CoordinationReceiver
     private let loop: EffectLoop
     private let bootstrap: Bootstrap
 
     init(
         _ settings: NodeCoreSettings, _ me: NodeID, _ generation: UInt64, _ membership: Membership, _ log: ClusterLog,
-        _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ directory: DataDirectory, _ twins: TwinDetector,
+        _ outbox: Outbox, _ trust: PeerTrust, _ lease: LeaseKeeper, _ directory: DataDirectory,
+        _ duplicates: DuplicateNodeDetector,
         _ coordination: CoordinationReceiver, _ loop: EffectLoop, _ bootstrap: Bootstrap
     ) {
         self.settings = settings
@@ -34,7 +35,7 @@ final class ControlReceiver {
         self.trust = trust
         self.lease = lease
         self.directory = directory
-        self.twins = twins
+        self.duplicates = duplicates
         self.coordination = coordination
         self.loop = loop
         self.bootstrap = bootstrap
@@ -46,7 +47,7 @@ final class ControlReceiver {
         guard header.generation <= Incarnation.generationMax else { return outbox.counters.leaps += 1 }
         if header.target == me, header.targetGeneration != 0, header.targetGeneration != generation {
             outbox.counters.misaddressed += 1
-            twins.noteLaterRun(header.targetGeneration, now: now)
+            duplicates.noteLaterRun(header.targetGeneration, now: now)
             membership.wronglyAddressed(message, header)
             return
         }
@@ -57,12 +58,16 @@ final class ControlReceiver {
             bootstrap.greet(header, now: now)
             return
         }
-        if case .coordination(.charter(let charter)) = message, log.charter == nil {
-            guard charter.name == settings.clusterName, charter.cluster == header.cluster else { return }
-            bootstrap.adopt(charter, now: now)
-            return outbox.emit(.clusterNotice(.joined(cluster: charter.cluster)))
+        if case .coordination(.bootstrapConfig(let bootstrapConfig)) = message, log.bootstrapConfig == nil {
+            guard bootstrapConfig.name == settings.clusterName, bootstrapConfig.cluster == header.cluster else {
+                return
+            }
+            bootstrap.adopt(bootstrapConfig, now: now)
+            return outbox.emit(.clusterNotice(.joined(cluster: bootstrapConfig.cluster)))
         }
-        guard let charter = log.charter, header.cluster == charter.cluster, !trust.isOutdated(header) else {
+        guard let bootstrapConfig = log.bootstrapConfig, header.cluster == bootstrapConfig.cluster,
+            !trust.isOutdated(header)
+        else {
             return outbox.counters.misaddressed += 1
         }
         switch message {
@@ -88,8 +93,9 @@ final class ControlReceiver {
 
     /// Two refusals take a node out of service or cost it its data directory, so not every node's key may send them.
     private func isBelieved(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) -> Bool {
-        guard case .refused(let reason, _) = message, let charter = log.charter else { return true }
+        guard case .refused(let reason, _) = message, let bootstrapConfig = log.bootstrapConfig else { return true }
         guard reason == .removed || reason == .running && !directory.isConfirmed else { return true }
-        return header.cluster == charter.cluster && trust.knowsDirectories(header.sender, now: now.bootMilliseconds)
+        return header.cluster == bootstrapConfig.cluster
+            && trust.knowsDirectories(header.sender, now: now.bootMilliseconds)
     }
 }

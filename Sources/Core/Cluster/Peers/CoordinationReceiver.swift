@@ -46,7 +46,7 @@ final class CoordinationReceiver {
     func hear(_ message: CoordinationMessage, _ header: MeshHeader, now: Moment) {
         switch message {
         // `ControlReceiver` handles these, which only peers send.
-        case .charter, .directoryAsked, .directoryKnown: break
+        case .bootstrapConfig, .directoryAsked, .directoryKnown: break
         case .leaseRequest(_, _, let wall, let isProven, _) where isDeaf(header):
             // The sender gets no lease, but its clock may outvote a wrong one.
             guard log.isPresent(header.sender) else { return }

@@ -66,7 +66,7 @@ final class LinkProber {
     /// Probes the other members and announces whether this node is stranded. The coordinator decides whether to move
     /// its shards.
     func watchLinks(now: Moment) {
-        guard log.charter != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds)
+        guard log.bootstrapConfig != nil, outbox.disk.durableBatch > 0, linkWatch.isDue(now: now.bootMilliseconds)
         else { return }
         let members = Set(log.state.present.map(\.member.id)).subtracting([me])
         let rows = members.compactMap { membership.row($0) }.filter { $0.state == .alive }

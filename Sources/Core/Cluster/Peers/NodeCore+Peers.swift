@@ -16,7 +16,7 @@ extension NodeCore {
     /// The header of this node's frames to a member; to a seed, whose identity is unknown, if `target` is nil.
     package func header(to target: Member?, minor: UInt8 = MeshHeader.minor) -> MeshHeader {
         var header = MeshHeader(
-            minor: minor, cluster: charter?.cluster ?? .none, sender: identity?.id ?? .none,
+            minor: minor, cluster: bootstrapConfig?.cluster ?? .none, sender: identity?.id ?? .none,
             generation: identity?.generation ?? 0, target: target?.id ?? .none,
             targetGeneration: target?.incarnation.generation ?? 0)
         header.roomMebibytes = memory.ownRoomMebibytes
@@ -36,9 +36,10 @@ extension NodeCore {
         case .coordination(.leaseRequest(_, let member, _, _, _)):
             return member.id == header.sender && member.name == name
         case _ where known != nil: return true
-        // A founder may still be unknown here when its charter arrives, so check against the charter's voters.
-        case .coordination(.charter(let charter)):
-            return charter.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
+        // A founder may still be unknown here when its bootstrap configuration arrives, so check against the bootstrap
+        // configuration's voters.
+        case .coordination(.bootstrapConfig(let bootstrapConfig)):
+            return bootstrapConfig.voters.first { $0.id == header.sender }.map { $0.name == name } ?? true
         case .coordination, .consensus, nil: return false
         }
     }

@@ -54,9 +54,9 @@ final class PeerTrust {
         return header.generation < known || membership.isWaiting(header.sender, generation: header.generation)
     }
 
-    /// A node's name, taken from the log or the charter if possible and otherwise from gossip.
+    /// A node's name, taken from the log or the bootstrap configuration if possible and otherwise from gossip.
     func knownName(of id: NodeID) -> String? {
-        log.state.members[id]?.member.name ?? log.charter?.voters.first { $0.id == id }?.name
+        log.state.members[id]?.member.name ?? log.bootstrapConfig?.voters.first { $0.id == id }?.name
             ?? membership.row(id)?.member.name
     }
 

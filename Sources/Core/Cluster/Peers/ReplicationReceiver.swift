@@ -39,7 +39,7 @@ final class ReplicationReceiver {
     }
 
     func receive(_ message: ReplicationMessage, _ header: MeshHeader, now: Moment) {
-        guard let charter = log.charter, header.cluster == charter.cluster, header.target == me,
+        guard let bootstrapConfig = log.bootstrapConfig, header.cluster == bootstrapConfig.cluster, header.target == me,
             header.targetGeneration == generation || header.targetGeneration == 0, !trust.isOutdated(header)
         else { return outbox.counters.misaddressed += 1 }
         guard header.generation <= Incarnation.generationMax, let message = credible(message) else {

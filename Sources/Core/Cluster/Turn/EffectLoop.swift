@@ -59,9 +59,9 @@ final class EffectLoop {
 
     private func hearMyself(now: Moment) {
         let messages = peers.takeLoopback()
-        guard let charter = log.charter else { return }
+        guard let bootstrapConfig = log.bootstrapConfig else { return }
         let header = MeshHeader(
-            cluster: charter.cluster, sender: me, generation: generation, target: me,
+            cluster: bootstrapConfig.cluster, sender: me, generation: generation, target: me,
             targetGeneration: generation)
         for message in messages {
             guard case .coordination(let message) = message else { continue }

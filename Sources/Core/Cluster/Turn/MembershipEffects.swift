@@ -12,12 +12,12 @@ final class MembershipEffects {
     private let outbox: Outbox
     private let removal: Removal
     private let directory: DataDirectory
-    private let twins: TwinDetector
+    private let duplicates: DuplicateNodeDetector
     private let links: LinkProber
 
     init(
         _ me: NodeID, _ membership: Membership, _ shards: ShardSet, _ outbox: Outbox, _ removal: Removal,
-        _ directory: DataDirectory, _ twins: TwinDetector, _ links: LinkProber
+        _ directory: DataDirectory, _ duplicates: DuplicateNodeDetector, _ links: LinkProber
     ) {
         self.me = me
         self.membership = membership
@@ -25,7 +25,7 @@ final class MembershipEffects {
         self.outbox = outbox
         self.removal = removal
         self.directory = directory
-        self.twins = twins
+        self.duplicates = duplicates
         self.links = links
     }
 
@@ -40,11 +40,11 @@ final class MembershipEffects {
                 outbox.emit(.sendControl(.membership(message), to: .seed(name: name, control: control)))
             case .sendAside(let message, let member):
                 guard outbox.disk.durableBatch > 0 else { continue }
-                outbox.emit(.sendControl(.membership(message), to: .twin(member)))
+                outbox.emit(.sendControl(.membership(message), to: .duplicate(member)))
             case .changed(let row, let before): changed(row, before, now: now)
             case .notice(.refused(.removed, _)): removal.noteOwnRemoval()
             case .notice(let notice):
-                if case .refused(let reason, let detail) = notice { twins.hearRefusal(reason, detail, now: now) }
+                if case .refused(let reason, let detail) = notice { duplicates.hearRefusal(reason, detail, now: now) }
                 outbox.emit(.clusterNotice(notice))
             }
         }

@@ -87,6 +87,6 @@ final class NodeTimers {
         consider("shards", shards.nextDeadline)
         if isOnDisk { consider("mark", directory.markAt) }
         if directory.mayAskForLease { consider("lease", lease.nextDeadline) }
-        if isOnDisk, log.charter != nil { consider("link watch", links.nextDeadline) }
+        if isOnDisk, log.bootstrapConfig != nil { consider("link watch", links.nextDeadline) }
     }
 }

@@ -137,8 +137,8 @@ extension Gateway {
 
     /// Whether a message is addressed to this run of this node and does not come from an earlier run of the sender.
     private func isForThisRun(_ header: MeshHeader, _ core: NodeCore) -> Bool {
-        guard let identity = core.identity, let charter = core.charter else { return false }
-        guard header.cluster == charter.cluster, header.target == identity.id,
+        guard let identity = core.identity, let bootstrapConfig = core.bootstrapConfig else { return false }
+        guard header.cluster == bootstrapConfig.cluster, header.target == identity.id,
             header.targetGeneration == identity.generation
         else { return false }
         return header.generation >= core.member(header.sender)?.member.incarnation.generation ?? 0

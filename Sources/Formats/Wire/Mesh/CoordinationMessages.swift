@@ -1,7 +1,7 @@
 /// The messages between members and the coordinator.
 public enum CoordinationMessage: Hashable, Sendable {
-    /// The cluster's charter, in answer to a join from a node that belongs to no cluster yet.
-    case charter(Charter)
+    /// The cluster's bootstrap configuration, in answer to a join from a node that belongs to no cluster yet.
+    case bootstrapConfig(BootstrapConfiguration)
     /// Asks to renew the sender's lease; the answer echoes `request`. The member describes itself so that the
     /// coordinator can enrol it. `wallMilliseconds` is its wall clock, and `isProven` says whether it has held a lease
     /// with this clock.

@@ -68,7 +68,7 @@ public struct Member: Hashable, Sendable {
     /// The node cannot replicate its changes, because peers' data ports do not answer. Others should own its shards.
     public var isStranded = false
     /// The node was told that another process has its name, and has not been enrolled since. Only `join` carries this.
-    public var isTwin = false
+    public var isDuplicate = false
     /// How often this run has marked its data directory. A directory with a lower mark than the cluster's log records
     /// is an outdated copy.
     public var mark: UInt32 = 0
@@ -105,12 +105,12 @@ public struct Member: Hashable, Sendable {
     /// Whether a byte can be `marks`.
     public static func areMarks(_ byte: UInt8) -> Bool { byte < 128 && DiskState(rawValue: byte >> 2 & 7) != nil }
 
-    /// `isDraining` (1), `isCutOff` (2), `disk` (times 4), `isStranded` (32) and `isTwin` (64) in one byte, as frames
-    /// and the coordinator's log have them.
+    /// `isDraining` (1), `isCutOff` (2), `disk` (times 4), `isStranded` (32) and `isDuplicate` (64) in one byte, as
+    /// frames and the coordinator's log have them.
     public var marks: UInt8 {
         get {
             let low: UInt8 = (isDraining ? 1 : 0) | (isCutOff ? 2 : 0)
-            let high: UInt8 = (isStranded ? 32 : 0) | (isTwin ? 64 : 0)
+            let high: UInt8 = (isStranded ? 32 : 0) | (isDuplicate ? 64 : 0)
             return low | disk.rawValue << 2 | high
         }
         set {
@@ -118,7 +118,7 @@ public struct Member: Hashable, Sendable {
             isCutOff = newValue & 2 != 0
             disk = DiskState(rawValue: newValue >> 2 & 7) ?? .failing
             isStranded = newValue & 32 != 0
-            isTwin = newValue & 64 != 0
+            isDuplicate = newValue & 64 != 0
         }
     }
 }

@@ -70,7 +70,7 @@ final class Documents {
         }
         let stuck = StuckGroup.groups(core.stuckShards(now: now), core.describe)
         let document = ShardsDocument(
-            node: nodeName, seedIsKnown: core.charter != nil, rows: rows,
+            node: nodeName, seedIsKnown: core.bootstrapConfig != nil, rows: rows,
             stuck: core.coordinatorID == core.identity?.id ? stuck : nil)
         return document.bytes(keyShard: target.flatMap { core.shard(of: $0.name) })
     }

@@ -101,10 +101,10 @@ final class HealthMonitor {
     }
 
     private func noteRefusal(in facts: inout NodeFacts, now: Moment) {
-        facts.twins = core.twins.map { ($0.member.name, $0.control, $0.member.control) }
+        facts.duplicates = core.duplicates.map { ($0.member.name, $0.control, $0.member.control) }
         guard let refusal = core.refusal(now: now) else { return }
-        let isTwin = refusal.reason == .running || refusal.reason == .nameTaken
-        if isTwin { facts.twinOf = refusal.detail } else { facts.refusal = refusal.detail }
+        let isDuplicate = refusal.reason == .running || refusal.reason == .nameTaken
+        if isDuplicate { facts.duplicateOf = refusal.detail } else { facts.refusal = refusal.detail }
     }
 
     /// Notes that the cluster was founded on empty directories although this node's key is old. An earlier cluster may

@@ -78,9 +78,9 @@ struct NodeFacts {
     /// Whether the cluster has removed this node for good.
     var isRemoved = false
     /// Members whose name two processes use, with the addresses of the process that goes on and the one that waits.
-    var twins: [(name: String, goesOn: String, waits: String)] = []
+    var duplicates: [(name: String, goesOn: String, waits: String)] = []
     /// The refusal that this process got because another one runs under its name; nil if there was none.
-    var twinOf: String?
+    var duplicateOf: String?
     /// Why the other nodes do not let this node join; nil if none has refused it.
     var refusal: String?
     /// Nodes whose host names this node cannot resolve.

@@ -47,13 +47,13 @@ struct NodeHealth {
     static func troubles(_ facts: NodeFacts) -> [Trouble] {
         // A node outside any cluster knows nothing about one, so most rules do not apply.
         let isOutside = facts.isRemoved || !facts.awaitedVoters.isEmpty
-        let rules = facts.twinOf != nil ? [twin] : isOutside ? outside : rules
+        let rules = facts.duplicateOf != nil ? [duplicate] : isOutside ? outside : rules
         return rules.flatMap { rule in rule.find(facts).map { Trouble(rule.code, about: $0.about, $0.text) } }
     }
 
     /// The only rule for a process that must wait because another one has its name, and so learns nothing else.
-    private static let twin = Rule(.nodeDoubled) { facts in
-        facts.twinOf.map { [(facts.name, $0)] } ?? []
+    private static let duplicate = Rule(.nodeDoubled) { facts in
+        facts.duplicateOf.map { [(facts.name, $0)] } ?? []
     }
 
     private static let unknownNames = Rule(.namesUnknown) { facts in
@@ -80,9 +80,9 @@ struct NodeHealth {
     /// Rules for a member.
     static let rules: [Rule] = [
         Rule(.nodeDoubled) { facts in
-            facts.twins.map { twin in
-                let both = "one is active at \(twin.goesOn), the other is waiting at \(twin.waits)"
-                return (twin.name, "two processes are running as \(twin.name): \(both)")
+            facts.duplicates.map { duplicate in
+                let both = "one is active at \(duplicate.goesOn), the other is waiting at \(duplicate.waits)"
+                return (duplicate.name, "two processes are running as \(duplicate.name): \(both)")
             }
         },
         unknownNames,

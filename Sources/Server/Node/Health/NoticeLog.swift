@@ -128,11 +128,11 @@ final class NoticeLog {
     /// Writes what an operator should know of the cluster.
     func note(_ notice: ClusterNotice) {
         switch notice {
-        case .chartered(let cluster, let voters):
+        case .bootstrapped(let cluster, let voters):
             log.notice("cluster bootstrapped", ["cluster_uuid": .string("\(cluster)"), "voters": .count(voters)])
         case .joined(let cluster): log.notice("cluster joined", ["cluster_uuid": .string("\(cluster)")])
         case .refused(let reason, let detail): noteRefusal(reason, detail)
-        case .twin(let name, let goesOn, let waits):
+        case .duplicate(let name, let goesOn, let waits):
             let code = Code.nodeDoubled
             log.error(
                 "duplicate node name",
@@ -187,8 +187,8 @@ final class NoticeLog {
     }
 
     private func noteRefusal(_ reason: RefusalReason, _ detail: String) {
-        let isTwin = reason == .running || reason == .nameTaken
-        let text = isTwin ? "\(detail). \(Code.nodeDoubled.action)" : detail
+        let isDuplicate = reason == .running || reason == .nameTaken
+        let text = isDuplicate ? "\(detail). \(Code.nodeDoubled.action)" : detail
         log.error("join rejected", ["reason": .string("\(reason)"), "text": .string(text)])
     }
 

@@ -4,11 +4,11 @@ internal import Wire
 struct MeshPeers {
     private var members: [String: Member] = [:]
     private var complainedAt: [String: Int64] = [:]
-    static let twinsMax = 16
-    /// How long a connection to a twin may be unused before it is closed, in milliseconds.
-    private static let twinMilliseconds: Int64 = 10_000
-    /// The time of the last message to each twin, a second process using a member's name.
-    var twins: [String: Int64] = [:]
+    static let duplicatesMax = 16
+    /// How long a connection to a duplicate may be unused before it is closed, in milliseconds.
+    private static let duplicateMilliseconds: Int64 = 10_000
+    /// The time of the last message to each duplicate, a second process using a member's name.
+    var duplicates: [String: Int64] = [:]
     /// The highest generation connected to, by node name.
     private var generations: [String: UInt64] = [:]
     /// The header of the last control message of each member that is connected to.
@@ -51,10 +51,10 @@ struct MeshPeers {
         return header.release
     }
 
-    /// Removes and returns the twins to which nothing was sent for `twinMilliseconds`.
-    mutating func takeSilentTwins(now: Int64) -> [String] {
-        let silent = twins.filter { now - $0.value >= Self.twinMilliseconds }.keys.sorted()
-        for name in silent { twins[name] = nil }
+    /// Removes and returns the duplicates to which nothing was sent for `duplicateMilliseconds`.
+    mutating func takeSilentDuplicates(now: Int64) -> [String] {
+        let silent = duplicates.filter { now - $0.value >= Self.duplicateMilliseconds }.keys.sorted()
+        for name in silent { duplicates[name] = nil }
         return silent
     }
 

@@ -165,7 +165,7 @@ final class MeshTransport {
         case .seed(let seed, let control):
             connect(seed: seed, control: control, now: now)
             (name, addressee) = (seed, nil)
-        case .twin(let twin): (name, addressee) = (connect(twin: twin, now: now), twin)
+        case .duplicate(let duplicate): (name, addressee) = (connect(duplicate: duplicate, now: now), duplicate)
         }
         let header = core.header(to: addressee, minor: meshMinor)
         _ = mesh.sendControl(MeshFrame.encode(message, header), to: name)
@@ -181,7 +181,7 @@ final class MeshTransport {
 
     /// Adds a message to the turn's frame for a member.
     func send(_ message: DataMessage, to member: Member, now: Moment) {
-        guard let mesh, core.identity != nil, core.charter != nil, connect(member, now: now) else { return }
+        guard let mesh, core.identity != nil, core.bootstrapConfig != nil, connect(member, now: now) else { return }
         outbox.add(message, to: member, header: core.header(to: member, minor: meshMinor)) { member, bytes in
             mesh.sendData(bytes, to: member.name) == .sent
         }
@@ -217,13 +217,13 @@ final class MeshTransport {
         connect(name, control: address.control, data: address.data, now: now)
     }
 
-    /// Connects separately to a twin, a second process using a member's name. Returns the connection's name, which
+    /// Connects separately to a duplicate, a second process using a member's name. Returns the connection's name, which
     /// cannot clash with a node's.
-    private func connect(twin: Member, now: Moment) -> String {
-        let name = "\(twin.name) at \(twin.control)"
-        if peers.twins.count < MeshPeers.twinsMax || peers.twins[name] != nil {
-            peers.twins[name] = now.bootMilliseconds
-            connect(name, certificate: twin.name, control: twin.control, data: nil, now: now)
+    private func connect(duplicate: Member, now: Moment) -> String {
+        let name = "\(duplicate.name) at \(duplicate.control)"
+        if peers.duplicates.count < MeshPeers.duplicatesMax || peers.duplicates[name] != nil {
+            peers.duplicates[name] = now.bootMilliseconds
+            connect(name, certificate: duplicate.name, control: duplicate.control, data: nil, now: now)
         }
         return name
     }
@@ -246,7 +246,7 @@ final class MeshTransport {
         gateway.gaps.look(names, now: now.bootMilliseconds)
     }
 
-    /// Maintains connections, and closes those to former members and idle twins.
+    /// Maintains connections, and closes those to former members and idle duplicates.
     func maintain(_ gateway: inout Gateway, now: Moment) {
         guard let mesh else { return }
         mesh.maintain(now: now.bootMilliseconds)
@@ -258,7 +258,7 @@ final class MeshTransport {
             mesh.disconnect(name)
         }
         if hasSharedKey { redialAbsent(mesh, now: now) }
-        for name in peers.takeSilentTwins(now: now.bootMilliseconds) { mesh.disconnect(name) }
+        for name in peers.takeSilentDuplicates(now: now.bootMilliseconds) { mesh.disconnect(name) }
         outbox.keep { core.member($0) != nil }
     }
 

@@ -193,7 +193,7 @@ extension World {
         let address: String
         let header: MeshHeader
         switch target {
-        case .member(let member), .twin(let member):
+        case .member(let member), .duplicate(let member):
             address = member.control
             header = node.core.header(to: member)
         case .seed(_, let control):

@@ -21,14 +21,14 @@ struct ClusterMap {
         settings.layout = StoredLayout.number
         let store = try Store.open(directory: node.dataDirectory, settings: settings)
         defer { store.stop() }
-        var charter: Charter?
+        var bootstrapConfig: BootstrapConfiguration?
         try store.load { kind, _, value in
-            if kind == StoredKind.charter.rawValue { charter = try? Charter.decode(value).get() }
+            if kind == StoredKind.charter.rawValue { bootstrapConfig = try? BootstrapConfiguration.decode(value).get() }
         }
-        guard let charter, charter.shardSeed.count == 2 else {
+        guard let bootstrapConfig, bootstrapConfig.shardSeed.count == 2 else {
             throw Fault(.internalTrouble, "the node belongs to no cluster yet", at: node.dataDirectory)
         }
-        seed = (charter.shardSeed[0], charter.shardSeed[1])
+        seed = (bootstrapConfig.shardSeed[0], bootstrapConfig.shardSeed[1])
     }
 
     /// The shard of a name.

@@ -188,7 +188,7 @@ struct LeaseWorld {
             case .sendReplication(let message, let member):
                 post(index, member.name) { .replication(message, $0.header(to: member)) }
             case .clusterNotice(.coordinator(.some, let term)): watch.terms.insert(term)
-            case .sendControl(_, .twin), .directoryIsOld, .runIsOver:
+            case .sendControl(_, .duplicate), .directoryIsOld, .runIsOver:
                 // No node of this world is cloned or started from an old copy of its disk.
                 break
             case .reply, .receipt, .offer, .withdraw, .lease, .manage, .notice, .clusterNotice, .stage, .drained:
@@ -209,7 +209,7 @@ struct LeaseWorld {
 extension LeaseWorld.Node {
     func header(to member: Member?) -> MeshHeader {
         MeshHeader(
-            cluster: core.charter?.cluster ?? .none, sender: core.identity?.id ?? .none,
+            cluster: core.bootstrapConfig?.cluster ?? .none, sender: core.identity?.id ?? .none,
             generation: core.identity?.generation ?? 0, target: member?.id ?? .none,
             targetGeneration: member?.incarnation.generation ?? 0)
     }

@@ -52,7 +52,7 @@ extension Progress.ShardMember: MeshCoded {
 extension CoordinationMessage: MeshMessage {
     var kind: MeshKind {
         switch self {
-        case .charter: .charter
+        case .bootstrapConfig: .bootstrapConfig
         case .leaseRequest: .leaseRequest
         case .lease: .lease
         case .leaseRefused: .leaseRefused
@@ -75,7 +75,7 @@ extension CoordinationMessage: MeshMessage {
 
     static func blank(_ kind: MeshKind) -> Self? {
         switch kind {
-        case .charter: .charter(.blank)
+        case .bootstrapConfig: .bootstrapConfig(.blank)
         case .leaseRequest: .leaseRequest(request: 0, .blank, wallMilliseconds: 0, isProven: false)
         case .lease: .lease(request: 0, term: 0, milliseconds: 0, index: 0)
         case .leaseRefused: .leaseRefused(request: 0, term: 0, .removed)
@@ -99,7 +99,7 @@ extension CoordinationMessage: MeshMessage {
 
     mutating func code(_ coder: inout Coder) {
         switch self {
-        case .charter(let charter): coder.nested { self = .charter($0.coded(charter)) }
+        case .bootstrapConfig(let bootstrapConfig): coder.nested { self = .bootstrapConfig($0.coded(bootstrapConfig)) }
         case .leaseRequest(let request, let member, let wallMilliseconds, let isProven, let demand):
             self = .leaseRequest(
                 request: coder.coded(request), coder.coded(member), wallMilliseconds: coder.coded(wallMilliseconds),

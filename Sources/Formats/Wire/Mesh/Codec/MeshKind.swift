@@ -19,7 +19,7 @@ enum MeshKind: UInt8, CaseIterable {
     case snapshotTaken = 38
     case transfer = 39
 
-    case charter = 65
+    case bootstrapConfig = 65
     case leaseRequest = 66
     case lease = 67
     case leaseRefused = 68
@@ -73,7 +73,7 @@ enum MeshKind: UInt8, CaseIterable {
         case .snapshot: "snapshot"
         case .snapshotTaken: "snapshot-taken"
         case .transfer: "transfer"
-        case .charter: "charter"
+        case .bootstrapConfig: "charter"
         case .leaseRequest: "lease-request"
         case .lease: "lease"
         case .leaseRefused: "lease-refused"

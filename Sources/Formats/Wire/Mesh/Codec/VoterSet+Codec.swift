@@ -1,7 +1,7 @@
 /// The mesh encoding of the voter set.
 extension VoterSet {
     /// Most voters.
-    public static let votersMax = Charter.votersMax
+    public static let votersMax = BootstrapConfiguration.votersMax
     /// Most learners.
     public static let learnersMax = 4096
     /// Number of the byte form that `encoded` writes.

@@ -1,5 +1,5 @@
 /// A cluster's identity and founding parameters, created at bootstrap and identical on all its nodes.
-public struct Charter: Hashable, Sendable {
+public struct BootstrapConfiguration: Hashable, Sendable {
     /// 16 random bytes, in every mesh frame.
     public var cluster: NodeID
     /// `[cluster] name` at bootstrap.
@@ -23,7 +23,7 @@ public struct Charter: Hashable, Sendable {
         }
     }
 
-    /// Makes a charter.
+    /// Makes a bootstrap configuration.
     public init(cluster: NodeID, name: String, shardSeed: [UInt64], voters: [Voter]) {
         self.cluster = cluster
         self.name = name

@@ -3,7 +3,7 @@ import Testing
 import Wire
 
 /// Later runs of members that were alive a moment ago.
-@Suite struct TwinTests {
+@Suite struct DuplicateNodeTests {
     private static func node(_ generation: UInt64, at host: String) -> Member {
         var member = MembershipBench.member(2, generation: generation)
         member.control = "tcp://\(host):1"
@@ -34,29 +34,29 @@ import Wire
             bench.join(later)
             #expect(run(bench) == 10)
         }
-        let twins = bench.membership.provenTwins
-        #expect(twins.map(\.member) == [later] && twins.first?.control == first.control)
+        let duplicates = bench.membership.provenDuplicates
+        #expect(duplicates.map(\.member) == [later] && duplicates.first?.control == first.control)
         bench.live(milliseconds: 600)
         #expect(bench.refusal == .running)
         // It has ended; nobody speaks of it for long.
         bench.respondToPings(tenths: 60) { $0.incarnation == first.incarnation ? 0 : nil }
-        #expect(bench.membership.provenTwins.isEmpty && run(bench) == 10)
+        #expect(bench.membership.provenDuplicates.isEmpty && run(bench) == 10)
     }
 
     @Test func aNodeThatWasStartedAnewComesInAtOnce() {
         var bench = bench()
         bench.join(later)
         bench.live(milliseconds: 600)
-        #expect(run(bench) == 11 && bench.membership.provenTwins.isEmpty)
+        #expect(run(bench) == 11 && bench.membership.provenDuplicates.isEmpty)
         let responses = bench.sent(to: 2)
         #expect(responses.contains { if case .exchange(_, true, _) = $0 { true } else { false } })
         // What the former run had sent arrives late.
         bench.join(first)
         bench.respondToPings(tenths: 10) { $0.incarnation == later.incarnation ? 0 : nil }
-        #expect(run(bench) == 11 && bench.membership.provenTwins.isEmpty)
+        #expect(run(bench) == 11 && bench.membership.provenDuplicates.isEmpty)
     }
 
-    /// The twin is gone, and others took it for the member: the earlier run has to begin above it.
+    /// The duplicate is gone, and others took it for the member: the earlier run has to begin above it.
     @Test func anEarlierRunIsToldOfALaterOneThatIsGone() {
         var bench = bench()
         bench.gossip([.alive(later), bench.verdict(.dead, later)], from: MembershipBench.member(3))

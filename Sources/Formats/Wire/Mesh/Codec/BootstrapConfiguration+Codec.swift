@@ -1,5 +1,5 @@
-/// The mesh encoding of the charter.
-extension Charter {
+/// The mesh encoding of the bootstrap configuration.
+extension BootstrapConfiguration {
     /// Most voters.
     public static let votersMax = 15
     /// Words of the shard seed.
@@ -7,16 +7,16 @@ extension Charter {
     /// Number of the byte form that `encoded` writes.
     private static let form: UInt8 = 1
 
-    /// The charter's bytes, to be stored: a form number, then what mesh frames carry.
+    /// The bootstrap configuration's bytes, to be stored: a form number, then what mesh frames carry.
     public func encoded() -> [UInt8] { encoded(form: Self.form) }
 
-    /// Reads the bytes of `encoded`. Total: any bytes give a charter or a fault.
-    public static func decode(_ bytes: [UInt8]) -> Result<Charter, WireFault> {
+    /// Reads the bytes of `encoded`. Total: any bytes give a bootstrap configuration or a fault.
+    public static func decode(_ bytes: [UInt8]) -> Result<BootstrapConfiguration, WireFault> {
         decode(bytes, form: form, field: "charter")
     }
 }
 
-extension Charter: MeshCoded {
+extension BootstrapConfiguration: MeshCoded {
     static var blank: Self { Self(cluster: .none, name: "", shardSeed: [], voters: []) }
 
     mutating func code(_ coder: inout Coder) {
@@ -28,7 +28,7 @@ extension Charter: MeshCoded {
     }
 }
 
-extension Charter.Voter: MeshCoded {
+extension BootstrapConfiguration.Voter: MeshCoded {
     static var blank: Self { Self(id: .none, name: "") }
 
     mutating func code(_ coder: inout Coder) {

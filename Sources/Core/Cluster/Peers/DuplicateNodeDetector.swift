@@ -2,8 +2,8 @@ import Membership
 import Primitives
 import Wire
 
-/// Handles twins: two processes with one node's identity, as when a cloned disk or a second container is started.
-final class TwinDetector {
+/// Handles duplicates: two processes with one node's identity, as when a cloned disk or a second container is started.
+final class DuplicateNodeDetector {
     private let settings: NodeCoreSettings
     private let membership: Membership
     private let log: ClusterLog
@@ -32,7 +32,7 @@ final class TwinDetector {
 
     /// Why peers refuse to accept this node; nil if it is accepted or was not refused recently.
     func refusal(now: Moment) -> (reason: RefusalReason, detail: String)? {
-        guard let refusal, !directory.takesPart || log.charter == nil || isShutOut(now: now),
+        guard let refusal, !directory.takesPart || log.bootstrapConfig == nil || isShutOut(now: now),
             now.bootMilliseconds - refusal.bootMilliseconds < Self.refusalMilliseconds
         else { return nil }
         if refusal.reason == .nameTaken, isAmongMembers, directory.laterRun == 0 { return nil }
@@ -62,11 +62,11 @@ final class TwinDetector {
             laterRunBatch = outbox.disk.openBatch
             directory.store(laterRun: generation)
         }
-        // Peers ignore this run, so they would never answer its questions about the directory either. A twin first
+        // Peers ignore this run, so they would never answer its questions about the directory either. A duplicate first
         // gives its member time to come back. A restored node is left to its operator, because only the first run of a
         // process counts as restored.
         let isAsking = !directory.isConfirmed && !settings.isRestored && (!directory.isKeptWaiting || isAmongMembers)
-        guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.charter != nil,
+        guard outbox.disk.durableBatch >= laterRunBatch, directory.takesPart || isAsking, log.bootstrapConfig != nil,
             isShutOut(now: now)
         else {
             return
@@ -74,7 +74,7 @@ final class TwinDetector {
         directory.endRun(.runIsOver)
     }
 
-    private var isAmongMembers: Bool { !membership.isTwin }
+    private var isAmongMembers: Bool { !membership.isDuplicate }
 
     private func isShutOut(now: Moment) -> Bool { !lease.maySend(now: now) }
 }

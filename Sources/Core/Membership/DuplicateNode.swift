@@ -2,20 +2,20 @@ package import Wire
 
 /// A process that claims the name of a living member. Usually it is that member after a restart. If the member still
 /// answers, two processes run under one name: a disk was cloned, or a supervisor started a second container.
-package struct Twin: Hashable, Sendable {
+package struct DuplicateNode: Hashable, Sendable {
     /// The process that came later, as it describes itself.
     package let member: Member
     /// The control address of the process that remains the member.
     package internal(set) var control: String
-    /// Whether both processes are alive: the member answered a ping sent after the twin appeared.
+    /// Whether both processes are alive: the member answered a ping sent after the duplicate appeared.
     package internal(set) var isProven = false
 
     /// When it was heard first and last, in milliseconds since boot.
     let since: Int64
     var heardAt: Int64
-    /// When to ping the member again, or to repeat the refusal to a proven twin.
+    /// When to ping the member again, or to repeat the refusal to a proven duplicate.
     var due: Int64
-    /// The twin may not replace a missing member before this time, since the member may only be restarting.
+    /// The duplicate may not replace a missing member before this time, since the member may only be restarting.
     var freeAt = Int64.max
 
     init(_ member: Member, beside control: String, now: Int64) {
