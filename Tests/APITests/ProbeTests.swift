@@ -4,8 +4,8 @@ import Testing
 @testable import API
 
 @Suite struct ProbeTests {
-    private func health(_ troubles: JSONValue) throws -> (status: Int, document: JSONValue) {
-        let response = Probe.health(["cluster": ["troubles": troubles]])
+    private func health(_ conditions: JSONValue) throws -> (status: Int, document: JSONValue) {
+        let response = Probe.health(["cluster": ["troubles": conditions]])
         return (response.status, try JSONValue(parsing: response.body.span))
     }
 

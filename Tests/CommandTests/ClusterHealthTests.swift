@@ -16,21 +16,21 @@ import Testing
     }
 
     /// Some nodes find the same wrong.
-    private func found(_ trouble: JSONValue..., by nodes: [String] = SampleResponses.names) -> ClusterHealth {
+    private func found(_ condition: JSONValue..., by nodes: [String] = SampleResponses.names) -> ClusterHealth {
         health { name, document in
-            nodes.contains(name) ? document.with("cluster", "troubles", value: .array(trouble)) : document
+            nodes.contains(name) ? document.with("cluster", "troubles", value: .array(condition)) : document
         }
     }
 
     @Test func threeNodesThatAgreeAreHealthy() {
         let health = health { $1 }
-        #expect(health.isHealthy && health.troubles.isEmpty, "\(health.reasons)")
+        #expect(health.isHealthy && health.conditions.isEmpty, "\(health.reasons)")
         #expect(health.stops.text == "safe to stop: n1, n2, n3, one at a time")
     }
 
     @Test func whoeverDoesNotRespondIsNamedOnce() {
-        let silent = SampleResponses.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
-        let lease = SampleResponses.trouble(.votersMissing, about: "n3", "the cluster counts on the vote of n3")
+        let silent = SampleResponses.condition(.nodeSilent, about: "n3", "n1 does not hear n3")
+        let lease = SampleResponses.condition(.votersMissing, about: "n3", "the cluster counts on the vote of n3")
         let lacks: JSONValue = [SampleResponses.shards(1365, of: "n3")]
         let health = health { name, document in
             name == "n3"
@@ -44,41 +44,42 @@ import Testing
 
     @Test func nobodyIsToldToWaitOrToLookAtAClockWithoutACoordinator() {
         let health = health { name, document in
-            let troubles = [Code.coordinatorMissing, .leaseMissing, .shardsUnserved].map {
-                SampleResponses.trouble($0, about: $0 == .coordinatorMissing ? "" : name, "text")
+            let conditions = [Code.coordinatorMissing, .leaseMissing, .shardsUnserved].map {
+                SampleResponses.condition($0, about: $0 == .coordinatorMissing ? "" : name, "text")
             }
-            return document.with("cluster", "troubles", value: .array(troubles)).with(
+            return document.with("cluster", "troubles", value: .array(conditions)).with(
                 "cluster", "coordinator", value: .null)
         }
-        #expect(health.troubles.map(\.code) == [.coordinatorMissing])
+        #expect(health.conditions.map(\.code) == [.coordinatorMissing])
     }
 
     @Test func theCauseOfAnAPNsOutageComesFromTheAffectedNode() {
         let health = health { name, document in
-            let trouble = SampleResponses.trouble(.apnsCutOff, about: "n2", name == "n2" ? "TLS failed" : "no cause")
-            return document.with("cluster", "troubles", value: [trouble])
+            let condition = SampleResponses.condition(
+                .apnsCutOff, about: "n2", name == "n2" ? "TLS failed" : "no cause")
+            return document.with("cluster", "troubles", value: [condition])
         }
         #expect(health.reasons == ["TLS failed"])
     }
 
     @Test func aNodeThatRunsIsNotToBeReplaced() {
         let blind = SampleResponses.status(of: "n1").with(
-            "cluster", "troubles", value: [SampleResponses.trouble(.nodeSilent, about: "n2", "n2 does not answer")])
+            "cluster", "troubles", value: [SampleResponses.condition(.nodeSilent, about: "n2", "n2 does not answer")])
         let health = ClusterHealth([
             NodeResponse(name: "n1", result: .success(blind)),
             NodeResponse(name: "n2", result: .success(SampleResponses.status(of: "n2"))),
         ])
-        #expect(health.troubles.contains { $0.code == .nodeUnheard && $0.about == "n2" })
-        #expect(!health.troubles.contains { $0.code == .nodeSilent })
+        #expect(health.conditions.contains { $0.code == .nodeUnheard && $0.about == "n2" })
+        #expect(!health.conditions.contains { $0.code == .nodeSilent })
     }
 
     /// The node's disk is good, so the advice must not be to replace it.
     @Test func whoDoesNotRespondToTheCommandMayRunAllTheSame() {
         let unasked = health { $0 == "n3" ? JSONValue?.none : $1 }
-        #expect(unasked.troubles.map(\.code) == [.nodeUnasked])
+        #expect(unasked.conditions.map(\.code) == [.nodeUnasked])
         #expect(unasked.reasons == ["n3 is not responding (no-answer), but its peers can reach it"])
         let refused = ClusterHealth([NodeResponse(name: "n1", result: .failure(Fault(.refusedConnection)))])
-        #expect(refused.troubles.map(\.code) == [.nodeUnasked])
+        #expect(refused.conditions.map(\.code) == [.nodeUnasked])
     }
 
     @Test func aNodeWithoutDescriptorsSaysSoThroughAnother() {
@@ -86,23 +87,23 @@ import Testing
         let told: JSONValue = [["code": "CRL-T186", "about": "n3", "text": "n3 has 20"], ["code": "CRL-T146"]]
         responses[2].relayed = ["cluster": ["troubles": told]]
         let health = ClusterHealth(responses)
-        #expect(Set(health.troubles.map(\.code)) == [.nodeUnasked, .descriptorsRunOut])
+        #expect(Set(health.conditions.map(\.code)) == [.nodeUnasked, .descriptorsRunOut])
         #expect(health.warnings == ["n3 has 20"])
     }
 
     /// As after `carillon node remove`, while its section still stands.
     @Test func aNodeThatIsNoMemberIsNotToBeRemovedAgain() {
         let gone = health { $0 == "n3" ? JSONValue?.none : $1.with("cluster", "enrolled", value: ["n1", "n2"]) }
-        #expect(gone.troubles.map(\.code) == [.nodeAbsent] && gone.troubles.first?.about == "n3")
+        #expect(gone.conditions.map(\.code) == [.nodeAbsent] && gone.conditions.first?.about == "n3")
         // One that was stopped is not heard, and is a member all the same.
         let others: JSONValue = [SampleResponses.member("n1"), SampleResponses.member("n2")]
         let stopped = health { $0 == "n3" ? JSONValue?.none : $1.with("members", value: others) }
-        #expect(stopped.troubles.map(\.code) == [.nodeSilent])
+        #expect(stopped.conditions.map(\.code) == [.nodeSilent])
     }
 
     /// One key file may be wrong on one node.
     @Test func whoGetsNothingServedIsNamed() {
-        let served = SampleResponses.trouble(.apnsServesNothing, about: "cricket", "APNs has served nothing")
+        let served = SampleResponses.condition(.apnsServesNothing, about: "cricket", "APNs has served nothing")
         #expect(found(served, by: ["n2"]).reasons == ["APNs has served nothing (on n2)"])
         #expect(found(served).reasons == ["APNs has served nothing"])
     }
@@ -116,7 +117,7 @@ import Testing
         let health = ClusterHealth([
             node("n1", whole), node("n2", whole), node("n3", ["app.shop": "a", "producer.scores": "d"]),
         ])
-        let found = health.troubles.first { $0.code == .configurationsDiffer }
+        let found = health.conditions.first { $0.code == .configurationsDiffer }
         #expect(found?.text == "[app.tennis] is missing on n3 (and 1 more)")
         let changed = SampleResponses.status(of: "n1").adding("time_ms", 900_000)
             .adding("configuration", ["since_ms": 400_000, "sections": whole])
@@ -124,9 +125,9 @@ import Testing
             NodeResponse(name: "n1", result: .success(changed)), node("n2", ["app.shop": "a"]),
         ])
         #expect(changing.isHealthy, "a rolling restart goes on")
-        #expect(changing.troubles.contains { $0.code == .configurationsChange })
+        #expect(changing.conditions.contains { $0.code == .configurationsChange })
         let alike = ClusterHealth([node("n1", whole), node("n2", whole)])
-        #expect(!alike.troubles.contains { $0.code == .configurationsDiffer })
+        #expect(!alike.conditions.contains { $0.code == .configurationsDiffer })
     }
 
     @Test func valuesAreComparedAmongTheNodesThatReportThem() {
@@ -135,7 +136,7 @@ import Testing
                 let document = SampleResponses.status(of: name).adding("configuration", configuration)
                 return NodeResponse(name: name, result: .success(document))
             }
-            return ClusterHealth(responses).troubles.filter { $0.code == .configurationsDiffer }.map(\.text)
+            return ClusterHealth(responses).conditions.filter { $0.code == .configurationsDiffer }.map(\.text)
         }
         let three: JSONValue = ["values": ["cluster.replicas": "3"]]
         let one: JSONValue = ["values": ["cluster.replicas": "1"]]
@@ -147,27 +148,28 @@ import Testing
     }
 
     @Test func oneCauseOnManyNodesIsToldOnce() {
-        let troubles: [Trouble] = [
-            Trouble(.restartNeeded, about: "n1", "n1 waits for a"),
-            Trouble(.restartNeeded, about: "n2", "n2 waits for b"),
-            Trouble(.restartNeeded, about: "n3", "n3 waits for a"),
+        let conditions: [HealthCondition] = [
+            HealthCondition(.restartNeeded, about: "n1", "n1 waits for a"),
+            HealthCondition(.restartNeeded, about: "n2", "n2 waits for b"),
+            HealthCondition(.restartNeeded, about: "n3", "n3 waits for a"),
         ]
         let expected: [String] = [
             "  - warning: n1, n3: each waits for a", "  - warning: n2 waits for b", "    \(Code.restartNeeded.action)",
         ]
-        #expect(ClusterText.lines(troubles) == expected)
+        #expect(ClusterText.lines(conditions) == expected)
     }
 
     /// `carillon status --node`.
     @Test func oneNodeIsWellWhenItFindsNothingUnhealthy() {
         let well = SampleResponses.status(of: "n1")
-        let ends = { (troubles: JSONValue) in
-            StatusCommand.exitStatus(ofNode: well.with("cluster", "troubles", value: troubles))
+        let ends = { (conditions: JSONValue) in
+            StatusCommand.exitStatus(ofNode: well.with("cluster", "troubles", value: conditions))
         }
         #expect(ends([]) == .success)
-        #expect(ends([SampleResponses.trouble(.restartNeeded, about: "n1", "n1 has to be started again")]) == .success)
+        #expect(
+            ends([SampleResponses.condition(.restartNeeded, about: "n1", "n1 has to be started again")]) == .success)
         for code in [Code.leaseMissing, .diskFailing, .nodeRemoved] {
-            #expect(ends([SampleResponses.trouble(code, about: "n1", "something")]) == .unhealthy, "\(code)")
+            #expect(ends([SampleResponses.condition(code, about: "n1", "something")]) == .unhealthy, "\(code)")
         }
         #expect(StatusCommand.exitStatus(ofNode: well.with("phase", value: "draining")) == .unhealthy)
     }
@@ -177,22 +179,22 @@ import Testing
         let health = health { _, document in
             document.with("members", value: [SampleResponses.member("n4")]).with("shards", "owned", value: 1024)
         }
-        #expect(health.isHealthy && health.troubles.map(\.code) == [.nodeUnlisted], "\(health.troubles)")
+        #expect(health.isHealthy && health.conditions.map(\.code) == [.nodeUnlisted], "\(health.conditions)")
     }
 
     /// One that hears no coordinator does not speak for the others.
     @Test func aNodeThatMissesTheCoordinatorIsNotTheCluster() {
-        let missing = SampleResponses.trouble(.coordinatorMissing, about: "", "there is no coordinator")
-        #expect(found(missing, by: ["n3"]).troubles.map(\.code) == [.leaseMissing])
+        let missing = SampleResponses.condition(.coordinatorMissing, about: "", "there is no coordinator")
+        #expect(found(missing, by: ["n3"]).conditions.map(\.code) == [.leaseMissing])
     }
 
-    @Test func everyKindOfTroubleHasItsSentence() {
+    @Test func everyKindOfHealthConditionHasItsSentence() {
         #expect(spoil("n1") { $0.with("phase", value: "draining") }.reasons == ["n1 is draining"])
         #expect(
             spoil("n2") { $0.with("cluster", "coordinator", value: "n1") }.reasons
                 == ["the nodes report different coordinators: n1, n2"])
         #expect(
-            spoil("n2") { $0.with("cluster", value: "carillon") }.troubles.map(\.code) == [.clusterUnmade])
+            spoil("n2") { $0.with("cluster", value: "carillon") }.conditions.map(\.code) == [.clusterUnmade])
     }
 
     /// A node that lost its disk has made a new cluster: nobody may be led to empty the directories with the copies.
@@ -203,7 +205,7 @@ import Testing
                     .with("shards", "rows", value: 0)
                 : document
         }
-        let text = health.troubles.first { $0.code == .clustersDiffer }?.text
+        let text = health.conditions.first { $0.code == .clustersDiffer }?.text
         #expect(
             text == """
                 the nodes belong to different clusters: n2 and n3 to 00112233445566778899aabbccddeeff (oldest, \
@@ -212,8 +214,8 @@ import Testing
     }
 
     @Test func oneCauseIsToldOnce() {
-        let disk = SampleResponses.trouble(.diskFailing, about: "n2", "the disk of n2 takes no writes")
-        let lease = SampleResponses.trouble(.leaseMissing, about: "n2", "n2 has no lease")
+        let disk = SampleResponses.condition(.diskFailing, about: "n2", "the disk of n2 takes no writes")
+        let lease = SampleResponses.condition(.leaseMissing, about: "n2", "n2 has no lease")
         #expect(found(disk).reasons == ["the disk of n2 takes no writes"])
         #expect(found(lease, disk).reasons == ["the disk of n2 takes no writes"], "it has no lease because of its disk")
         #expect(found(lease, by: ["n2"]).reasons == ["n2 has no lease"])
@@ -221,8 +223,8 @@ import Testing
 
     /// Each names the other, has no copies there, and the coordinator gives one of them no lease.
     @Test func aMissingLinkIsToldOnceByBothEnds() {
-        let link = SampleResponses.trouble(.linkMissing, about: "n1 and n2", "n1 and n2 do not reach each other")
-        let lease = SampleResponses.trouble(.leaseMissing, about: "n1", "n1 has no lease")
+        let link = SampleResponses.condition(.linkMissing, about: "n1 and n2", "n1 and n2 do not reach each other")
+        let lease = SampleResponses.condition(.leaseMissing, about: "n1", "n1 has no lease")
         let health = health { name, document in
             guard name != "n3" else { return document }
             let lacks: JSONValue = [SampleResponses.shards(1365, of: name == "n1" ? "n2" : "n1")]
@@ -233,18 +235,18 @@ import Testing
     }
 
     @Test func singleDevicesAreAWarning() {
-        let late = SampleResponses.trouble(.destinationsLate, about: "cricket", "order/7 waits")
+        let late = SampleResponses.condition(.destinationsLate, about: "cricket", "order/7 waits")
         let health = found(late)
         #expect(health.isHealthy && health.warnings == ["order/7 waits (on n1, and more on n2, n3)"])
-        let gone = found(SampleResponses.trouble(.nodeSilent, about: "n9", "n1 does not hear n9"))
-        #expect(gone.isHealthy && gone.troubles.map(\.code) == [.nodeForgotten])
+        let gone = found(SampleResponses.condition(.nodeSilent, about: "n9", "n1 does not hear n9"))
+        #expect(gone.isHealthy && gone.conditions.map(\.code) == [.nodeForgotten])
     }
 
-    @Test func anUnknownTroubleIsAsGraveAsItsNodeSays() {
+    @Test func anUnknownHealthConditionIsAsGraveAsItsNodeSays() {
         let unsaid = found(["code": "CRL-T999", "about": "n1", "text": "something new"])
-        #expect(unsaid.troubles.map(\.code) == [.troubleUnknown] && unsaid.reasons == ["something new"])
+        #expect(unsaid.conditions.map(\.code) == [.troubleUnknown] && unsaid.reasons == ["something new"])
         let grave = found(["code": "CRL-T999", "about": "n1", "text": "something new", "unhealthy": true])
-        #expect(grave.troubles.map(\.code) == [.troubleUnknown])
+        #expect(grave.conditions.map(\.code) == [.troubleUnknown])
         let slight = found(["code": "CRL-T999", "about": "n1", "text": "something new", "unhealthy": false])
         #expect(slight.isHealthy && slight.warnings == ["something new"])
     }
@@ -265,10 +267,10 @@ import Testing
 
     @Test func theNextLossMustLeaveACoordinator() {
         let two = health { $1.with("cluster", "voters", value: ["n1", "n2"]) }
-        #expect(two.troubles.map(\.code) == [.votersMissing, .votersMissing])
+        #expect(two.conditions.map(\.code) == [.votersMissing, .votersMissing])
         #expect(two.stops.text == "safe to stop: n3; not n1, n2: no coordinator could be elected")
         let lost = health { $1.with("cluster", "voters", value: ["n1", "n2", "n9"]) }
-        #expect(lost.troubles.map(\.code) == [.votersMissing, .votersMissing])
+        #expect(lost.conditions.map(\.code) == [.votersMissing, .votersMissing])
     }
 
     @Test func aNodeThatMayNotStopIsToldWhy() {
@@ -280,12 +282,12 @@ import Testing
 
     /// Only packets between the nodes vanish: nobody is to give up their copies.
     @Test func replicasOfNodesThatRespondAreNotGivenUp() {
-        let stuck = SampleResponses.trouble(.shardsStuck, about: "n1 and n3", "64 shards are stuck")
-        #expect(found(stuck, by: ["n2"]).troubles.map(\.code) == [.shardsUnread])
+        let stuck = SampleResponses.condition(.shardsStuck, about: "n1 and n3", "64 shards are stuck")
+        #expect(found(stuck, by: ["n2"]).conditions.map(\.code) == [.shardsUnread])
         let lost = health { name, document in
             name == "n3" ? JSONValue?.none : document.with("cluster", "troubles", value: [stuck])
         }
-        #expect(lost.troubles.contains { $0.code == .shardsStuck })
+        #expect(lost.conditions.contains { $0.code == .shardsStuck })
     }
 
     /// With so few replicas configured, there are no missing copies to wait for.
@@ -295,13 +297,13 @@ import Testing
                 document.with("copies", "wanted", value: .integer(wanted))
                     .with("copies", "needed", value: [SampleResponses.shards(1366, of: "n1")])
             }
-            #expect(health.isHealthy && health.troubles.map(\.code) == [.copiesFew])
+            #expect(health.isHealthy && health.conditions.map(\.code) == [.copiesFew])
         }
     }
 
     /// The command may reach the one that waits.
-    @Test func twoProcessesUnderOneNameAreOneTrouble() {
-        let both = SampleResponses.trouble(.nodeDoubled, about: "n2", "two processes are n2")
+    @Test func twoProcessesUnderOneNameAreOneHealthCondition() {
+        let both = SampleResponses.condition(.nodeDoubled, about: "n2", "two processes are n2")
         let health = health { name, document in
             let told = document.with("cluster", "troubles", value: [both])
             return name == "n2" ? told.with("shards", "owned", value: 0).with("shards", "active", value: 0) : told
@@ -326,7 +328,7 @@ import Testing
     }
 
     @Test func theTextSaysWhatIsWrongAndWhatToDo() {
-        let silent = SampleResponses.trouble(.nodeSilent, about: "n3", "n1 does not hear n3")
+        let silent = SampleResponses.condition(.nodeSilent, about: "n3", "n1 does not hear n3")
         let text = ClusterText(
             SampleResponses.status { $0 == "n3" ? .none : .some($1.with("cluster", "troubles", value: [silent])) })
         #expect(

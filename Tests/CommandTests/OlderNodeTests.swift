@@ -10,6 +10,6 @@ import Testing
 @Suite struct OlderNodeTests {
     @Test func nodesThatReportNoReplicaCountGetNoWarningAboutIt() {
         let health = ClusterHealth(SampleResponses.status { $1.with("copies", value: .null) })
-        #expect(health.isHealthy && health.troubles.isEmpty)
+        #expect(health.isHealthy && health.conditions.isEmpty)
     }
 }

@@ -41,7 +41,7 @@ enum SampleResponses {
     }
 
     /// What a node finds wrong.
-    static func trouble(_ code: Code, about: String, _ text: String) -> JSONValue {
+    static func condition(_ code: Code, about: String, _ text: String) -> JSONValue {
         ["code": .string(code.id), "about": .string(about), "text": .string(text)]
     }
 

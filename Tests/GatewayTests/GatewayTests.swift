@@ -5,7 +5,7 @@ import Wire
 
 @testable import Gateway
 
-/// What callers hear, whatever door they came through.
+/// What callers hear, whatever listener they came through.
 @Suite struct GatewayTests {
     private let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
     private let ops = Visitor(user: "ops", credential: "ops#key", role: .admin)
@@ -102,7 +102,7 @@ import Wire
         #expect(node.take(try event(2)) == ["1/2 ack"])
     }
 
-    @Test func aDoorWithoutHelloTakesNoEventJustAfterAStandstill() throws {
+    @Test func aListenerWithoutHelloTakesNoEventJustAfterAStandstill() throws {
         let node = LoneNode()
         node.standStill(milliseconds: 2_100)
         _ = node.greet(scores)
@@ -112,7 +112,7 @@ import Wire
         #expect(node.take(try event(3)) == ["1/3 ack"])
     }
 
-    @Test func aDoorWithoutHelloIsNotHeldToTheCredit() throws {
+    @Test func aListenerWithoutHelloIsNotHeldToTheCredit() throws {
         let node = LoneNode { $0.credit = 4 }
         _ = node.greet(scores)
         node.change { $0.adjustCredit(waiting: 1 << 20) }
@@ -294,7 +294,7 @@ import Wire
         #expect(responses.sorted() == [hasPeer ? "1/2 overloaded" : "1/2 ack", "1/3 ack", "1/4 ack"])
     }
 
-    @Test func aChangeThatWaitedLongInItsDoorIsRefusedUnlessTheNodeIsAlone() throws {
+    @Test func aChangeThatWaitedLongInItsListenerIsRefusedUnlessTheNodeIsAlone() throws {
         let node = LoneNode()
         _ = node.greet(scores)
         #expect(node.take(try event(1), afterMilliseconds: 4_000) == ["1/1 ack"])
@@ -304,7 +304,7 @@ import Wire
         #expect(node.take(try event(4), afterMilliseconds: 2_000) == ["1/4 ack"])
     }
 
-    @Test func theWaitsInADoorAndForAChannelAddUp() throws {
+    @Test func theWaitsInAListenerAndForAChannelAddUp() throws {
         let node = nodeThatWaitsForChannels()
         node.hasPeer = true
         #expect(node.take(try event(2, kind: .channel), afterMilliseconds: 2_000).isEmpty)

@@ -15,12 +15,12 @@ import Wire
         ]
     ]
 
-    private static func status(_ node: String, troubles: [JSONValue] = []) -> JSONValue {
+    private static func status(_ node: String, conditions: [JSONValue] = []) -> JSONValue {
         [
             "node": .string(node), "phase": "running", "uptime_ms": 60_000,
             "cluster": [
                 "name": "carillon", "identity": "aa", "coordinator": .string(node), "is_single": true, "voters": [],
-                "troubles": .array(troubles),
+                "troubles": .array(conditions),
             ],
             "shards": ["total": 4097, "owned": 4097, "active": 4097],
             "stages": [
@@ -213,7 +213,7 @@ import Wire
             (3_660_000, "1 h 1 min"),
             (200_000_000, "2 days"),
         ] as [(Int64, String)])
-    func timesAreWrittenForPeople(milliseconds: Int64, text: String) { #expect(Figure.duration(milliseconds) == text) }
+    func timesAreWrittenForPeople(milliseconds: Int64, text: String) { #expect(Format.duration(milliseconds) == text) }
 
     @Test func aRateNeedsTwoLooks() {
         var history = History()

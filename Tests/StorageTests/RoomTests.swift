@@ -27,13 +27,13 @@ import Testing
         var settings = settings
         settings.idleMilliseconds = 0
         let file = try StoreFile(directory: scratch.data, settings: settings)
-        let figures = Lock(StoreStatistics())
-        var writer = StoreWriter(file: file, settings: settings, figures: figures) { _, _ in }
+        let metrics = Lock(StoreStatistics())
+        var writer = StoreWriter(file: file, settings: settings, metrics: metrics) { _, _ in }
         for number in 1...3 as ClosedRange<UInt64> { writer.commit(batch(number, bytes: 100_000)) }
         for (freeBytes, sweeps) in [(1 << 30, 0), (0, 1)] as [(Int64, UInt64)] {
             writer.freeBytes = freeBytes
             for _ in 0..<50 { _ = writer.doMaintenance() }
-            let ended = figures.withLock { $0.sweeps }
+            let ended = metrics.withLock { $0.sweeps }
             #expect(ended == sweeps)
         }
         #expect(file.batches.bytes < 200_000)

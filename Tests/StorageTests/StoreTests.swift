@@ -83,10 +83,10 @@ import Testing
         store.stop()
         #expect(reports.durable == 500)
         #expect(!store.submit(StoreBatch(number: 501, writes: [])))
-        let figures = store.statistics()
-        #expect(figures.rows == 500)
-        #expect(figures.commits == UInt64(reports.all.count))
-        #expect(figures.worstCommitMicroseconds >= figures.lastCommitMicroseconds)
+        let metrics = store.statistics()
+        #expect(metrics.rows == 500)
+        #expect(metrics.commits == UInt64(reports.all.count))
+        #expect(metrics.worstCommitMicroseconds >= metrics.lastCommitMicroseconds)
         let kept = try contents(scratch.data)
         #expect(kept.count == 50)
         #expect(kept[Name(1, Array("k7".utf8))] == Array("457".utf8))
@@ -228,11 +228,11 @@ import Testing
 
     @Test func aDiskIsTriedAndLeftAsItWas() throws {
         let scratch = Scratch()
-        #expect(Store.diskTrouble(directory: scratch.data) == nil, "the directory would be made")
+        #expect(Store.diskProblem(directory: scratch.data) == nil, "the directory would be made")
         let store = try Store.open(directory: scratch.data)
         #expect(Store.obstacle(directory: scratch.data)?.code == .storageLocked)
-        #expect(Store.diskTrouble(directory: scratch.data) == nil, "also beside whoever has it")
+        #expect(Store.diskProblem(directory: scratch.data) == nil, "also beside whoever has it")
         store.stop()
-        #expect(Store.diskTrouble(directory: "/proc/self")?.code == .storageIO)
+        #expect(Store.diskProblem(directory: "/proc/self")?.code == .storageIO)
     }
 }

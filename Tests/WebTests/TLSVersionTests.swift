@@ -18,9 +18,9 @@ struct TLSVersionTests {
         var settings = WebSettings()
         settings.api = .init(host: "127.0.0.1", port: 0)
         settings.identityFiles = (path, path)
-        let node = DoorNode(
+        let node = ListenerNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
-            workRefused: { _ in }, linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" },
+            workRefused: { _ in }, linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" },
             refused: { _, _ in }, warn: { _ in })
         let service = try WebService(settings, node)
         service.start()

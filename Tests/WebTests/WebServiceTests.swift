@@ -17,7 +17,7 @@ import Wire
             #"{"types":{"Ride":{"attributes":{},"contentState":{"minutes":"Int"}}}}"#.utf8)
 
         let service: WebService
-        let asked = Mailbox<DoorRequest>(capacity: 1000)
+        let asked = Mailbox<ListenerRequest>(capacity: 1000)
         let refused = Lock<[String]>([])
         let directory: String
 
@@ -34,7 +34,7 @@ import Wire
             let refused = refused
             service = try WebService(
                 settings,
-                DoorNode(
+                ListenerNode(
                     asked: asked,
                     limitReached: { _, connections, _ in
                         connections > connectionsMax ? Fault(.producerLimit, at: "connections") : nil
@@ -45,7 +45,7 @@ import Wire
                         let schemas = try? SchemaSet(reading: Self.schemas, place: "")
                         guard target.name.name != "other", let schemas else { return .failure(Fault(.notAllowed)) }
                         return .success(PayloadLinter(inspector: PayloadInspector(), schemas: schemas))
-                    }, figures: { _ in "carillon_keys 1\n" },
+                    }, metrics: { _ in "carillon_keys 1\n" },
                     refused: { fault, _ in refused.withLock { $0.append(fault.code.slug) } }, warn: { _ in }))
             service.start()
         }
@@ -55,8 +55,8 @@ import Wire
         }
 
         /// What the core is asked next.
-        func next() throws -> DoorRequest {
-            var batch: [DoorRequest] = []
+        func next() throws -> ListenerRequest {
+            var batch: [ListenerRequest] = []
             let poller = Poller()
             poller.add(asked.wakeup.descriptor, tag: 0)
             for _ in 0..<100 where batch.isEmpty {
@@ -68,7 +68,7 @@ import Wire
         }
 
         /// The next request of a caller, with its number.
-        func message() throws -> (message: ProducerMessage, caller: DoorCaller) {
+        func message() throws -> (message: ProducerMessage, caller: HTTPCaller) {
             guard case .message(let message, let caller) = try next() else { throw Fault(.internalTrouble) }
             return (message, caller)
         }
@@ -152,11 +152,11 @@ import Wire
         for _ in 0..<2 {
             let token = try AccessToken.make(name: "scores", directory: world.directory, expiresAtMilliseconds: .max)
             let deadline = Clock.bootMilliseconds() + 20_000
-            var caller: DoorCaller?
+            var caller: HTTPCaller?
             while caller == nil, Clock.bootMilliseconds() < deadline {
                 let client = try world.client()
                 client.request("GET", "/v1/apps/cricket/channels", ["Authorization: Bearer \(token.text)"])
-                var batch: [DoorRequest] = []
+                var batch: [ListenerRequest] = []
                 for _ in 0..<20 where batch.isEmpty && client.text.isEmpty {
                     world.asked.take(into: &batch)
                     if batch.isEmpty { poll(nil, 0, 5) }
@@ -290,7 +290,7 @@ import Wire
             "POST", "/v1/apps/cricket/events", [],
             #"{"channel":"a","id":"1","payload":{}}"# + "\nnonsense\n" + #"{"channel":"b","id":"3","payload":{}}"#)
         var numbers: [Int64] = []
-        var batch: [DoorRequest] = []
+        var batch: [ListenerRequest] = []
         while numbers.count < 2 {
             world.asked.take(into: &batch)
             for case .message(let message, _) in batch { numbers.append(message.sequence) }
@@ -446,10 +446,10 @@ import Wire
         settings.api = .init(host: "127.0.0.1", port: 0)
         settings.identityFiles = (files[2], files[3])
         let warnings = Lock<[String]>([])
-        let node = DoorNode(
+        let node = ListenerNode(
             asked: Mailbox(capacity: 64), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             workRefused: { _ in },
-            linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in },
+            linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" }, refused: { _, _ in },
             warn: { fault in warnings.withLock { $0.append(fault.detail) } })
         let service = try WebService(settings, node)
         service.start()

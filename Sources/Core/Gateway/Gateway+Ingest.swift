@@ -9,7 +9,7 @@ package import Wire
 extension Gateway {
     /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
     /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
-    /// A door in which messages wait says `since` when, in milliseconds since boot.
+    /// A listener in which messages wait says `since` when, in milliseconds since boot.
     package mutating func take(
         _ message: Result<ProducerMessage, WireFault>, from connection: Connection, _ core: NodeCore,
         since: Int64? = nil, now: Moment, who: () -> Visitor?
@@ -43,11 +43,11 @@ extension Gateway {
 
     /// Whether a request may have waited through a standstill; `noteTime` says why that matters.
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
-        session.isGreetedByDoor ? now.bootMilliseconds < doubtsUntil : session.mustGreet
+        session.isGreetedByListener ? now.bootMilliseconds < doubtsUntil : session.mustGreet
     }
 
     private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {
-        guard session.isGreetedByDoor else { return Nack(.helloRequired, sequence: sequence) }
+        guard session.isGreetedByListener else { return Nack(.helloRequired, sequence: sequence) }
         return Self.outdated(sequence, because: "The node was paused")
     }
 
@@ -66,7 +66,7 @@ extension Gateway {
         }
     }
 
-    /// Opens a session, or updates its role and address, for a door that authenticates every request and has no
+    /// Opens a session, or updates its role and address, for a listener that authenticates every request and has no
     /// `hello`. If the session table is full, refuses the request and returns false.
     package mutating func greet(
         _ visitor: Visitor, on connection: Connection, client: String, sequence: Int64, now: Moment
@@ -75,11 +75,11 @@ extension Gateway {
             (session.address, session.role) = (visitor.address, visitor.role)
             return true
         }
-        // Such callers are never told a credit, so their door bounds what they have under way.
+        // Such callers are never told a credit, so their listener bounds what they have under way.
         let session = Session(
             visitor, connection: connection, allowance: allowance(of: visitor.user),
             credit: NodeCredit(credit: ProducerProtocol.creditMax), heardAtMilliseconds: now.bootMilliseconds)
-        session.isGreetedByDoor = true
+        session.isGreetedByListener = true
         let isOpen = sessions.open(session, now: now.bootMilliseconds)
         effects.append(.session(session.who, client: client, refusal: isOpen ? nil : .overloaded))
         if !isOpen { respond(.nack(noPlace(sequence)), to: connection) }

@@ -8,8 +8,8 @@ import Wire
 /// of a name, and returns answers and receipts. It is pure: messages and time come in, effects go out. It owns neither
 /// sockets nor clocks, and reads the node's core only for routing.
 ///
-/// All doors are treated alike. A door decodes its input and passes in a `ProducerMessage` for a connection; responses
-/// come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
+/// All listeners are treated alike. A listener decodes its input and passes in a `ProducerMessage` for a connection;
+/// responses come out as effects. Effects accumulate in order, so `takeEffects` may follow one call or several.
 package struct Gateway {
     /// A longer time between two calls of `noteTime` means that the node stood still, in milliseconds. It is less
     /// than producers wait before they try another node.
@@ -32,7 +32,7 @@ package struct Gateway {
     var newChannels = NewChannels()
     /// Which living members this node does not reach.
     package var gaps = MeshGaps()
-    /// When a door that can leave messages unread should do so.
+    /// When a listener that can leave messages unread should do so.
     package var gathering: Gathering
     var backpressure: Backpressure
     /// The placement version that forwarded requests were last checked against.
@@ -121,7 +121,7 @@ package struct Gateway {
         guard backpressure.observe(waiting: waiting) else { return }
         counters.creditChanges += 1
         for serial in sessions.serials {
-            guard let session = sessions[serial], !session.isGreetedByDoor,
+            guard let session = sessions[serial], !session.isGreetedByListener,
                 session.credit.change(to: backpressure.credit)
             else { continue }
             respond(.credit(backpressure.credit), to: session.connection)
@@ -134,7 +134,7 @@ package struct Gateway {
     ///
     /// What has waited during a standstill may come from callers that have gone on at another node since, and would be
     /// taken for their newest state. So producers have to greet again, and those that are still there then send what is
-    /// unanswered, in its order. Doors without `hello` take no changes until what waited in them is gone.
+    /// unanswered, in its order. Listeners without `hello` take no changes until what waited in them is gone.
     package mutating func noteTime(_ now: Moment) {
         defer { notedAt = now.bootMilliseconds }
         guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
@@ -175,7 +175,7 @@ package struct Gateway {
         return min(own, forwards.nextDeadline ?? .max)
     }
 
-    // MARK: Figures
+    // MARK: Metrics
 
     /// Open sessions.
     package var sessionCount: Int { sessions.count }

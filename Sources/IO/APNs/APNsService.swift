@@ -159,7 +159,7 @@ public final class APNsService: Sendable {
     }
 
     /// Requests under way on all loops, at most a tenth of a second ago.
-    public var inFlight: Int { loops.reduce(0) { $0 + $1.figures.withLock(\.inFlight) } }
+    public var inFlight: Int { loops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
 
     /// Whether APNs is reachable, combined over all loops by `Reach.merged(with:)`.
     public var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
@@ -177,12 +177,12 @@ public final class APNsService: Sendable {
 
     /// What was done so far.
     public func statistics() -> APNsStatistics {
-        let snapshots = loops.map { loop in loop.figures.withLock { $0 } }
+        let snapshots = loops.map { loop in loop.metrics.withLock { $0 } }
         var statistics = APNsStatistics()
         statistics.clockSkewSeconds = reporter.skewSeconds
-        statistics.loops = zip(loops, snapshots).map { loop, figures in
+        statistics.loops = zip(loops, snapshots).map { loop, metrics in
             APNsStatistics.Loop(
-                offersWaiting: loop.offers.count, lanes: figures.lanes, counters: figures.counters)
+                offersWaiting: loop.offers.count, lanes: metrics.lanes, counters: metrics.counters)
         }
         let boot = Clock.bootMilliseconds()
         statistics.apps = contexts.map { context in
@@ -194,11 +194,11 @@ public final class APNsService: Sendable {
         return statistics
     }
 
-    private static func sum(_ parts: [LoopFigures.App], _ context: AppContext, _ boot: Int64) -> APNsStatistics.App {
+    private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, _ boot: Int64) -> APNsStatistics.App {
         var app = APNsStatistics.App()
-        var figures = AppFigures()
+        var metrics = AppMetrics()
         for part in parts {
-            figures.merge(part.figures)
+            metrics.merge(part.metrics)
             app.connections += part.connections
             app.connects += part.pool.connects
             app.failedConnects += part.pool.failedConnects
@@ -213,29 +213,29 @@ public final class APNsService: Sendable {
             if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
                 app.lastReplaced = last
             }
-            if let trouble = part.trouble, trouble.isRecent(bootMilliseconds: boot),
-                trouble.milliseconds > app.trouble?.milliseconds ?? .min
+            if let problem = part.problem, problem.isRecent(bootMilliseconds: boot),
+                problem.milliseconds > app.problem?.milliseconds ?? .min
             {
-                app.trouble = APNsStatistics.Trouble(milliseconds: trouble.milliseconds, reason: trouble.reason)
+                app.problem = APNsStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
             }
         }
         app.refusals = refusals(parts, boot)
-        app.management = context.management.trouble(bootMilliseconds: boot)
+        app.management = context.management.problem(bootMilliseconds: boot)
         app.managementReplaced = context.management.replacements
         app.replaced = Sickness.allCases.map { sickness in
             (sickness.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(sickness.rawValue)] })
         }
-        app.requests = figures.requests
-        app.accepted = figures.accepted
-        app.refused = figures.refusals
-        app.unprocessed = figures.unprocessed
-        app.responsesLost = figures.responsesLost
-        app.timeouts = figures.timeouts
-        app.heldBack = figures.heldBack
-        app.latencyNanosecondsP50 = figures.latency.percentile(0.5)
-        app.latencyNanosecondsP99 = figures.latency.percentile(0.99)
-        app.latencyNanosecondCounts = figures.latency.counts
-        let token = context.tokens.figures(bootMilliseconds: boot)
+        app.requests = metrics.requests
+        app.accepted = metrics.accepted
+        app.refused = metrics.refusals
+        app.unprocessed = metrics.unprocessed
+        app.responsesLost = metrics.responsesLost
+        app.timeouts = metrics.timeouts
+        app.heldBack = metrics.heldBack
+        app.latencyNanosecondsP50 = metrics.latency.percentile(0.5)
+        app.latencyNanosecondsP99 = metrics.latency.percentile(0.99)
+        app.latencyNanosecondCounts = metrics.latency.counts
+        let token = context.tokens.metrics(bootMilliseconds: boot)
         app.tokenAgeMilliseconds = token.ageMilliseconds
         app.tokensSigned = token.signings
         return app
@@ -248,8 +248,8 @@ public final class APNsService: Sendable {
     private static let refusalMilliseconds: Int64 = 1_000_000
 
     /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
-    private static func refusals(_ parts: [LoopFigures.App], _ boot: Int64) -> APNsStatistics.Refusals? {
-        let found = [\LoopFigures.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
+    private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> APNsStatistics.Refusals? {
+        let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
             let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }
             guard let streak = record.streak,
                 let time = record.refusedMilliseconds(now: boot, within: refusalMilliseconds)

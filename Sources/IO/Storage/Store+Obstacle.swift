@@ -39,7 +39,7 @@ extension Store {
 
     /// Tests with a temporary file whether the disk can hold a small database, and returns the fault if not. This is
     /// safe while another process holds the directory.
-    public static func diskTrouble(directory: String) -> Fault? {
+    public static func diskProblem(directory: String) -> Fault? {
         let path = existing(directory) + "/node.check.\(getpid())"
         let file = crl_open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard file >= 0 else { return diskFault(path) }

@@ -10,7 +10,7 @@ public final class Store: Sendable {
     private let settings: StoreSettings
     private let mailbox: Mailbox<StoreBatch>
     private let thread: LoopThread
-    private let figures = Lock(StoreStatistics())
+    private let metrics = Lock(StoreStatistics())
     private let directory: String
     private let phase = Lock(Phase.opened)
     /// Whether `submit` has refused a batch and has taken no retry since.
@@ -32,7 +32,7 @@ public final class Store: Sendable {
         mailbox = Mailbox(capacity: settings.waitingBatchesMax, wakeup: wakeup)
         thread = LoopThread(name: "store", wakeup: wakeup)
         let bytes = file.batches.bytes
-        figures.withLock { $0.batchBytes = bytes }
+        metrics.withLock { $0.batchBytes = bytes }
     }
 
     /// Opens the directory for this process alone: makes it (mode 0700) and its `node.sqlite` when missing, and raises
@@ -86,7 +86,7 @@ public final class Store: Sendable {
         precondition(opened, "started twice")
         thread.start { [self] in
             guard let file = takeFile() else { return }
-            var writer = StoreWriter(file: file, settings: settings, figures: figures, onCommit: onCommit)
+            var writer = StoreWriter(file: file, settings: settings, metrics: metrics, onCommit: onCommit)
             run(&writer)
         }
     }
@@ -106,7 +106,7 @@ public final class Store: Sendable {
             return !isBehind
         }
         if isTaken { return true }
-        figures.withLock { $0.refusedBatches += 1 }
+        metrics.withLock { $0.refusedBatches += 1 }
         return false
     }
 
@@ -134,8 +134,8 @@ public final class Store: Sendable {
         }
     }
 
-    /// The figures at this moment; from any thread.
-    public func statistics() -> StoreStatistics { figures.withLock { $0 } }
+    /// The metrics at this moment; from any thread.
+    public func statistics() -> StoreStatistics { metrics.withLock { $0 } }
 
     private func run(_ writer: inout StoreWriter) {
         let poller = Poller()
@@ -167,7 +167,7 @@ public final class Store: Sendable {
 
     private func lookAtRoom(_ writer: inout StoreWriter) {
         guard let room = FreeSpace.look(directory) else { return }
-        figures.withLock { ($0.freeBytes, $0.volumeBytes) = room }
+        metrics.withLock { ($0.freeBytes, $0.volumeBytes) = room }
         writer.freeBytes = room.free
     }
 }

@@ -3,7 +3,7 @@ public import Codes
 /// What the store has done since it was opened.
 public struct StoreStatistics: Sendable, Hashable {
     /// Housekeeping that fails.
-    public struct Trouble: Sendable, Hashable {
+    public struct Problem: Sendable, Hashable {
         /// What fails.
         public var chore: Chore
         /// The latest error.
@@ -33,7 +33,7 @@ public struct StoreStatistics: Sendable, Hashable {
     /// Slices of sweeps and checkpoints that failed; they are tried again after the next commit, or half a minute.
     public var failedHousekeepings: UInt64 = 0
     /// Set while housekeeping keeps failing, which lets the files grow.
-    public var housekeepingTrouble: Trouble?
+    public var housekeepingProblem: Problem?
     /// Times that the write-ahead log was written back.
     public var checkpoints: UInt64 = 0
     /// Free bytes on the volume as of some seconds ago; 0 if unknown.

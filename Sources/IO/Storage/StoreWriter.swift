@@ -5,7 +5,7 @@ import Loops
 struct StoreWriter {
     private let file: StoreFile
     private let settings: StoreSettings
-    private let figures: Lock<StoreStatistics>
+    private let metrics: Lock<StoreStatistics>
     private let onCommit: @Sendable (UInt64, Fault?) -> Void
     /// After a failure housekeeping waits for the next commit or some time, so that a full disk is not hammered.
     private var resting = false
@@ -36,19 +36,19 @@ struct StoreWriter {
     private static let rewritePauseMilliseconds: Int64 = 15
 
     init(
-        file: StoreFile, settings: StoreSettings, figures: Lock<StoreStatistics>,
+        file: StoreFile, settings: StoreSettings, metrics: Lock<StoreStatistics>,
         onCommit: @escaping @Sendable (UInt64, Fault?) -> Void
     ) {
         self.file = file
         self.settings = settings
-        self.figures = figures
+        self.metrics = metrics
         self.onCommit = onCommit
     }
 
     /// Checks whether the file was removed or replaced. Commits check this too, but an idle store makes none.
     func lookForFile() {
         let isInPlace = file.isInPlace
-        figures.withLock { $0.isInPlace = isInPlace }
+        metrics.withLock { $0.isInPlace = isInPlace }
     }
 
     /// Commits the batches in one transaction, reports the result, and does urgent housekeeping. After a failure all
@@ -70,17 +70,17 @@ struct StoreWriter {
         let microseconds = (Clock.monotonicNanoseconds() - start) / 1000
         let usual = min(microseconds, earlierCommits.0, earlierCommits.1)
         if failure == nil { earlierCommits = (microseconds, earlierCommits.0) }
-        figures.withLock { figures in
+        metrics.withLock { metrics in
             if failure == nil {
-                figures.usualCommitMicroseconds = usual
-                figures.commits += 1
-                figures.rows += UInt64(rows)
-                figures.lastCommitMicroseconds = microseconds
-                figures.worstCommitMicroseconds = max(figures.worstCommitMicroseconds, microseconds)
+                metrics.usualCommitMicroseconds = usual
+                metrics.commits += 1
+                metrics.rows += UInt64(rows)
+                metrics.lastCommitMicroseconds = microseconds
+                metrics.worstCommitMicroseconds = max(metrics.worstCommitMicroseconds, microseconds)
             } else {
-                figures.failedCommits += 1
+                metrics.failedCommits += 1
             }
-            note(&figures)
+            note(&metrics)
         }
         lost = failure
         onCommit(batches[batches.count - 1].number, failure)
@@ -127,7 +127,7 @@ struct StoreWriter {
         if failure != nil { wantsRewrite = true }
         rewriteAt = Clock.bootMilliseconds() + (failure == nil ? Self.rewritePauseMilliseconds : Self.restMilliseconds)
         if !file.isRewriting { note(.rewriting, failure) }
-        figures.withLock { note(&$0) }
+        metrics.withLock { note(&$0) }
     }
 
     /// Tries to free space after a full-disk error: a checkpoint makes the write-ahead log reusable, and a sweep
@@ -185,9 +185,9 @@ struct StoreWriter {
         if !batches.isSweeping || failure != nil { note(.sweeping, failure) }
         if failure != nil { sweepsRestUntil = Clock.bootMilliseconds() + Self.restMilliseconds }
         let hasEnded = failure == nil && !batches.isSweeping
-        figures.withLock { figures in
-            figures.sweeps += hasEnded ? 1 : 0
-            note(&figures)
+        metrics.withLock { metrics in
+            metrics.sweeps += hasEnded ? 1 : 0
+            note(&metrics)
         }
     }
 
@@ -196,9 +196,9 @@ struct StoreWriter {
         let file = file
         let failure = attempt { () throws(Fault) in try file.checkpoint(truncate: truncate) }
         note(.writingBack, failure)
-        figures.withLock { figures in
-            figures.checkpoints += failure == nil ? 1 : 0
-            note(&figures)
+        metrics.withLock { metrics in
+            metrics.checkpoints += failure == nil ? 1 : 0
+            note(&metrics)
         }
     }
 
@@ -211,15 +211,15 @@ struct StoreWriter {
             resting = true
             failedAt = now
         }
-        figures.withLock { [trouble = chores.trouble] figures in
-            figures.housekeepingTrouble = trouble
-            if failure != nil { figures.failedHousekeepings += 1 }
+        metrics.withLock { [problem = chores.problem] metrics in
+            metrics.housekeepingProblem = problem
+            if failure != nil { metrics.failedHousekeepings += 1 }
         }
     }
 
-    private func note(_ figures: inout StoreStatistics) {
-        figures.batchBytes = file.batches.bytes
-        figures.logPages = file.logPages
+    private func note(_ metrics: inout StoreStatistics) {
+        metrics.batchBytes = file.batches.bytes
+        metrics.logPages = file.logPages
     }
 
     private func attempt(_ work: () throws(Fault) -> Void) -> Fault? {

@@ -43,7 +43,7 @@ actor WebLoop {
     nonisolated let phoneCertificate: Lock<WebService.CertificateState> = Lock((nil, nil))
 
     private let settings: WebSettings
-    private let node: DoorNode
+    private let node: ListenerNode
     private let poller = Poller()
     private let api: APISite?
     private let probes: ProbeSite?
@@ -64,7 +64,8 @@ actor WebLoop {
 
     /// With `phones`, the listener `settings.api` serves phones instead of the API.
     init(
-        _ settings: WebSettings, _ node: DoorNode, phones: (settings: WebSettings.Phones, keys: Lock<PhoneKeys>)? = nil
+        _ settings: WebSettings, _ node: ListenerNode,
+        phones: (settings: WebSettings.Phones, keys: Lock<PhoneKeys>)? = nil
     ) throws(Fault) {
         thread = LoopThread(name: phones == nil ? "web" : "phones")
         let phoneSite: PhoneSite? = phones.map { PhoneSite(node, $0.settings, keys: $0.keys) }

@@ -12,10 +12,10 @@ public final class WebService: Sendable {
     private let phoneLoop: WebLoop?
     private let phoneKeys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
     /// What callers and probes ask of the core.
-    public let asked: Mailbox<DoorRequest>
+    public let asked: Mailbox<ListenerRequest>
 
     /// Opens the ports; nothing is answered before `start`.
-    public init(_ settings: WebSettings, _ node: DoorNode) throws(Fault) {
+    public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
         asked = node.asked
         loop = try WebLoop(settings, node)
         if let phones = settings.phones, let own = settings.ofPhoneListener {
@@ -40,10 +40,10 @@ public final class WebService: Sendable {
 
     /// Checks that the ports can be opened and the TLS certificate can be used.
     public static func check(_ settings: WebSettings) throws(Fault) {
-        let nobody = DoorNode(
+        let nobody = ListenerNode(
             asked: Mailbox(capacity: 1), limitReached: { _, _, _ in nil }, batchRefused: { _ in },
             workRefused: { _ in },
-            linter: { _, _ in .failure(Fault(.notAllowed)) }, figures: { _ in "" }, refused: { _, _ in }, warn: { _ in }
+            linter: { _, _ in .failure(Fault(.notAllowed)) }, metrics: { _ in "" }, refused: { _, _ in }, warn: { _ in }
         )
         for case var trial? in [settings, settings.ofPhoneListener] {
             guard trial.api != nil, let files = trial.identityFiles else { continue }

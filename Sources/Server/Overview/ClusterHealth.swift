@@ -7,16 +7,16 @@ public import LiveActivity
 /// missing, and no device lacks its newest state unless the device itself is the cause. A healthy cluster of three or
 /// more nodes survives the loss of one. Each cause is reported once, and its mere consequences are left out.
 public struct ClusterHealth: Sendable {
-    /// All troubles, including warnings.
-    public private(set) var troubles: [Trouble] = []
+    /// All health conditions, including warnings.
+    public private(set) var conditions: [HealthCondition] = []
     /// Which nodes may be stopped now.
     public let stops: SafeStops
     package let rebalance: RebalanceState
 
     /// What makes the cluster unhealthy, a sentence each; empty when it is well.
-    public var reasons: [String] { troubles.filter(\.code.isUnhealthy).map(\.text) }
-    /// Troubles that do not make the cluster unhealthy, a sentence each.
-    public var warnings: [String] { troubles.filter { !$0.code.isUnhealthy }.map(\.text) }
+    public var reasons: [String] { conditions.filter(\.code.isUnhealthy).map(\.text) }
+    /// Health conditions that do not make the cluster unhealthy, a sentence each.
+    public var warnings: [String] { conditions.filter { !$0.code.isUnhealthy }.map(\.text) }
     /// Whether there are no troubles other than warnings.
     public var isHealthy: Bool { reasons.isEmpty }
 
@@ -40,13 +40,13 @@ public struct ClusterHealth: Sendable {
         rebalance = RebalanceState(responses.compactMap(\.document))
         let spare = rebalance.spare
         let responses = responses.filter { !spare.contains($0.name) || $0.document?["phase"]?.string == "running" }
-        if responses.isEmpty { add(Trouble(.nodeSilent, about: "", "no node has been queried yet")) }
+        if responses.isEmpty { add(HealthCondition(.nodeSilent, about: "", "no node has been queried yet")) }
         let silent = responses.compactMap { response -> String? in
             guard case .failure(let fault) = response.result else { return nil }
             add(Self.silence(of: response.name, fault, among: responses))
             // Of what the node tells through another, only this explains why it takes no connection.
-            let told = response.relayed.map(Self.troubles(toldBy:)) ?? []
-            for trouble in told where trouble.code == .descriptorsRunOut { add(trouble) }
+            let told = response.relayed.map(Self.conditions(toldBy:)) ?? []
+            for condition in told where condition.code == .descriptorsRunOut { add(condition) }
             return response.name
         }
         for response in responses {
@@ -62,56 +62,60 @@ public struct ClusterHealth: Sendable {
     }
 
     /// Classifies a node that did not answer: not a member, silent, or running but not answering this caller.
-    private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> Trouble {
+    private static func silence(of name: String, _ fault: Fault, among responses: [NodeResponse]) -> HealthCondition {
         let text = "\(name) is not responding (\(fault.code.slug))"
         let enrolled = responses.compactMap { $0.document?["cluster"]?["enrolled"]?.array }.filter { !$0.isEmpty }
         if !enrolled.isEmpty, !enrolled.joined().contains(where: { $0.string == name }) {
-            return Trouble(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
+            return HealthCondition(.nodeAbsent, about: name, "\(name) is not a member of the cluster")
         }
         let rows = responses.flatMap { $0.document?["members"]?.array ?? [] }.filter { $0["name"]?.string == name }
         let isMissed = responses.contains { response in
-            response.document.map(troubles(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
+            response.document.map(conditions(toldBy:))?.contains { $0.code == .nodeSilent && $0.about == name } ?? false
         }
         let isHeard = !isMissed && rows.contains { $0["state"]?.string == "alive" }
-        guard isHeard || fault.code != .noAnswer else { return Trouble(.nodeSilent, about: name, text) }
-        return Trouble(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
+        guard isHeard || fault.code != .noAnswer else { return HealthCondition(.nodeSilent, about: name, text) }
+        return HealthCondition(.nodeUnasked, about: name, isHeard ? "\(text), but its peers can reach it" : text)
     }
 
-    private mutating func add(_ trouble: Trouble) {
-        if !troubles.contains(where: { $0.code == trouble.code && $0.about == trouble.about }) {
-            troubles.append(trouble)
+    private mutating func add(_ condition: HealthCondition) {
+        if !conditions.contains(where: { $0.code == condition.code && $0.about == condition.about }) {
+            conditions.append(condition)
         }
     }
 
     private mutating func check(_ document: JSONValue, _ name: String, among responses: [NodeResponse]) {
         if let phase = document["phase"]?.string, phase != "running" {
-            add(Trouble(.nodeStopping, about: name, "\(name) is \(phase)"))
+            add(HealthCondition(.nodeStopping, about: name, "\(name) is \(phase)"))
         }
         guard case .object? = document["cluster"] else {
-            if responses.count > 1 { add(Trouble(.clusterUnmade, about: name, "\(name) does not belong to a cluster")) }
+            if responses.count > 1 {
+                add(HealthCondition(.clusterUnmade, about: name, "\(name) does not belong to a cluster"))
+            }
             return
         }
-        for found in Self.troubles(toldBy: document) {
+        for found in Self.conditions(toldBy: document) {
             let (code, about, text) = (found.code, found.about, found.text)
             if code == .nodeSilent, !responses.contains(where: { $0.name == about }) {
-                add(Trouble(.nodeForgotten, about: about, "\(about) is not responding and is not in cluster.toml"))
+                add(
+                    HealthCondition(
+                        .nodeForgotten, about: about, "\(about) is not responding and is not in cluster.toml"))
             } else if code == .nodeSilent, responses.contains(where: { $0.name == about && $0.document != nil }) {
-                add(Trouble(.nodeUnheard, about: about, "\(about) is running, but \(name) cannot reach it"))
+                add(HealthCondition(.nodeUnheard, about: about, "\(about) is running, but \(name) cannot reach it"))
             } else if code == .coordinatorMissing, let other = Self.coordinator(in: responses) {
                 // The cluster has a coordinator; only this node cannot reach it.
-                add(Trouble(.leaseMissing, about: name, "\(name) cannot reach the coordinator, \(other)"))
+                add(HealthCondition(.leaseMissing, about: name, "\(name) cannot reach the coordinator, \(other)"))
             } else if code == .shardsStuck, !about.isEmpty,
                 Self.ends(of: found).allSatisfy({ Self.runs($0, responses) })
             {
                 // These nodes have just answered, so do not advise the operator to accept the loss of their replicas.
                 let text = "shards are waiting for replicas on \(about) (running, but unreachable from \(name))"
-                add(Trouble(.shardsUnread, about: about, text))
+                add(HealthCondition(.shardsUnread, about: about, text))
             } else if code == .apnsCutOff {
                 // Every peer reports this, but only the affected node knows the cause.
-                let own = responses.first { $0.name == about }?.document.map(Self.troubles(toldBy:))
+                let own = responses.first { $0.name == about }?.document.map(Self.conditions(toldBy:))
                 add(own?.first { $0.code == code && $0.about == about } ?? found)
             } else {
-                add(Trouble(code, about: about, text))
+                add(HealthCondition(code, about: about, text))
             }
         }
     }
@@ -125,33 +129,34 @@ public struct ClusterHealth: Sendable {
     /// Where a trouble counts names or tokens, says whose count it is.
     private mutating func attributeCounts(_ responses: [NodeResponse]) {
         let told = responses.compactMap { response in
-            response.document.map { (response.name, Self.troubles(toldBy: $0)) }
+            response.document.map { (response.name, Self.conditions(toldBy: $0)) }
         }
-        for (index, trouble) in troubles.enumerated() {
-            let names = told.filter { $0.1.contains { $0.code == trouble.code && $0.about == trouble.about } }.map(\.0)
+        for (index, condition) in conditions.enumerated() {
+            let names = told.filter { $0.1.contains { $0.code == condition.code && $0.about == condition.about } }.map(
+                \.0)
             let place: String
-            if trouble.code == .apnsServesNothing, names.count < told.count {
+            if condition.code == .apnsServesNothing, names.count < told.count {
                 place = "on \(names.joined(separator: ", "))"
-            } else if Self.countedByEachNode.contains(trouble.code), names.count > 1 {
+            } else if Self.countedByEachNode.contains(condition.code), names.count > 1 {
                 place = "on \(names[0]), and more on \(names.dropFirst().joined(separator: ", "))"
             } else {
                 continue
             }
-            troubles[index] = Trouble(trouble.code, about: trouble.about, "\(trouble.text) (\(place))")
+            conditions[index] = HealthCondition(condition.code, about: condition.about, "\(condition.text) (\(place))")
         }
     }
 
     private static let countedByEachNode: [Code] = [.statesLate, .destinationsLate, .budgetShort, .tokensDied]
 
-    /// The troubles listed in one node's status document.
-    public static func troubles(toldBy document: JSONValue) -> [Trouble] {
+    /// The health conditions listed in one node's status document.
+    public static func conditions(toldBy document: JSONValue) -> [HealthCondition] {
         (document["cluster"]?["troubles"]?.array ?? []).map { found in
             let id = found["code"]?.string ?? ""
             let (about, text) = (found["about"]?.string ?? "", found["text"]?.string ?? "")
-            if let code = Code.named(id) { return Trouble(code, about: about, text) }
+            if let code = Code.named(id) { return HealthCondition(code, about: about, text) }
             // A newer node may know troubles that this program does not. Their own codes keep them apart.
             let code: Code = found["unhealthy"]?.bool == false ? .warningUnknown : .troubleUnknown
-            return Trouble(code, about: about.isEmpty ? id : "\(id) \(about)", text)
+            return HealthCondition(code, about: about.isEmpty ? id : "\(id) \(about)", text)
         }
     }
 
@@ -165,10 +170,10 @@ public struct ClusterHealth: Sendable {
         let coordinators = Set(responses.compactMap { $0.document?["cluster"]?["coordinator"]?.string }).sorted()
         if coordinators.count > 1 {
             let names = coordinators.joined(separator: ", ")
-            add(Trouble(.coordinatorsDiffer, about: "", "the nodes report different coordinators: \(names)"))
+            add(HealthCondition(.coordinatorsDiffer, about: "", "the nodes report different coordinators: \(names)"))
         }
         let clusters = MetCluster.all(responses)
-        if clusters.count > 1 { add(Trouble(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
+        if clusters.count > 1 { add(HealthCondition(.clustersDiffer, about: "", MetCluster.advice(clusters))) }
     }
 
     /// Checks that the nodes' configurations agree. Any node may come to own any name, and then checks that name's
@@ -192,7 +197,7 @@ public struct ClusterHealth: Sendable {
             else { return false }
             return now - since < Self.changeMilliseconds
         }
-        add(Trouble(isNew ? .configurationsChange : .configurationsDiffer, about: "", first + more))
+        add(HealthCondition(isNew ? .configurationsChange : .configurationsDiffer, about: "", first + more))
     }
 
     /// The object `member` of the configuration of each node that reports it.
@@ -221,28 +226,28 @@ public struct ClusterHealth: Sendable {
     private static let changeMilliseconds: Int64 = 600_000
 
     private mutating func leaveOutConsequences(_ silent: [String]) {
-        let links = troubles.filter { Self.betweenTwo.contains($0.code) }.flatMap { Self.ends(of: $0) }
-        let causes = troubles.filter { Self.causes.contains($0.code) }.map(\.about) + links
-        troubles.removeAll { trouble in
-            guard Self.consequences.contains(trouble.code) else { return false }
-            let isSilence = trouble.code == .nodeSilent || trouble.code == .nodeUnasked
-            return causes.contains(trouble.about) || !isSilence && silent.contains(trouble.about)
+        let links = conditions.filter { Self.betweenTwo.contains($0.code) }.flatMap { Self.ends(of: $0) }
+        let causes = conditions.filter { Self.causes.contains($0.code) }.map(\.about) + links
+        conditions.removeAll { condition in
+            guard Self.consequences.contains(condition.code) else { return false }
+            let isSilence = condition.code == .nodeSilent || condition.code == .nodeUnasked
+            return causes.contains(condition.about) || !isSilence && silent.contains(condition.about)
         }
     }
 
     /// Leaves out the troubles whose advice is to wait or to look at a clock, where neither can help.
     private mutating func leaveOutWaits() {
-        let codes = troubles.map(\.code)
-        if codes.contains(.coordinatorMissing) { troubles.removeAll { $0.code == .leaseMissing } }
+        let codes = conditions.map(\.code)
+        if codes.contains(.coordinatorMissing) { conditions.removeAll { $0.code == .leaseMissing } }
         guard codes.contains(.coordinatorMissing) || codes.contains(.shardsStuck) || codes.contains(.shardsLost) else {
             return
         }
-        troubles.removeAll { $0.code == .shardsUnserved }
+        conditions.removeAll { $0.code == .shardsUnserved }
     }
 
-    /// The node names in the trouble's `about`, such as "n1 and n2".
-    private static func ends(of trouble: Trouble) -> [String] {
-        trouble.about.split(separator: " ").map(String.init).filter { $0 != "and" }
+    /// The node names in the health condition's `about`, such as "n1 and n2".
+    private static func ends(of condition: HealthCondition) -> [String] {
+        condition.about.split(separator: " ").map(String.init).filter { $0 != "and" }
     }
 
     /// Checks that every shard is served and has all its copies. Gaps that a silent node explains are not reported
@@ -250,8 +255,8 @@ public struct ClusterHealth: Sendable {
     private mutating func checkShards(_ responses: [NodeResponse], _ silent: [String]) {
         var (owned, total, short, wanted): (Int64, Int64, Int64, Int64) = (0, 0, 0, 0)
         var explained: Int64 = 0
-        let links = troubles.filter { Self.betweenTwo.contains($0.code) }.map { Set(Self.ends(of: $0)) }
-        let stranded = troubles.filter { $0.code == .nodeStranded }.map(\.about)
+        let links = conditions.filter { Self.betweenTwo.contains($0.code) }.map { Set(Self.ends(of: $0)) }
+        let stranded = conditions.filter { $0.code == .nodeStranded }.map(\.about)
         for (name, document) in responses.compactMap({ response in response.document.map { (response.name, $0) } }) {
             owned += document["shards"]?["owned"]?.integer ?? 0
             total = max(total, document["shards"]?["total"]?.integer ?? 0)
@@ -271,17 +276,17 @@ public struct ClusterHealth: Sendable {
         let unlisted = Self.unlisted(responses).filter { !rebalance.spare.contains($0) }
         for name in unlisted {
             let text = "\(name) is a cluster member, but was not queried because it is not in your cluster.toml"
-            add(Trouble(.nodeUnlisted, about: name, text))
+            add(HealthCondition(.nodeUnlisted, about: name, text))
         }
         // Nodes respond at different moments, so a moving shard may be in neither owner's count.
         if owned < total, silent.isEmpty, unlisted.isEmpty, !rebalance.hasRecentMoves,
-            !troubles.contains(where: { Self.beforeShards.contains($0.code) })
+            !conditions.contains(where: { Self.beforeShards.contains($0.code) })
         {
-            add(Trouble(.shardsUnserved, about: "", "\(total - owned) of \(total) shards have no active owner"))
+            add(HealthCondition(.shardsUnserved, about: "", "\(total - owned) of \(total) shards have no active owner"))
         }
         if short > explained {
             let text = "\(short) of \(total) shards have fewer than \(wanted) in-sync replicas"
-            add(Trouble(.copiesMissing, about: "", text))
+            add(HealthCondition(.copiesMissing, about: "", text))
         }
     }
 
@@ -300,16 +305,18 @@ public struct ClusterHealth: Sendable {
         guard let wanted = responses.compactMap({ $0.document?["copies"]?["wanted"]?.integer }).max() else { return }
         if wanted < 3 {
             let text = wanted == 1 ? "one replica, so a disk failure loses data" : "two replicas and needs both"
-            add(Trouble(.copiesFew, about: "", "each shard has \(text)"))
+            add(HealthCondition(.copiesFew, about: "", "each shard has \(text)"))
         }
         for stop in stops.notSafe {
             switch stop.why {
             case .replicas where wanted < 3 || rebalance.isSwitching: break
             case .replicas(let shards):
                 let text = "without \(stop.node), \(shards) shards would have too few replicas"
-                add(Trouble(.copiesMissing, about: stop.node, text))
+                add(HealthCondition(.copiesMissing, about: stop.node, text))
             case .votes(let voters) where voters > 1:
-                add(Trouble(.votersMissing, about: stop.node, "without \(stop.node), no coordinator could be elected"))
+                add(
+                    HealthCondition(
+                        .votersMissing, about: stop.node, "without \(stop.node), no coordinator could be elected"))
             case .votes, .muteVoters, .unknown: break
             }
         }

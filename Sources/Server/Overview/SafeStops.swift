@@ -49,7 +49,7 @@ public struct SafeStops: Sendable {
         let owned = documents.reduce(Int64(0)) { $0 + ($1["shards"]?["active"]?.integer ?? 0) }
         let total = documents.compactMap { $0["shards"]?["total"]?.integer }.max() ?? 0
         // These nodes answer but cannot vote.
-        let mute = documents.flatMap(ClusterHealth.troubles(toldBy:)).filter { Self.withoutVote.contains($0.code) }
+        let mute = documents.flatMap(ClusterHealth.conditions(toldBy:)).filter { Self.withoutVote.contains($0.code) }
         let able = Set(names).subtracting(mute.map(\.about))
         func obstacle(toStop nodes: [String], neededBy shards: Int64) -> Why? {
             if shards > 0 { return .replicas(shards) }

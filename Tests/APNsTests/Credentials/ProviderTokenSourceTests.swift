@@ -28,8 +28,8 @@ import Testing
         }
         for thread in threads { thread.join() }
         #expect(seen.withLock { $0.count } == 1)
-        #expect(source.figures(bootMilliseconds: 65_000).signings == 1)
-        #expect(source.figures(bootMilliseconds: 65_000).ageMilliseconds == 60_000)
+        #expect(source.metrics(bootMilliseconds: 65_000).signings == 1)
+        #expect(source.metrics(bootMilliseconds: 65_000).ageMilliseconds == 60_000)
     }
 
     @Test func expiryUnderLoadSignsOnce() throws {
@@ -46,6 +46,6 @@ import Testing
             }
             #expect(token.generation == 2)
         }
-        #expect(source.figures(bootMilliseconds: 0).signings == 2)
+        #expect(source.metrics(bootMilliseconds: 0).signings == 2)
     }
 }

@@ -10,18 +10,18 @@ import Testing
         let unreachable = Fault(.apnsUnreachable, "no connection in time")
         watch.failed(.create(.none), unreachable, bootMilliseconds: 1_000)
         watch.failed(.create(.none), unreachable, bootMilliseconds: 61_000)
-        let trouble = watch.trouble(bootMilliseconds: 62_000)
-        #expect(trouble?.milliseconds == 61_000 && trouble?.reason == "no connection in time")
-        #expect(watch.trouble(bootMilliseconds: 361_001) == nil, "nobody has wanted a channel since")
+        let problem = watch.problem(bootMilliseconds: 62_000)
+        #expect(problem?.milliseconds == 61_000 && problem?.reason == "no connection in time")
+        #expect(watch.problem(bootMilliseconds: 361_001) == nil, "nobody has wanted a channel since")
         watch.succeeded()
-        #expect(watch.trouble(bootMilliseconds: 62_000) == nil)
+        #expect(watch.problem(bootMilliseconds: 62_000) == nil)
     }
 
     @Test func aChannelThatAPNsRefusesSaysNothingOfTheOthers() {
         let watch = ManagementWatch()
         watch.failed(.delete(channelID: Array("AA==".utf8)), Fault(.apnsRefused, "BadChannelId"), bootMilliseconds: 0)
-        #expect(watch.trouble(bootMilliseconds: 0) == nil)
+        #expect(watch.problem(bootMilliseconds: 0) == nil)
         watch.failed(.create(.none), Fault(.apnsRefused, "CannotCreateChannelConfig"), bootMilliseconds: 0)
-        #expect(watch.trouble(bootMilliseconds: 0) != nil)
+        #expect(watch.problem(bootMilliseconds: 0) != nil)
     }
 }

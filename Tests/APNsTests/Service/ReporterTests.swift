@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    @Test func aTroubleThatComesAgainIsSaidAgain() {
+    @Test func aHealthConditionThatComesAgainIsSaidAgain() {
         let bench = Bench()
         let reporter = bench.reporter()
         let refused = Fault(.apnsRefused, "TopicDisallowed")

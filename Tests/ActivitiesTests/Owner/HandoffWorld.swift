@@ -14,7 +14,7 @@ import Wire
 /// so a crash can fall between any two. Every owner has a new core and new lanes.
 struct HandoffWorld {
     /// How many alerts have rung at a later owner than the one that passed them on.
-    struct Figures {
+    struct Metrics {
         var newest = 0
         var protected = 0
         /// Those of them that had to ring.
@@ -60,7 +60,7 @@ struct HandoffWorld {
     /// The events of which it is decided whether they are owed.
     private var judged: Set<Int> = []
     private var passedOn: [Int: (epoch: UInt64, isProtected: Bool)] = [:]
-    private(set) var figures = Figures()
+    private(set) var metrics = Metrics()
     private(set) var problems: [String] = []
     private(set) var trace: [String] = []
 
@@ -305,8 +305,8 @@ struct HandoffWorld {
             if !phone.alerted.insert(number).inserted { problems.append("\(number) rings twice on \(token.label)") }
             let wasOwed = owed[number]?.remove(token) != nil
             if let passed = passedOn[number], passed.epoch < flight.epoch {
-                if passed.isProtected { figures.protected += 1 } else { figures.newest += 1 }
-                if wasOwed { figures.owed += 1 }
+                if passed.isProtected { metrics.protected += 1 } else { metrics.newest += 1 }
+                if wasOwed { metrics.owed += 1 }
             }
         }
         // Nobody can stop the request of a former owner, so the phone must be able to discard it by its timestamp.

@@ -16,7 +16,7 @@ import Testing
 
     @Test func alertsSoundOnceAndStatesKeepTheirOrder() {
         let seeds = Self.seeds
-        var total = HandoffWorld.Figures()
+        var total = HandoffWorld.Metrics()
         for seed in seeds {
             var world = HandoffWorld(seed: seed)
             world.live(steps: 200)
@@ -25,9 +25,9 @@ import Testing
                 Issue.record("seed \(seed): \(world.problems)\n\(trace)")
                 return
             }
-            total.newest += world.figures.newest
-            total.protected += world.figures.protected
-            total.owed += world.figures.owed
+            total.newest += world.metrics.newest
+            total.protected += world.metrics.protected
+            total.owed += world.metrics.owed
         }
         guard seeds.count >= Self.usualSeeds else { return }
         #expect(

@@ -199,7 +199,7 @@ import Transfer
         #expect(driver.core.status.waitingCount == 0)
     }
 
-    @Test func everyPromiseHoldsUnderRandomTrouble() {
+    @Test func everyPromiseHoldsUnderRandomFaults() {
         var heldBack = 0
         for seed in 1...UInt64(300) {
             var world = SubscriberWorld(seed: seed)

@@ -27,6 +27,6 @@ import Testing
         node.resolved(.failure(Fault(.resolveFailed)))
         #expect(node.address == addresses[0])
         node.resolved(.success([]))
-        #expect(node.address == nil && node.trouble != nil)
+        #expect(node.address == nil && node.problem != nil)
     }
 }

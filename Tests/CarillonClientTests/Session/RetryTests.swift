@@ -242,7 +242,7 @@ import Wire
 
     /// Nodes that refuse, say nothing, answer twice and go away for six seconds: nobody is told anything but success.
     @Test(arguments: 1...60 as ClosedRange<UInt64>)
-    func troubleOfSecondsIsNobodysBusiness(seed: UInt64) throws {
+    func aConditionOfSecondsIsNotLogged(seed: UInt64) throws {
         var dice = SplitMix64(seed: seed)
         var driver = SessionDriver(nodes: 2)
         driver.open(credit: 8)

@@ -136,14 +136,14 @@ import Wire
         #expect(driver.core.owner.status.ageOfNewestUnsent(now: driver.now) >= 40_000)
         let late = driver.core.owner.inspector.lateStates(longerThan: 15_000, now: driver.now).first
         #expect(late?.reason == "ChannelNotRegistered" && late?.waiting == 0, "no budget is to blame")
-        let troubles = driver.core.owner.status.channelTroubles(now: driver.now)
-        #expect(troubles.first?.missing == 1 && troubles.first?.firstMissing == CoreDriver.channel())
+        let problems = driver.core.owner.status.channelProblems(now: driver.now)
+        #expect(problems.first?.missing == 1 && problems.first?.firstMissing == CoreDriver.channel())
         var offers: [(item: PushItem, destinations: [Destination])] = []
         for _ in 0..<10 { offers += work(driver.wait(milliseconds: 1_000), .created(channelID: [0x43, 0x32])).offers }
         #expect(offers.map(\.item.eventName) == ["b"] && offers.first?.destinations.first?.address == [0x43, 0x32])
         driver.report(offers[0].item, offers[0].destinations[0], .accepted)
         #expect(driver.core.owner.status.ageOfNewestUnsent(now: driver.now) == 0)
-        let after = driver.core.owner.status.channelTroubles(now: driver.now).first
+        let after = driver.core.owner.status.channelProblems(now: driver.now).first
         #expect(after?.missing == 0 && after?.replaced == 1 && after?.lastReplaced == CoreDriver.channel())
     }
 

@@ -143,7 +143,7 @@ struct ConsensusFaults {
 }
 
 /// What happened in a world.
-struct ConsensusFigures {
+struct ConsensusMetrics {
     var messages = 0
     var crashes = 0
     var applied = 0
@@ -153,7 +153,7 @@ struct ConsensusFigures {
     var changes = 0
     var spoilt = 0
 
-    static func += (left: inout ConsensusFigures, right: ConsensusFigures) {
+    static func += (left: inout ConsensusMetrics, right: ConsensusMetrics) {
         left.messages += right.messages
         left.crashes += right.crashes
         left.applied += right.applied

@@ -17,7 +17,7 @@ extension ConsensusWorld {
     private mutating func leads(_ node: Int, _ term: UInt64) {
         if let other = leaders[term], other != node { note("nodes \(other) and \(node) both lead term \(term)") }
         guard leaders.updateValue(node, forKey: term) == nil else { return }
-        figures.elections += 1
+        metrics.elections += 1
         if dice.chance(percent: faults.aimPercent) {
             let strike = Strike.allCases[Int(dice.below(Int64(Strike.allCases.count)))]
             plan(.aim(node, strike), after: dice.between(0, 40))
@@ -86,7 +86,7 @@ extension ConsensusWorld {
     // MARK: The same state
 
     mutating func apply(_ entry: LogEntry, _ node: Int) {
-        figures.applied += 1
+        metrics.applied += 1
         if entry.index != nodes[node].appliedIndex + 1 {
             note("node \(node) applies \(entry.index) after \(nodes[node].appliedIndex)")
         }
@@ -100,12 +100,12 @@ extension ConsensusWorld {
             return
         }
         acknowledged[entry.index] = payload
-        figures.acknowledged += 1
+        metrics.acknowledged += 1
         if faults.crashes, !isHealed, dice.chance(percent: 1) { plan(.crash(node), on: node, after: 0) }
     }
 
     mutating func install(_ state: [UInt8], _ index: UInt64, _ node: Int) {
-        figures.installed += 1
+        metrics.installed += 1
         nodes[node].install(state)
         if nodes[node].appliedIndex != index { note("node \(node) installs a state of another index") }
         checkState(node)

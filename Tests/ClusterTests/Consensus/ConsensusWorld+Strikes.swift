@@ -106,7 +106,7 @@ extension ConsensusWorld {
             turn(node) { consensus, now in
                 _ = consensus.changeVoters(set, now: now)
             }
-            if nodes[node].consensus?.voters == set { figures.changes += 1 }
+            if nodes[node].consensus?.voters == set { metrics.changes += 1 }
         }
     }
 

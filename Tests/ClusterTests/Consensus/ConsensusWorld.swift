@@ -54,7 +54,7 @@ struct ConsensusWorld {
     var history: [UInt64: LogEntry] = [:]
     var states: [UInt64: UInt64] = [:]
     var acknowledged: [UInt64: [UInt8]] = [:]
-    var figures = ConsensusFigures()
+    var metrics = ConsensusMetrics()
 
     init(seed: UInt64, mutant: Mutant? = nil, faults: ConsensusFaults? = nil) {
         self.seed = seed
@@ -180,7 +180,7 @@ struct ConsensusWorld {
 
     mutating func crash(_ node: Int) {
         guard nodes[node].isUp, !isHealed else { return }
-        figures.crashes += 1
+        metrics.crashes += 1
         // Batches that were under way are there or not, but in order and whole.
         var kept = nodes[node].batches.isEmpty ? 0 : dice.below(Int64(nodes[node].batches.count) + 1)
         while kept > 0 {
@@ -202,7 +202,7 @@ struct ConsensusWorld {
         guard isAlone, !rows.isEmpty, !faults.changes, nodes[node].bootstrapConfig.voters.count > 2 else { return }
         let row = rows[Int(dice.below(Int64(rows.count)))]
         nodes[node].isSpoilt = true
-        figures.spoilt += 1
+        metrics.spoilt += 1
         guard var value = nodes[node].disk[row] else { return }
         value[Int(dice.below(Int64(value.count)))] ^= UInt8(1 << dice.below(8))
         nodes[node].disk[row] = value
@@ -278,7 +278,7 @@ struct ConsensusWorld {
 
     mutating func send(_ message: ConsensusMessage, from: Int, to: Int) {
         checkSent(message, from: from, to: to)
-        figures.messages += 1
+        metrics.messages += 1
         if !isHealed, cuts.contains(Link(from: from, to: to)) { return }
         if !isHealed, dice.chance(percent: faults.lossPercent) { return }
         let replicaCount = !isHealed && dice.chance(percent: faults.doublePercent) ? 2 : 1

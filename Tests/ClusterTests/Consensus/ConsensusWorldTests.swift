@@ -19,18 +19,18 @@ import Wire
     private static let activeMilliseconds: Int64 = 4_000
 
     @Test func votersAgreeInASeededWorld() {
-        var figures = ConsensusFigures()
+        var metrics = ConsensusMetrics()
         for seed in Self.seeds {
             var world = ConsensusWorld(seed: seed)
             let problems = world.live(active: Self.activeMilliseconds)
-            figures += world.figures
+            metrics += world.metrics
             guard problems.isEmpty else {
                 Issue.record("\(problems[0])\nCARILLON_SEED=\(seed) swift test --filter ConsensusWorldTests")
                 return
             }
         }
-        print("\(Self.seeds.count) seeds: \(figures)")
-        #expect(figures.acknowledged > 0 && figures.installed > 0 && figures.changes > 0)
+        print("\(Self.seeds.count) seeds: \(metrics)")
+        #expect(metrics.acknowledged > 0 && metrics.installed > 0 && metrics.changes > 0)
     }
 
     /// Each known fault is found, in a seed that was seen to find it. `commitEarlierTermWithoutNoOp` is not among them:

@@ -18,38 +18,38 @@ import Wire
         }
     }
 
-    private var trouble: LinkTrouble? { watch.trouble(with: Self.peer) }
+    private var problem: LinkProblem? { watch.problem(with: Self.peer) }
 
     @Test mutating func aLinkWithoutResponsesHasAProblemUntilALargeOneComes() {
         ask(10)
-        #expect(trouble == nil)
+        #expect(problem == nil)
         ask(6, small: false, large: false)
-        #expect(trouble == nil)
+        #expect(problem == nil)
         ask(1, small: false, large: false)
-        #expect(trouble == .silent)
+        #expect(problem == .silent)
         ask(1, large: false)
-        #expect(trouble == .silent, "a small answer proves nothing")
+        #expect(problem == .silent, "a small answer proves nothing")
         ask(4)
-        #expect(trouble == nil)
+        #expect(problem == nil)
     }
 
     @Test mutating func aLinkThatTakesOnlySmallMessagesIsFoundBeforeAnEventIsLarge() {
         ask(130, large: false)
-        #expect(trouble == .smallOnly)
+        #expect(problem == .smallOnly)
         ask(130)
-        #expect(trouble == nil)
+        #expect(problem == nil)
     }
 
     @Test mutating func hurriedProbesMakeNoLinkSilent() {
         ask(20, every: 10, small: false, large: false)
-        #expect(trouble == nil)
+        #expect(problem == nil)
     }
 
     /// A machine that stood still has asked nobody meanwhile.
     @Test mutating func nobodyOwesAResponseForAPause() {
         ask(1)
         ask(3, every: 60_000, small: false, large: false)
-        #expect(trouble == nil)
+        #expect(problem == nil)
     }
 
     @Test mutating func whatDoesNotLastHasToStayLongerTheNextTime() {

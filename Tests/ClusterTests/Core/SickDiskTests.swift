@@ -68,7 +68,7 @@ import Wire
         net.advance(10_000)
         #expect(names.map { owned(net, $0) } == before)
         for name in names {
-            #expect(net.nodes[name]!.core.diskTrouble?.state == .full, "it is said")
+            #expect(net.nodes[name]!.core.diskProblem?.state == .full, "it is said")
             net.cure(name)
         }
         #expect(net.until(30_000) { $0.isWhole })
@@ -80,7 +80,7 @@ import Wire
         net.sick["n1"] = .full
         try net.publish(at: "n1", origin: 1)
         net.advance(3_000)
-        #expect(net.nodes["n1"]!.core.diskTrouble?.state == .full)
+        #expect(net.nodes["n1"]!.core.diskProblem?.state == .full)
         try net.publish(at: "n1", origin: 2, id: "b")
         guard case .refused(let fault, _) = net.replies[2] else {
             Issue.record("\(String(describing: net.replies[2]))")

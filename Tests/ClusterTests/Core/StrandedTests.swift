@@ -20,8 +20,8 @@ import Wire
         return net
     }
 
-    private func trouble(_ name: String, with other: String, _ net: borrowing NodeNet) -> LinkTrouble? {
-        net.nodes[other]!.core.identity.flatMap { net.nodes[name]!.core.linkTrouble(with: $0.id) }
+    private func problem(_ name: String, with other: String, _ net: borrowing NodeNet) -> LinkProblem? {
+        net.nodes[other]!.core.identity.flatMap { net.nodes[name]!.core.linkProblem(with: $0.id) }
     }
 
     enum Fault: CaseIterable { case notReached, reachesNobody, onlySmall }
@@ -41,7 +41,7 @@ import Wire
         let isFree = net.until(fault == .onlySmall ? 90_000 : 15_000) { owned($0, victim) == 0 }
         #expect(isFree, "\(owned(net, victim)) left")
         #expect(net.until(5_000) { $0.isWhole })
-        #expect(trouble(victim, with: others[0], net) == (fault == .onlySmall ? .smallOnly : .silent))
+        #expect(problem(victim, with: others[0], net) == (fault == .onlySmall ? .smallOnly : .silent))
         net.advance(60_000)
         #expect(owned(net, victim) == 0, "nothing goes to and fro")
         (net.cutData, net.narrow) = ([], [])
@@ -56,7 +56,7 @@ import Wire
         let before = net.up.map { owned(net, $0) }
         net.cutData = [["n1", "n2"], ["n2", "n1"]]
         net.advance(20_000)
-        #expect(trouble("n1", with: "n2", net) == .silent && trouble("n1", with: "n3", net) == nil)
+        #expect(problem("n1", with: "n2", net) == .silent && problem("n1", with: "n3", net) == nil)
         #expect(net.up.map { owned(net, $0) } == before)
         #expect(net.nodes.values.allSatisfy { !$0.core.run!.health.isHindered })
     }

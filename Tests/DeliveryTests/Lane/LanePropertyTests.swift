@@ -215,7 +215,7 @@ struct LaneWorld {
 }
 
 @Suite struct LanePropertyTests {
-    @Test(arguments: 0..<40) func everyPromiseHoldsUnderRandomTrouble(seed: Int) {
+    @Test(arguments: 0..<40) func everyPromiseHoldsUnderRandomFaults(seed: Int) {
         var world = LaneWorld(seed: UInt64(seed), destinations: 1 + seed % 5)
         if seed % 3 == 0 { world.endChance = 80 }
         for _ in 0..<4_000 {

@@ -118,10 +118,10 @@ struct LaneBench {
 
     /// The core holds newer events back meanwhile, so it has to hear when that is of no use any more.
     @Test func anImportantItemSaysWhenItGivesWay() throws {
-        func givesWay(_ event: EventKind = .update, after trouble: (inout LaneBench, SendID) -> Void) throws -> Bool {
+        func givesWay(_ event: EventKind = .update, after problem: (inout LaneBench, SendID) -> Void) throws -> Bool {
             var bench = LaneBench()
             bench.offer(item(1, event, important: true))
-            trouble(&bench, try bench.sent().id)
+            problem(&bench, try bench.sent().id)
             return bench.effects.contains { if case .report(let report) = $0 { report.givesWay } else { false } }
         }
         #expect(try givesWay { $0.fail($1, .unknown) })

@@ -70,18 +70,18 @@ import Testing
     }
 
     /// An idle connection that vanished is no trouble for hours.
-    @Test func aNewConnectionEndsTheTroubleOfAnIdleOne() {
+    @Test func aNewConnectionEndsTheProblemOfAnIdleOne() {
         var bench = PoolBench()
         bench.ready(limit: 10)
         bench.wait(60_000)
         bench.wait(5_000)
         #expect(bench.said().contains(.close(connection(1), .silent)))
-        #expect(bench.pool.trouble?.reason == "connections stop responding")
+        #expect(bench.pool.problem?.reason == "connections stop responding")
         bench.closed(1)
         bench.opened(2)
-        #expect(bench.pool.trouble == nil)
+        #expect(bench.pool.problem == nil)
         bench.closed(2)
-        #expect(bench.pool.trouble != nil, "it ended before it served")
+        #expect(bench.pool.problem != nil, "it ended before it served")
         bench.wait(8_000)
         bench.opened(3)
         bench.begin()
@@ -90,10 +90,10 @@ import Testing
         bench.closed(3)
         bench.wait(16_000)
         bench.opened(4)
-        #expect(bench.pool.trouble != nil, "requests met it")
+        #expect(bench.pool.problem != nil, "requests met it")
         // What waited may have expired: then nothing is tried again, and nobody misses anything.
         let minutes = bench.now.bootMilliseconds + 120_000
-        #expect(bench.pool.trouble?.isRecent(bootMilliseconds: minutes) == false, "nobody has tried since")
+        #expect(bench.pool.problem?.isRecent(bootMilliseconds: minutes) == false, "nobody has tried since")
     }
 
     @Test func aConnectionThatOnlyFinishesStillReaches() {

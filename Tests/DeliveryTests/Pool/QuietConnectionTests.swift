@@ -38,7 +38,7 @@ import Testing
         bench.closed(1, .asked)
         bench.opened(2, limit: 10)
         #expect(bench.begin() == 2)
-        #expect(bench.pool.trouble == nil, "no request met it")
+        #expect(bench.pool.problem == nil, "no request met it")
     }
 
     @Test func whereSomethingWasHeardLatelyNothingWaits() {
@@ -51,16 +51,16 @@ import Testing
     }
 
     /// While nobody tries again nobody misses anything.
-    @Test func troubleLastsAsLongAsItIsMet() {
+    @Test func aProblemLastsAsLongAsItIsMet() {
         var bench = PoolBench()
         bench.ready(limit: 10)
         bench.begin()
         bench.wait(3_000)
         bench.wait(5_000)
-        #expect(bench.pool.trouble?.reason == "connections stop responding")
+        #expect(bench.pool.problem?.reason == "connections stop responding")
         bench.closed(1)
         bench.opened(2)
         bench.wait(30_000)
-        #expect(bench.pool.trouble.map { $0.milliseconds < 15_000 } ?? true)
+        #expect(bench.pool.problem.map { $0.milliseconds < 15_000 } ?? true)
     }
 }

@@ -36,7 +36,7 @@ import Testing
         world.offer(0..<50)
         world.run(5) { $0.isDone }
         #expect(world.reports == [.replaced(connection(1), .serverErrors, response: "InternalServerError")])
-        #expect(world.pool.counters.replaced == [1, 0, 0, 0] && world.pool.trouble == nil)
+        #expect(world.pool.counters.replaced == [1, 0, 0, 0] && world.pool.problem == nil)
     }
 
     /// When every connection is sick, more of them are no cure and look like an attack.
@@ -49,7 +49,7 @@ import Testing
             }
             #expect(world.connects < 25, "\(name): \(world.connects) connections in 5 minutes")
             #expect(world.requests < 10_000, "\(name): \(world.requests) requests in 5 minutes")
-            #expect(world.pool.trouble.map { $0.sinceBootMilliseconds < 15_000 } == true, "\(name)")
+            #expect(world.pool.problem.map { $0.sinceBootMilliseconds < 15_000 } == true, "\(name)")
         }
     }
 

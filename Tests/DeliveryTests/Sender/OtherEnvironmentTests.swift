@@ -35,7 +35,7 @@ import Testing
             #expect(dispatch(at: start + patience).isEmpty)
             #expect(sender.takeReports().map(\.outcome) == [.environmentUnavailable])
         }
-        #expect(sender.reach == .reached && sender.trouble(of: route) == nil && sender.lanes.count == 0)
+        #expect(sender.reach == .reached && sender.problem(of: route) == nil && sender.lanes.count == 0)
     }
 
     @Test(arguments: [403, 429, 500] as [UInt16]) func aRefusalDoesNotCountAgainstTheApp(status: UInt16) throws {
@@ -44,7 +44,7 @@ import Testing
         route.pool.opened(connection, limit: nil, now: moment(1))
         sender.answered(try #require(dispatch(at: 1).first).id, APNsResponse(status: status), now: moment(2))
         #expect(sender.takeReports().map(\.outcome) == [.environmentUnavailable])
-        #expect(sender.trouble(of: route) == nil && sender.lanes.record(of: Outlet(token()))?.streak == nil)
+        #expect(sender.problem(of: route) == nil && sender.lanes.record(of: Outlet(token()))?.streak == nil)
         #expect(route.watch?.failure != nil)
         sender.lanes.offer(item(2), to: token().with(.sandbox), now: moment(3))
         sender.answered(try #require(dispatch(at: 3).first).id, APNsResponse(status: 200), now: moment(4))

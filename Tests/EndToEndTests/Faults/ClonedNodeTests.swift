@@ -7,7 +7,7 @@ import Testing
 extension EndToEnd {
     /// The machine of a node is cloned while it runs, and the clone is started.
     @Suite struct ClonedNodeTests {
-        private func troubles(_ cluster: LocalCluster) throws -> [JSONValue] {
+        private func conditions(_ cluster: LocalCluster) throws -> [JSONValue] {
             let run = try CommandRun(
                 ["status", "-o", "json", "--config", cluster.configuration], directory: cluster.directory,
                 environment: cluster.variables)
@@ -22,11 +22,11 @@ extension EndToEnd {
             }
             _ = try cluster.startSimulator()
             try cluster.startNodes()
-            #expect(try eventually(within: 60_000, pause: 200) { try troubles(cluster).isEmpty })
+            #expect(try eventually(within: 60_000, pause: 200) { try conditions(cluster).isEmpty })
             let place = try cluster.cloneNode("n2")
             #expect(
                 try eventually(within: 30_000, pause: 200) {
-                    let found = try troubles(cluster)
+                    let found = try conditions(cluster)
                     return found.count == 1 && found[0]["slug"]?.string == "node-doubled"
                         && found[0]["text"]?.string?.contains("waiting at \(place)") == true
                 })
@@ -42,7 +42,7 @@ extension EndToEnd {
                 })
             cluster.endClones()
             #expect(log.count("lease acquired") == 0)
-            #expect(try eventually(within: 30_000, pause: 200) { try troubles(cluster).isEmpty })
+            #expect(try eventually(within: 30_000, pause: 200) { try conditions(cluster).isEmpty })
             #expect(cluster.nodeEnding("n2") == nil)
         }
     }

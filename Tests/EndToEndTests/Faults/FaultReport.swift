@@ -17,7 +17,7 @@ struct FaultReport {
         let served = ledger.entries.compactMap(\.servedAfterMilliseconds)
         let acked = ledger.results - ledger.refusals.count
         return "\(scenario.rawValue): \(acked) | \(ledger.refusals.count), held back \(heldBack) | "
-            + "\(ledger.worstAckMilliseconds) ms | \(Self.figures(gaps)) | \(Self.figures(served)) | "
+            + "\(ledger.worstAckMilliseconds) ms | \(Self.metrics(gaps)) | \(Self.metrics(served)) | "
             + (said.isEmpty ? "healthy" : said.joined(separator: "; "))
     }
 
@@ -28,7 +28,7 @@ struct FaultReport {
         return "| \(scenario.rawValue) | yes | \(last / 1000).\(last % 1000 / 100) | \(status) |"
     }
 
-    private static func figures(_ values: [Int64]) -> String {
+    private static func metrics(_ values: [Int64]) -> String {
         let sorted = values.sorted()
         guard let last = sorted.last else { return "none" }
         func at(_ share: Double) -> Int64 { sorted[min(sorted.count - 1, Int(Double(sorted.count) * share))] }

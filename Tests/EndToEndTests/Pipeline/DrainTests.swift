@@ -47,8 +47,8 @@ extension EndToEnd {
                 document = try? await trial.status(admin)
             }
             #expect(document?["process"]?["open_fds"]?.integer ?? 0 >= 18)
-            let troubles = document?["cluster"]?["troubles"]?.array ?? []
-            #expect(troubles.contains { $0["code"]?.string == Code.descriptorsRunOut.id })
+            let conditions = document?["cluster"]?["troubles"]?.array ?? []
+            #expect(conditions.contains { $0["code"]?.string == Code.descriptorsRunOut.id })
             await admin.close()
             #expect(trial.cluster.endNode() == .exited(0))
         }

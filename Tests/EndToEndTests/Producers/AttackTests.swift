@@ -14,7 +14,7 @@ extension EndToEnd {
         /// Most memory that a node takes under any attack with the limits as they are, in MiB: Docs/Security.md.
         static let megabytesMax = 800
 
-        private struct Figures {
+        private struct Metrics {
             /// Microseconds from each event to its answer.
             var waits: [Int64] = []
             /// Microseconds from each event until a phone showed it.
@@ -50,21 +50,21 @@ extension EndToEnd {
                     Issue.record("the attack did not begin: \(error)")
                 }
             }
-            let figures = try publish(with: honest, trial, until: end)
+            let metrics = try publish(with: honest, trial, until: end)
             thread.join()
             #expect(trial.cluster.nodeEnding() == nil)
-            #expect(figures.megabytes < Self.megabytesMax)
-            let waits = figures.waits.sorted()
+            #expect(metrics.megabytes < Self.megabytesMax)
+            let waits = metrics.waits.sorted()
             guard let last = waits.last else {
                 Issue.record("\(attack): nobody was answered")
                 return
             }
             let columns = [
                 milliseconds(waits[waits.count / 2]), milliseconds(waits[min(waits.count - 1, waits.count * 99 / 100)]),
-                milliseconds(figures.phoneWaits.max() ?? 0), "\(figures.megabytes) MiB", "\(figures.starved) %",
+                milliseconds(metrics.phoneWaits.max() ?? 0), "\(metrics.megabytes) MiB", "\(metrics.starved) %",
             ]
             let got = try await whatItGot(trial, attack)
-            let repeated = figures.repeated.sorted { $0.key < $1.key }.map { ", \($0.value) sent again: \($0.key)" }
+            let repeated = metrics.repeated.sorted { $0.key < $1.key }.map { ", \($0.value) sent again: \($0.key)" }
             print(
                 "attack: \(pad(attack.rawValue, to: -18)) \(columns.map { pad($0, to: 9) }.joined(separator: " "))  "
                     + "\(got) (longest wait \(milliseconds(last))\(repeated.joined()))")
@@ -82,29 +82,29 @@ extension EndToEnd {
             return (other, node)
         }
 
-        private func publish(with honest: RawProducer, _ trial: Trial, until end: Int64) throws -> Figures {
-            var figures = Figures()
+        private func publish(with honest: RawProducer, _ trial: Trial, until end: Int64) throws -> Metrics {
+            var metrics = Metrics()
             let process = try #require(trial.cluster.nodeProcess)
             let begun = (at: Clock.monotonicNanoseconds(), starved: starved(process))
             var phone = try AttackedPhone(trial, honest)
             while Clock.bootMilliseconds() < end {
-                if let event = try phone.next(trial), !persist(honest, event, &figures) { break }
+                if let event = try phone.next(trial), !persist(honest, event, &metrics) { break }
                 let sent = Clock.monotonicNanoseconds()
-                let event = Event.update(Event.target(activity: "other/1"), figures.waits.count + 1)
-                guard persist(honest, event, &figures) else { break }
-                figures.waits.append((Clock.monotonicNanoseconds() - sent) / 1000)
-                figures.megabytes = max(figures.megabytes, residentMegabytes(process))
+                let event = Event.update(Event.target(activity: "other/1"), metrics.waits.count + 1)
+                guard persist(honest, event, &metrics) else { break }
+                metrics.waits.append((Clock.monotonicNanoseconds() - sent) / 1000)
+                metrics.megabytes = max(metrics.megabytes, residentMegabytes(process))
                 poll(nil, 0, 5)
             }
             phone.end()
-            figures.phoneWaits = phone.waits
+            metrics.phoneWaits = phone.waits
             let elapsed = max(1, Clock.monotonicNanoseconds() - begun.at)
-            figures.starved = Int((starved(process) - begun.starved) * 100 / elapsed)
-            return figures
+            metrics.starved = Int((starved(process) - begun.starved) * 100 / elapsed)
+            return metrics
         }
 
         /// Publishes one event as every producer does: again when the node says so. False when it is not taken.
-        private func persist(_ honest: RawProducer, _ event: Publish, _ figures: inout Figures) -> Bool {
+        private func persist(_ honest: RawProducer, _ event: Publish, _ metrics: inout Metrics) -> Bool {
             let deadline = Clock.bootMilliseconds() + 10_000
             honest.send(.publish(event))
             while Clock.bootMilliseconds() < deadline, let response = honest.receive() {
@@ -116,7 +116,7 @@ extension EndToEnd {
                         Issue.record("event \(event.id): \(nack.fault)")
                         return false
                     }
-                    figures.repeated[String(nack.text.prefix { $0 != "." }), default: 0] += 1
+                    metrics.repeated[String(nack.text.prefix { $0 != "." }), default: 0] += 1
                     poll(nil, 0, Int32(clamping: pause))
                     honest.send(.publish(event))
                 default:
@@ -124,7 +124,7 @@ extension EndToEnd {
                     return false
                 }
             }
-            Issue.record("event \(event.id) was not taken within ten seconds; repeated: \(figures.repeated)")
+            Issue.record("event \(event.id) was not taken within ten seconds; repeated: \(metrics.repeated)")
             return false
         }
 

@@ -100,7 +100,7 @@ extension EndToEnd {
             #expect(try curl(trial, channel + "/events", token: token, event).status == "403")
         }
 
-        @Test(.timeLimit(.minutes(1))) func theDoorKnowsANewAppAfterAReload() async throws {
+        @Test(.timeLimit(.minutes(1))) func theListenerKnowsANewAppAfterAReload() async throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }
             let token = try token(trial, "admin", "ops")
@@ -164,7 +164,7 @@ extension EndToEnd {
         @Test(
             .timeLimit(.minutes(1)),
             .enabled(if: ClientProgram.isExpected("promtool"), "promtool is not installed: Deploy/test.sh gets it"))
-        func prometheusUnderstandsTheFigures() throws {
+        func prometheusUnderstandsTheMetrics() throws {
             let trial = try Trial()
             defer { trial.end() }
             let address = trial.cluster.node("n1").probes.replacing("tcp://", with: "http://")

@@ -4,10 +4,10 @@ import Testing
 @testable import Gateway
 
 @Suite struct ProducerBookTests {
-    private func book(_ change: (inout DoorLimits) -> Void = { _ in }) -> ProducerBook {
+    private func book(_ change: (inout ListenerLimits) -> Void = { _ in }) -> ProducerBook {
         var caller = CallerLimits.unlimited
         (caller.sessions, caller.requestsPerSecond) = (64, 50_000)
-        var scores = DoorLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
+        var scores = ListenerLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
         var others = scores
         others.connectionsPerMinute = 120
         change(&scores)

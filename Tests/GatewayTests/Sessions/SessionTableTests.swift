@@ -84,11 +84,11 @@ import Wire
     }
 
     @Test(arguments: [0, SessionTable.lostMilliseconds + 1])
-    func aDoorsSessionIsNoneOfItsUsersConnections(now: Int64) {
+    func aListenersSessionIsNoneOfItsUsersConnections(now: Int64) {
         var table = SessionTable(capacity: 10)
-        let door = session(1)
-        door.isGreetedByDoor = true
-        #expect(open(&table, door))
-        #expect(table.makeRoom(for: session(2), most: 1, now: now) && find(&table, 1) === door)
+        let listener = session(1)
+        listener.isGreetedByListener = true
+        #expect(open(&table, listener))
+        #expect(table.makeRoom(for: session(2), most: 1, now: now) && find(&table, 1) === listener)
     }
 }

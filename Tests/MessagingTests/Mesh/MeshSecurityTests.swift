@@ -50,8 +50,8 @@ import Testing
         withExtendedLifetime(socket) { #expect(node.control.isEmpty) }
     }
 
-    /// One ZAP handler serves both doors of a node, and each door knows only its own.
-    @Test func producersAndNodesHaveDifferentDoors() throws {
+    /// One ZAP handler serves both listeners of a node, and each listener knows only its own.
+    @Test func producersAndNodesHaveDifferentListeners() throws {
         let producers = try TemporaryDirectory()
         let scores = try Certificate.generate(name: "scores", role: .producer)
         try scores.write(directory: producers.path)
@@ -64,7 +64,7 @@ import Testing
         let authenticator = try Authenticator(
             context: context,
             domains: [.init("producers", list), .init(MeshSettings.Security.domain, nodes, roles: [.node])])
-        let door = try ProducerPort(
+        let listener = try ProducerPort(
             context: context, endpoint: "tcp://127.0.0.1:*", security: .server(certificate: own, domain: "producers"))
         let port = try MeshPort(
             context: context,
@@ -73,7 +73,8 @@ import Testing
                 security: MeshSettings.Security(certificate: own, allowList: nodes)))
         var sockets: [Socket] = []
         for (certificate, endpoint) in [
-            (scores, door.endpoint), (scores, port.endpoint(.data)), (own, door.endpoint), (own, port.endpoint(.data)),
+            (scores, listener.endpoint), (scores, port.endpoint(.data)), (own, listener.endpoint),
+            (own, port.endpoint(.data)),
         ] {
             var options = SocketOptions()
             options.lingerMilliseconds = 0
@@ -83,13 +84,13 @@ import Testing
             _ = socket.send([bytes(certificate.name)])
             sockets.append(socket)
         }
-        #expect(wait { door.statistics.handshakesRefused > 0 && port.statistics(.data).handshakesRefused > 0 })
+        #expect(wait { listener.statistics.handshakesRefused > 0 && port.statistics(.data).handshakesRefused > 0 })
         var names: [String] = []
-        #expect(wait { door.receive(budget: 1) { names.append(Certificate.name(ofUserID: $0.userID)) } == 1 })
+        #expect(wait { listener.receive(budget: 1) { names.append(Certificate.name(ofUserID: $0.userID)) } == 1 })
         #expect(wait { port.receiveData(budget: 1) { names.append($0.name) } == 1 })
         #expect(names == ["scores", "n1"])
         port.close()
-        door.close()
+        listener.close()
         authenticator.stop()
     }
 

@@ -42,11 +42,11 @@ import Testing
             ["app": "cricket", "connections": 2, "failing_ms": 5000, "accepted": 3],
             ["app": "football", "connections": 1, "failing_ms": 1000, "accepted": 4],
         ]
-        let troubles: JSONValue = [
+        let conditions: JSONValue = [
             ["code": "CRL-T140", "about": "n2", "text": "n2"], ["code": "CRL-T140", "about": "n3", "text": "n3"],
         ]
         let text = NodeMetrics.text(
-            ["apps": apps, "cluster": ["troubles": troubles], "producers": [["name": "scores", "connections": 1]]],
+            ["apps": apps, "cluster": ["troubles": conditions], "producers": [["name": "scores", "connections": 1]]],
             withNames: false)
         for name in ["cricket", "football", "n2", "n3", "scores"] { #expect(!text.contains(name)) }
         for line in [

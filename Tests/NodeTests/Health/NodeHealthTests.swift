@@ -121,26 +121,26 @@ import Wire
         (.restartNeeded, "n1", facts { $0.waitingSettings = ["delivery.loops"] }),
     ]
 
-    @Test func aNodeThatIsWellHasNoTrouble() {
-        #expect(NodeHealth.troubles(Self.facts()) == [])
+    @Test func aNodeThatIsWellHasNoHealthCondition() {
+        #expect(NodeHealth.conditions(Self.facts()) == [])
     }
 
     @Test func shardsThatLackTheSameNodesAreCountedTogether() {
-        let found = NodeHealth.troubles(Self.facts { $0.stuck = [(409, ["n4", "n5"]), (407, ["n4", "n5"])] })
+        let found = NodeHealth.conditions(Self.facts { $0.stuck = [(409, ["n4", "n5"]), (407, ["n4", "n5"])] })
         #expect(found.map(\.text) == ["816 shards are stuck: waiting for replicas on n4, n5"])
     }
 
     @Test func aSweepThatFailsIsNotBlamedOnTheLog() {
-        let found = NodeHealth.troubles(Self.facts { $0.housekeeping = (.sweeping, .storageFull, 61_000, 9) })
+        let found = NodeHealth.conditions(Self.facts { $0.housekeeping = (.sweeping, .storageFull, 61_000, 9) })
         #expect(found.map(\.text) == ["n1 has been unable to compact its database for 61 s: storage-full"])
     }
 
-    @Test func everyTroubleIsFoundByWhatANodeKnows() {
+    @Test func everyHealthConditionIsFoundByWhatANodeKnows() {
         for (code, about, facts) in Self.provocations {
-            let found = NodeHealth.troubles(facts)
+            let found = NodeHealth.conditions(facts)
             #expect(found.map(\.code) == [code] && found.map(\.about) == [about], "\(code): \(found)")
         }
-        #expect(NodeHealth.troubles(Self.facts { $0.housekeeping = (.writingBack, .storageIO, 59_000, 9) }) == [])
+        #expect(NodeHealth.conditions(Self.facts { $0.housekeeping = (.writingBack, .storageIO, 59_000, 9) }) == [])
         let rules = NodeHealth.outside + NodeHealth.rules
         #expect(Set(rules.map(\.code)) == Set(Self.provocations.map(\.code)), "each rule has its provocation")
         // `carillon status` finds these troubles by comparing all nodes; ClusterHealthTests provoke them.
@@ -153,7 +153,7 @@ import Wire
     }
 
     @Test func anAppWithoutASectionIsUnhealthyOnlyWhileEventsWait() {
-        let found = [0, 1].flatMap { NodeHealth.troubles(Self.unknownApp(unsent: $0)) }
+        let found = [0, 1].flatMap { NodeHealth.conditions(Self.unknownApp(unsent: $0)) }
         #expect(found.map(\.code.isUnhealthy) == [false, true])
         #expect(found.last?.text == "n1 has no [app.shop] section, but stores its 1 unsent event, 2 keys, 1 channel")
     }
@@ -161,13 +161,13 @@ import Wire
     @Test func withheldEventsNameNodeProducerAndTimeLeft() {
         let text =
             "n1 is holding events for 2 keys: no [producer.scores] section authorizes them; the first fails in 540 s"
-        #expect(NodeHealth.troubles(Self.withheld).map(\.text) == [text])
+        #expect(NodeHealth.conditions(Self.withheld).map(\.text) == [text])
     }
 
     @Test func theWarningOfACertificateFitsItsLifetime() {
         func text(days: Int64, hoursLeft: Int64) -> String? {
             let end = days * 86_400_000
-            return CertificateAge(0...end, now: end - hoursLeft * 3_600_000).trouble(of: "n1")?.text
+            return CertificateAge(0...end, now: end - hoursLeft * 3_600_000).condition(of: "n1")?.text
         }
         #expect(text(days: 1, hoursLeft: 8) == nil && text(days: 3650, hoursLeft: 31 * 24) == nil)
         #expect(text(days: 1, hoursLeft: 3)?.hasSuffix("within 4 h") == true)
@@ -175,14 +175,14 @@ import Wire
     }
 
     @Test func aTokenThatExpiresTodayIsCountedInHours() {
-        let found = NodeHealth.troubles(Self.facts { $0.endingTokens = [("wall", 23 * 3_600_000)] })
+        let found = NodeHealth.conditions(Self.facts { $0.endingTokens = [("wall", 23 * 3_600_000)] })
         #expect(found.map(\.text) == ["the HTTP token 'wall' expires in 23 hours"])
     }
 
-    @Test func aNodeThatMayNotSendHasOneTrouble() {
+    @Test func aNodeThatMayNotSendHasOneHealthCondition() {
         var facts = Self.app(late: 60)
         facts.diskIsFailing = true
-        #expect(NodeHealth.troubles(facts).map(\.code) == [.diskFailing])
+        #expect(NodeHealth.conditions(facts).map(\.code) == [.diskFailing])
     }
 
     /// A stranded node's names wait for copies and not for devices, so they are not reported as late.
@@ -190,7 +190,7 @@ import Wire
         var facts = Self.app(late: 1)
         facts.members[0].isStranded = true
         for other in [1, 2] { (facts.members[other].link, facts.members[other].isConnected) = (.silent, false) }
-        #expect(NodeHealth.troubles(facts).map(\.code) == [.nodeStranded])
+        #expect(NodeHealth.conditions(facts).map(\.code) == [.nodeStranded])
     }
 
     @Test func clocksAreComparedWithTheMedian() {
@@ -214,27 +214,27 @@ import Wire
     /// A wrong key looks like a sick connection until APNs has served nothing for 15 s.
     @Test func theFirstSignOfAWrongKeyPointsToTheKey() {
         let facts = Self.app { $0.replaced = (1, "403 InvalidProviderToken") }
-        #expect(NodeHealth.troubles(facts).map { $0.code.action.contains("key_file") } == [true])
+        #expect(NodeHealth.conditions(facts).map { $0.code.action.contains("key_file") } == [true])
     }
 
     @Test func aReplacedManagementConnectionIsNamed() {
         let facts = Self.app { $0.managementReplaced = (2, "it refused a request") }
         let text = "management connection 2 from n1 to APNs for cricket was replaced: it refused a request"
-        #expect(NodeHealth.troubles(facts).map(\.text) == [text])
+        #expect(NodeHealth.conditions(facts).map(\.text) == [text])
     }
 
     @Test func aLateStateAlwaysHasAReason() {
         var facts = Self.app(late: 1) { $0.first.reason = "" }
-        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": APNs has not responded yet") == true)
+        #expect(NodeHealth.conditions(facts).first?.text.hasSuffix(": APNs has not responded yet") == true)
         facts.apps[0].failing = (0, "TopicDisallowed")
-        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": TopicDisallowed") == true)
+        #expect(NodeHealth.conditions(facts).first?.text.hasSuffix(": TopicDisallowed") == true)
         facts.apps[0].delay = .replicas
-        #expect(NodeHealth.troubles(facts).first?.text.hasSuffix(": waiting for replication") == true)
+        #expect(NodeHealth.conditions(facts).first?.text.hasSuffix(": waiting for replication") == true)
     }
 
     @Test func onlyWhatStaysIsWorthALine() {
-        var watch = TroubleWatch()
-        let lease = Trouble(.leaseMissing, about: "n1", "n1 has no lease")
+        var watch = ConditionWatch()
+        let lease = HealthCondition(.leaseMissing, about: "n1", "n1 has no lease")
         #expect(watch.look([lease], now: 0).begun == [])
         #expect(!watch.isDue(now: 4_999) && watch.isDue(now: 5_000))
         #expect(watch.look([lease], now: 5_000).begun == [lease])

@@ -97,8 +97,8 @@ import Wire
         let admin = try trio.client(.admin, "ops", at: "n1")
         var isSaid = false
         while !isSaid {
-            let troubles = try await status(admin)["cluster"]?["troubles"]?.array ?? []
-            isSaid = troubles.contains { $0["about"]?.string == "n1 and n2" }
+            let problems = try await status(admin)["cluster"]?["troubles"]?.array ?? []
+            isSaid = problems.contains { $0["about"]?.string == "n1 and n2" }
         }
         for counter in 2...3 {
             for number in 0..<Self.keys {

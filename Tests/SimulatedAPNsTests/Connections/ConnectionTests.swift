@@ -67,7 +67,7 @@ import Testing
 
     @Test func aBadCertificateMayEndTheConnection() throws {
         var rules = Rules()
-        rules.readings.certificateTroubleIsGoAway = true
+        rules.readings.certificateProblemIsGoAway = true
         var world = try TestWorld(rules: rules)
         let certificates: [(ClientCertificate, String?)] = [
             (ClientCertificate(isValid: true, environments: [.sandbox], topics: []), nil),

@@ -30,7 +30,7 @@ struct ClusterText {
         if let total = shards.compactMap({ $0["total"]?.integer }).max() {
             let active = shards.reduce(0) { $0 + ($1["active"]?.integer ?? 0) }
             // An owner that lacks copies still counts its shard as active, although it acknowledges nothing.
-            let isStuck = health.troubles.contains { $0.code == .shardsStuck }
+            let isStuck = health.conditions.contains { $0.code == .shardsStuck }
             parts.append("\(active) of \(total) shards \(isStuck ? "owned" : "served")")
         }
         if let note = health.rebalance.summary { parts.append(note) }
@@ -39,7 +39,7 @@ struct ClusterText {
 
     /// The headline, what is wrong and what to do, and who may be stopped.
     var summary: [String] {
-        let lines = [headline] + Self.lines(health.troubles)
+        let lines = [headline] + Self.lines(health.conditions)
         return responses.count > 1 && !isSingle ? lines + [health.stops.text] : lines
     }
 
@@ -76,30 +76,31 @@ struct ClusterText {
         return "\(name) is not safe to stop: \(why.text). Stopping a node requires three voters and three replicas."
     }
 
-    /// What is wrong and what to do, warnings last. Troubles of one kind stand together and share their advice.
-    static func lines(_ troubles: [Trouble]) -> [String] {
+    /// What is wrong and what to do, warnings last. Health conditions of one kind stand together and share their
+    /// advice.
+    static func lines(_ conditions: [HealthCondition]) -> [String] {
         var codes: [Code] = []
-        for trouble in troubles where !codes.contains(trouble.code) { codes.append(trouble.code) }
+        for condition in conditions where !codes.contains(condition.code) { codes.append(condition.code) }
         let warnings: [Code] = codes.filter { !$0.isUnhealthy }
         let sorted: [Code] = codes.filter { $0.isUnhealthy } + warnings
         var lines: [String] = []
         for code in sorted {
             let mark: String = code.isUnhealthy ? "  - " : "  - warning: "
-            let alike: [Trouble] = troubles.filter { $0.code == code }
+            let alike: [HealthCondition] = conditions.filter { $0.code == code }
             for sentence in sentences(alike) { lines.append(mark + sentence) }
             lines.append("    \(code.action)")
         }
         return lines
     }
 
-    /// The texts of troubles. Those that differ only in the name they begin with become one sentence.
-    private static func sentences(_ troubles: [Trouble]) -> [String] {
+    /// The texts of health conditions. Those that differ only in the name they begin with become one sentence.
+    private static func sentences(_ conditions: [HealthCondition]) -> [String] {
         var groups: [(names: [String], rest: String)] = []
-        for trouble in troubles {
-            let name = String(trouble.text.prefix { $0 != " " })
-            let rest = String(trouble.text.dropFirst(name.count))
-            if name != trouble.about {
-                groups.append((names: [], rest: trouble.text))
+        for condition in conditions {
+            let name = String(condition.text.prefix { $0 != " " })
+            let rest = String(condition.text.dropFirst(name.count))
+            if name != condition.about {
+                groups.append((names: [], rest: condition.text))
             } else if let index = groups.firstIndex(where: { $0.rest == rest }) {
                 groups[index].names.append(name)
             } else {
@@ -135,7 +136,7 @@ struct ClusterText {
         }
         let cluster = document["cluster"]
         let own = document["members"]?.array?.first { $0["name"]?.string == response.name }
-        func figure(_ name: String) -> Table.Cell {
+        func metric(_ name: String) -> Table.Cell {
             .init(document["shards"]?[name]?.integer.map { Humanised.count($0) } ?? "")
         }
         func time(_ value: JSONValue?) -> Table.Cell {
@@ -146,8 +147,8 @@ struct ClusterText {
         return [
             .init(response.name), .init(phase, phase == "running" ? .green : .yellow),
             .init(MemberText.role(response.name, own, cluster)),
-            .init(own?["zone"]?.string ?? cluster?["node"]?["zone"]?.string ?? ""), figure("owned"),
-            figure("active"), .init(own?["copies"]?.integer.map { Humanised.count($0) } ?? ""), figure("behind"),
+            .init(own?["zone"]?.string ?? cluster?["node"]?["zone"]?.string ?? ""), metric("owned"),
+            metric("active"), .init(own?["copies"]?.integer.map { Humanised.count($0) } ?? ""), metric("behind"),
             time(document["age_of_newest_unsent_ms"]), time(cluster?["lease"]?["remaining_ms"]),
             time(document["uptime_ms"]), .init(Self.configuration(document["configuration"])),
         ]
@@ -174,11 +175,11 @@ struct ClusterText {
             "format": 1, "healthy": .bool(health.isHealthy), "reasons": .array(health.reasons.map { .string($0) }),
             "warnings": .array(health.warnings.map { .string($0) }),
             "troubles": .array(
-                health.troubles.map { trouble in
+                health.conditions.map { condition in
                     [
-                        "code": .string(trouble.code.id), "slug": .string(trouble.code.slug),
-                        "about": .string(trouble.about), "text": .string(trouble.text),
-                        "action": .string(trouble.code.action), "unhealthy": .bool(trouble.code.isUnhealthy),
+                        "code": .string(condition.code.id), "slug": .string(condition.code.slug),
+                        "about": .string(condition.about), "text": .string(condition.text),
+                        "action": .string(condition.code.action), "unhealthy": .bool(condition.code.isUnhealthy),
                     ]
                 }),
             "safe_to_stop": health.stops.json, "nodes": .array(nodes),

@@ -128,8 +128,8 @@ extension ShardView {
             .number("REPLICAS"), .number("BEHIND"), .number("EPOCH"),
         ])
         for (name, share) in shares {
-            let figures = [share.owned, share.active, share.opening, share.closed, share.replicas, share.behind]
-            table.append([.init(name)] + figures.map { .init(Humanised.count($0)) } + [.init("\(share.epochMax)")])
+            let metrics = [share.owned, share.active, share.opening, share.closed, share.replicas, share.behind]
+            table.append([.init(name)] + metrics.map { .init(Humanised.count($0)) } + [.init("\(share.epochMax)")])
         }
         return table
     }

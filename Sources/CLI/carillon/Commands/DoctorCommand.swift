@@ -130,7 +130,7 @@ enum DoctorCommand {
             _ = try responses.documents()
             let health = ClusterHealth(responses)
             let names = responses.map(\.name).joined(separator: ", ")
-            let problems = health.troubles.map {
+            let problems = health.conditions.map {
                 Diagnosis(.cluster, $0.code.isUnhealthy ? .failed : .warning, Fault($0.code, $0.text))
             }
             return (health.isHealthy ? [Diagnosis(.cluster, .ok, "Healthy: \(names)")] : []) + problems

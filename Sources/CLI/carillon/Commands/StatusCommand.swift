@@ -99,9 +99,9 @@ enum StatusCommand {
         if program.console.format == .json {
             program.console.write(document.pretty + "\n")
         } else {
-            let troubles = ClusterText.lines(ClusterHealth.troubles(toldBy: document))
+            let conditions = ClusterText.lines(ClusterHealth.conditions(toldBy: document))
             program.console.write(
-                head(document) + troubles.map { Printable.text($0) + "\n" }.joined() + "\n"
+                head(document) + conditions.map { Printable.text($0) + "\n" }.joined() + "\n"
                     + StatusText.table(document).text(wide: program.console.format == .wide))
         }
         return exitStatus(ofNode: document)
@@ -109,7 +109,7 @@ enum StatusCommand {
 
     /// A node is well when it runs and finds nothing unhealthy.
     static func exitStatus(ofNode document: JSONValue) -> ExitStatus {
-        let isUnhealthy = ClusterHealth.troubles(toldBy: document).contains(where: \.code.isUnhealthy)
+        let isUnhealthy = ClusterHealth.conditions(toldBy: document).contains(where: \.code.isUnhealthy)
         return document["phase"]?.string == "running" && !isUnhealthy ? .success : .unhealthy
     }
 
@@ -210,8 +210,8 @@ private final class StatusWatch {
 enum StatusText {
     static func table(_ document: JSONValue) -> Table {
         var table = Table([.text("STAGE"), .text("METRIC"), .number("VALUE")])
-        for (group, figures) in document["stages"]?.members ?? [] {
-            append(&table, group, figures)
+        for (group, metrics) in document["stages"]?.members ?? [] {
+            append(&table, group, metrics)
         }
         append(&table, "store", document["store"])
         for app in document["apps"]?.array ?? [] {
@@ -221,8 +221,8 @@ enum StatusText {
         return table
     }
 
-    private static func append(_ table: inout Table, _ group: String, _ figures: JSONValue?) {
-        for (name, value) in figures?.members ?? [] {
+    private static func append(_ table: inout Table, _ group: String, _ metrics: JSONValue?) {
+        for (name, value) in metrics?.members ?? [] {
             guard let number = value.integer else { continue }
             table.append([.init(group), .init(name.replacingUnderscores), .init("\(number)")])
         }

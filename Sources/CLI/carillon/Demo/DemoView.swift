@@ -61,7 +61,7 @@ final class DemoView {
         return "\(TextWidth.padded("\(elapsed / 1000) s", to: 5, right: true))  "
             + TextWidth.padded(Self.score(channel.shown.newestState), to: 20)
             + "published \(ledger.published), acknowledged \(ledger.acknowledged), "
-            + "conflated \(node.figure("admit", "conflated")), sent \(node.figure("settle", "reports")), "
+            + "conflated \(node.metric("admit", "conflated")), sent \(node.metric("settle", "reports")), "
             + "devices up to date \(channel.shown.currentOnline) of \(channel.shown.online), "
             + "ack p50 \(Humanised.duration(nanoseconds: ledger.ackNanoseconds.percentile(0.5)))"
     }
@@ -79,7 +79,7 @@ final class DemoView {
         let columns = min(110, max(60, screen.terminalSize.columns))
         let left = Block.framed(phone(channel), title: "a phone", columns: 36)
         let right = stages(columns - 38)
-        return [""] + Block.beside(left, columns: 36, right) + [""] + figures(channel, elapsed, columns)
+        return [""] + Block.beside(left, columns: 36, right) + [""] + metrics(channel, elapsed, columns)
     }
 
     private func phone(_ channel: SimulatorState.Channel) -> [String] {
@@ -100,15 +100,15 @@ final class DemoView {
         func rate(_ stage: String, _ name: String) -> String { Humanised.rate(node.rate(stage, name)) }
         return [
             row("Ingest", "\(rate("ingest", "messages"))  \(Sparkline.text(rates, columns: 20))"),
-            row("Route", "\(node.figure("route", "keys")) keys, \(node.figure("route", "tokens")) tokens"),
+            row("Route", "\(node.metric("route", "keys")) keys, \(node.metric("route", "tokens")) tokens"),
             row("Replicate", "\(rate("replicate", "accepted")) on disk before the ack"),
-            row("Admit", "\(rate("admit", "released")) released, \(node.figure("admit", "conflated")) conflated"),
-            row("Dispatch", "\(rate("dispatch", "offered")) to APNs, \(node.figure("dispatch", "lanes")) queues"),
-            row("Settle", "\(rate("settle", "reports")) outcomes, \(node.figure("settle", "receipts")) receipts"),
+            row("Admit", "\(rate("admit", "released")) released, \(node.metric("admit", "conflated")) conflated"),
+            row("Dispatch", "\(rate("dispatch", "offered")) to APNs, \(node.metric("dispatch", "lanes")) queues"),
+            row("Settle", "\(rate("settle", "reports")) outcomes, \(node.metric("settle", "receipts")) receipts"),
         ]
     }
 
-    private func figures(_ channel: SimulatorState.Channel, _ elapsed: Int64, _ columns: Int) -> [String] {
+    private func metrics(_ channel: SimulatorState.Channel, _ elapsed: Int64, _ columns: Int) -> [String] {
         let ledger = commentary.state
         let node = watch.state
         func time(_ value: Int64) -> String { Humanised.duration(nanoseconds: value) }
@@ -121,9 +121,9 @@ final class DemoView {
                 + "\(shown.offline) offline",
             "latency  publish to ack p50 \(time(ack.percentile(0.5))) p99 \(time(ack.percentile(0.99))), "
                 + "to APNs p50 \(time(apns.percentile(0.5))) p99 \(time(apns.percentile(0.99)))",
-            "deferred by pacing \(node.figure("admit", "deferred_by_key")), by channel rate limit "
-                + "\(node.figure("admit", "deferred_by_channel")), by app rate limit "
-                + "\(node.figure("admit", "deferred_by_app"))",
+            "deferred by pacing \(node.metric("admit", "deferred_by_key")), by channel rate limit "
+                + "\(node.metric("admit", "deferred_by_channel")), by app rate limit "
+                + "\(node.metric("admit", "deferred_by_app"))",
             "match    \(Bar.text(Double(elapsed) / Double(plan.seconds * 1000), columns: 24))  "
                 + "ball \(ledger.published)",
         ].map { TextWidth.cut($0, to: columns) }

@@ -13,8 +13,8 @@ final class NodeWatch: Sendable {
         var newest: [String: JSONValue] = [:]
         var seconds = 1.0
 
-        /// A figure of a stage, over all nodes.
-        func figure(_ stage: String, _ name: String) -> Int64 { Self.sum(newest, stage, name) }
+        /// A metric of a stage, over all nodes.
+        func metric(_ stage: String, _ name: String) -> Int64 { Self.sum(newest, stage, name) }
 
         /// A counter's growth per second over all nodes. A restarted node counts from 0.
         func rate(_ stage: String, _ name: String) -> Double {

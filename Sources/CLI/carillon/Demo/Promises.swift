@@ -99,8 +99,8 @@ struct Promises {
         verdict(screen, holds, promise, "\(count)")
     }
 
-    private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ trouble: String = "") -> Bool {
-        screen.note(holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(trouble.isEmpty ? "" : ": " + trouble)")
+    private func verdict(_ screen: Screen, _ holds: Bool, _ promise: String, _ condition: String = "") -> Bool {
+        screen.note(holds ? "  PASS  \(promise)" : "  FAIL  \(promise)\(condition.isEmpty ? "" : ": " + condition)")
         return holds
     }
 }

@@ -89,7 +89,7 @@ final class ClientLoop {
     private func turn() -> Bool {
         let now = Clock.bootMilliseconds()
         if session.phase != .open { resolve(now) }
-        if connection == nil, now >= openAt, named[node]?.trouble == nil { open(now) }
+        if connection == nil, now >= openAt, named[node]?.problem == nil { open(now) }
         // What was handed over before the wish to end is taken first, so that it is still sent.
         let deadline = shared.mustEndBy
         var isBusy = takeCommands(now, isLast: deadline != nil)
@@ -114,7 +114,7 @@ final class ClientLoop {
         resolver.take(into: &answers)
         for response in answers { named[Int(response.number)]?.resolved(response.result) }
         named[node]?.askIfDue(now: now) { [resolver, node] in resolver.ask($0, number: UInt64(node)) }
-        session.noteLookUp(named[node]?.trouble, now: now)
+        session.noteLookUp(named[node]?.problem, now: now)
         if let name = named[node], !name.isConnected { followName(now) }
     }
 

@@ -124,7 +124,7 @@ final class ClientSession {
     /// Since when no TCP connection can be made.
     private var absentSince: Int64?
     /// Why the node has no address to dial.
-    private var lookUpTrouble: Fault?
+    private var lookUpProblem: Fault?
     /// When the node last sent a message, or when no answer was outstanding.
     private var heardAt: Int64 = 0
     /// When a publish was last acknowledged, or when none was pending.
@@ -187,14 +187,14 @@ final class ClientSession {
     func noteDial(hasResponse: Bool, now: Int64) { absentSince = hasResponse ? nil : absentSince ?? now }
 
     /// Records why the node has no address to dial; nil if it has one. A failed look-up counts like a refused dial.
-    func noteLookUp(_ trouble: Fault?, now: Int64) {
-        guard trouble != lookUpTrouble else { return }
-        lookUpTrouble = trouble
-        absentSince = trouble == nil || trouble == Refusal.lookUpPending.fault ? nil : now
+    func noteLookUp(_ problem: Fault?, now: Int64) {
+        guard problem != lookUpProblem else { return }
+        lookUpProblem = problem
+        absentSince = problem == nil || problem == Refusal.lookUpPending.fault ? nil : now
     }
 
     /// What a caller is told whose time has run out.
-    var timeOut: Refusal { Refusal(lookUpTrouble ?? Fault(.noAnswer)) }
+    var timeOut: Refusal { Refusal(lookUpProblem ?? Fault(.noAnswer)) }
 
     /// A handshake failed; `refused` when the node said that the key is not allowed.
     func handshakeFailed(refused: Bool) {
@@ -269,7 +269,7 @@ final class ClientSession {
         }
         phase = .open
         // A look-up may have failed after the handshake, and none is made while the session is open.
-        (absentSince, lookUpTrouble) = (nil, nil)
+        (absentSince, lookUpProblem) = (nil, nil)
         failuresInARow = 0
         statistics.sessions += 1
         credit.begin(credit: ready.credit)
@@ -324,7 +324,7 @@ final class ClientSession {
             effects.append(.changeNode)
         }
         if let absentSince, let patience = patience.absentMilliseconds, now - absentSince >= patience {
-            failAll(lookUpTrouble ?? Fault(.noAnswer, "nothing is listening on the node's port"))
+            failAll(lookUpProblem ?? Fault(.noAnswer, "nothing is listening on the node's port"))
         }
         watchSilence(now)
         watchMoves(now)

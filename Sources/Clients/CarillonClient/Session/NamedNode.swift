@@ -20,7 +20,7 @@ struct NamedNode {
     private var failures = 0
     private var isAsking = false
     private var askAt = Int64.min
-    private var lastTrouble = Refusal.lookUpPending.fault
+    private var lastProblem = Refusal.lookUpPending.fault
 
     init(_ endpoint: TCPEndpoint) { self.endpoint = endpoint }
 
@@ -28,7 +28,7 @@ struct NamedNode {
     var address: TCPEndpoint? { addresses.first }
 
     /// Why there is no address to dial; nil if there is one.
-    var trouble: Fault? { addresses.isEmpty ? lastTrouble : nil }
+    var problem: Fault? { addresses.isEmpty ? lastProblem : nil }
 
     /// Whether every address has failed since the last connection.
     var isExhausted: Bool { failures >= addresses.count }
@@ -45,9 +45,9 @@ struct NamedNode {
         isAsking = false
         switch result {
         case .failure(let fault):
-            lastTrouble = Fault(.noAnswer, "the DNS lookup of \(endpoint.host) failed: \(fault.detail)")
+            lastProblem = Fault(.noAnswer, "the DNS lookup of \(endpoint.host) failed: \(fault.detail)")
         case .success(let found) where found.isEmpty:
-            lastTrouble = Fault(.noAnswer, "the host name \(endpoint.host) is unknown")
+            lastProblem = Fault(.noAnswer, "the host name \(endpoint.host) is unknown")
             // Another node may get the address of a container that has stopped.
             addresses = []
         case .success(let found):

@@ -57,7 +57,7 @@ extension ChannelCatalogue {
             // APNs refused what was sent meanwhile. A new revision makes owners resend the newest message.
             entry.revision &+= 1
             effects.append(
-                .notice(.channelTrouble(app: entry.app, reason: "ChannelNotRegistered, but the channel exists")))
+                .notice(.channelProblem(app: entry.app, reason: "ChannelNotRegistered, but the channel exists")))
         case .missing where now - (entry.missedAt ?? now) < Self.missedMilliseconds:
             let since = entry.missedAt ?? now
             entry.missedAt = since
@@ -83,7 +83,7 @@ extension ChannelCatalogue {
             entries[key] = entry
             let due = now + pause(after: entry.doubts - 1)
             lines[entry.app]?.doubted[key] = due
-            return effects.append(.notice(.channelTrouble(app: entry.app, reason: reason(response))))
+            return effects.append(.notice(.channelProblem(app: entry.app, reason: reason(response))))
         }
         entries[key] = entry
         effects.append(.write(key, entry.row))

@@ -252,7 +252,7 @@ extension ChannelCatalogue {
             // APNs may never delete it, as when it is of another environment, and the name must become free.
             finish(app: entry.app)
             effects.append(
-                .notice(.channelTrouble(app: entry.app, reason: "cannot delete a former channel: \(reason)")))
+                .notice(.channelProblem(app: entry.app, reason: "cannot delete a former channel: \(reason)")))
             deleteRest(of: key)
         case .refused(let reason):
             finish(app: entry.app)
@@ -321,7 +321,7 @@ extension ChannelCatalogue {
     }
 
     private func refuseAll(_ entry: ChannelEntry, _ reason: String, retry: Bool) {
-        effects.append(.notice(.channelTrouble(app: entry.app, reason: reason)))
+        effects.append(.notice(.channelProblem(app: entry.app, reason: reason)))
         for waiter in entry.waiters { refuse(waiter.origin, .channelFailed, reason, retry: retry) }
     }
 

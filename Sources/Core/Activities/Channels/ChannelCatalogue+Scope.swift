@@ -80,7 +80,7 @@ extension ChannelCatalogue {
             check.dueAt = now + pause(after: check.failures)
             check.failures += 1
             scopeChecks[app] = check
-            effects.append(.notice(.channelTrouble(app: app, reason: reason(response))))
+            effects.append(.notice(.channelProblem(app: app, reason: reason(response))))
         }
         for input in deferred { handle(input, now: now) }
     }

@@ -57,7 +57,7 @@ struct Disk: Sendable {
     }
 
     /// Whether a write hangs, or rows delayed by a failure or a hang are not durable yet.
-    var isInTrouble: Bool { isHanging || !waiting.isEmpty || openHoldsWaiting || retryBatch != nil }
+    var hasProblem: Bool { isHanging || !waiting.isEmpty || openHoldsWaiting || retryBatch != nil }
     /// Whether so many rows are waiting that the node should accept no more from peers.
     var isCongested: Bool { waiting.byteCount > Self.waitingBytesMax }
     /// Effects that wait.
@@ -97,7 +97,7 @@ struct Disk: Sendable {
         let batch = lastBatch
         if batch <= durableBatch, heldCount == 0 {
             effects.append(effect)
-        } else if !isInTrouble || heldCount < Self.heldMax {
+        } else if !hasProblem || heldCount < Self.heldMax {
             held.append(Held(batch: batch, effect: effect))
         }
     }
@@ -130,7 +130,7 @@ struct Disk: Sendable {
             if !waiting.isEmpty { retryAt = now }
         }
         if let retryBatch, retryBatch <= last { self.retryBatch = nil }
-        if !isInTrouble { failures = 0 }
+        if !hasProblem { failures = 0 }
         while let next = held.first, next.batch <= durableBatch {
             effects.append(next.effect)
             held.removeFirst()

@@ -11,7 +11,7 @@ struct DiskWatch: Sendable {
     private(set) var since: Int64?
     /// When the disk was last known to take no writes.
     private var lastSeen = Int64.min
-    private var isInTrouble = false
+    private var hasProblem = false
     private var cause = DiskState.failing
     /// The state reported to other nodes.
     private(set) var state = DiskState.well
@@ -26,7 +26,7 @@ struct DiskWatch: Sendable {
     /// When `advance` is next due, in milliseconds since boot; nil if no change is pending.
     var nextDeadline: Int64? {
         guard let since else { return nil }
-        if isInTrouble { return state == .well ? since + sickMilliseconds : nil }
+        if hasProblem { return state == .well ? since + sickMilliseconds : nil }
         return lastSeen + wellMilliseconds
     }
 
@@ -34,14 +34,14 @@ struct DiskWatch: Sendable {
     mutating func fail(_ cause: DiskState, since start: Int64, now: Int64) {
         since = since ?? start
         lastSeen = now
-        isInTrouble = true
+        hasProblem = true
         self.cause = cause == .well ? .failing : cause
     }
 
     /// Records that all delayed rows have been written.
     mutating func recover(now: Int64) {
-        guard isInTrouble else { return }
-        isInTrouble = false
+        guard hasProblem else { return }
+        hasProblem = false
         lastSeen = now
     }
 
@@ -49,7 +49,7 @@ struct DiskWatch: Sendable {
     mutating func advance(now: Int64) -> Bool {
         guard let since else { return false }
         var next = state
-        if isInTrouble {
+        if hasProblem {
             if now - since >= sickMilliseconds { next = cause }
         } else if now - lastSeen >= wellMilliseconds {
             self.since = nil

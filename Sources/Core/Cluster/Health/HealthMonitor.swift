@@ -42,7 +42,7 @@ final class HealthMonitor {
 
     /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
     /// counts as well.
-    var diskTrouble: (state: DiskState, since: Int64)? {
+    var diskProblem: (state: DiskState, since: Int64)? {
         guard diskWatch.state != .well, let since = diskWatch.since else { return nil }
         return (diskWatch.state, since)
     }
@@ -59,9 +59,9 @@ final class HealthMonitor {
     }
 
     func stored(upTo batch: UInt64, now: Moment) {
-        let wasInTrouble = outbox.disk.isInTrouble
+        let hadProblem = outbox.disk.hasProblem
         guard outbox.stored(upTo: batch, now: now.bootMilliseconds) else { return }
-        if wasInTrouble, !outbox.disk.isInTrouble {
+        if hadProblem, !outbox.disk.hasProblem {
             diskWatch.recover(now: now.bootMilliseconds)
             log.consensus?.mayStand = true
             bridge.tellOwner(.storeRecovered, now: now)
@@ -74,7 +74,7 @@ final class HealthMonitor {
 
     func storeFailed(_ batch: UInt64, _ cause: DiskState, now: Moment) {
         guard outbox.failed(batch, now: now.bootMilliseconds) else { return }
-        noteTrouble(cause, batch, since: now.bootMilliseconds, now: now)
+        noteProblem(cause, batch, since: now.bootMilliseconds, now: now)
     }
 
     /// Checks for hanging writes and announces changes of the disk's state. The coordinator decides whether to move
@@ -82,7 +82,7 @@ final class HealthMonitor {
     func watchDisk(now: Moment) {
         if outbox.detectHang(now: now.bootMilliseconds) {
             let since = now.bootMilliseconds - outbox.disk.waited
-            noteTrouble(.hanging, outbox.disk.durableBatch + 1, since: since, now: now)
+            noteProblem(.hanging, outbox.disk.durableBatch + 1, since: since, now: now)
         }
         guard diskWatch.advance(now: now.bootMilliseconds), settings.mutant != .sickDiskHidden else { return }
         let state = diskWatch.state
@@ -91,7 +91,7 @@ final class HealthMonitor {
         outbox.emit(.clusterNotice(.disk(state)))
     }
 
-    private func noteTrouble(_ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment) {
+    private func noteProblem(_ cause: DiskState, _ batch: UInt64, since: Int64, now: Moment) {
         diskWatch.fail(cause, since: since, now: now.bootMilliseconds)
         // The node must not stand for election, because it could not store its own vote.
         log.consensus?.mayStand = false

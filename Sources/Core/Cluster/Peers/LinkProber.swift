@@ -43,7 +43,7 @@ final class LinkProber {
     func hurry() { linkWatch.hurry() }
 
     /// The fault on the link to a member's data port; nil while messages get through.
-    func linkTrouble(with node: NodeID) -> LinkTrouble? { linkWatch.trouble(with: node) }
+    func linkProblem(with node: NodeID) -> LinkProblem? { linkWatch.problem(with: node) }
 
     /// Whether a request that a peer has forwarded may have been held up for so long that its caller has gone on
     /// through another node. It would then undo a later one.
@@ -110,12 +110,12 @@ final class LinkProber {
     /// Whether link trouble leaves a shard of which this node is a replica with too few reachable replicas to commit.
     /// Dead nodes alone do not count, since another owner would do no better.
     private func lacksReplicas() -> Bool {
-        let troubled = linkWatch.troubled
-        guard !troubled.isEmpty else { return false }
+        let failing = linkWatch.failing
+        guard !failing.isEmpty else { return false }
         let dead = Set(log.state.present.map(\.member.id).filter { !lives($0) })
         return log.state.placement.entries.contains { entry in
-            guard entry.replicas.contains(me), entry.replicas.contains(where: troubled.contains) else { return false }
-            return entry.replicas.count { !troubled.contains($0) && !dead.contains($0) } < entry.replicasNeeded
+            guard entry.replicas.contains(me), entry.replicas.contains(where: failing.contains) else { return false }
+            return entry.replicas.count { !failing.contains($0) && !dead.contains($0) } < entry.replicasNeeded
         }
     }
 

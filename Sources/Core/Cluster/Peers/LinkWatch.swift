@@ -1,7 +1,7 @@
 import Wire
 
 /// A fault on the link to another node's data port, in either direction.
-package enum LinkTrouble: Hashable, Sendable {
+package enum LinkProblem: Hashable, Sendable {
     /// Nothing is answered.
     case silent
     /// Small messages are answered but large ones are not: the network drops full-sized packets.
@@ -32,7 +32,7 @@ struct LinkWatch: Sendable {
         /// Consecutive large probes that went unanswered although later probes were answered.
         var largeLost = 0
         var largeAt = Int64.min
-        var trouble: LinkTrouble?
+        var problem: LinkProblem?
     }
 
     /// The interval between probes of a member, in milliseconds.
@@ -61,10 +61,10 @@ struct LinkWatch: Sendable {
     /// Makes the next probes due at once, because a member that was not probed is alive again.
     mutating func hurry() { nextDeadline = .min }
 
-    func trouble(with node: NodeID) -> LinkTrouble? { links[node]?.trouble }
+    func problem(with node: NodeID) -> LinkProblem? { links[node]?.problem }
 
     /// The members whose links are in trouble.
-    var troubled: Set<NodeID> { Set(links.filter { $0.value.trouble != nil }.keys) }
+    var failing: Set<NodeID> { Set(links.filter { $0.value.problem != nil }.keys) }
 
     // MARK: Links
 
@@ -80,8 +80,8 @@ struct LinkWatch: Sendable {
     private mutating func ask(_ node: NodeID, now: Int64) -> Question {
         var link = links[node] ?? Link()
         let isSilent = link.unanswered >= Self.unansweredMax
-        if isSilent, link.trouble == nil {
-            link.trouble = .silent
+        if isSilent, link.problem == nil {
+            link.problem = .silent
             link.largeAt = now
         }
         let isLarge = !isSilent && link.large == nil && now >= link.largeAt
@@ -99,13 +99,13 @@ struct LinkWatch: Sendable {
             link.large = nil
             if number == large {
                 link.largeLost = 0
-                link.trouble = nil
+                link.problem = nil
                 link.largeAt = now + Self.largeMilliseconds
             } else {
                 // A single loss may be due to a broken connection, so the first retry is immediate.
                 link.largeLost += 1
                 link.largeAt = now + (link.largeLost > 1 ? Self.lostMilliseconds << min(link.largeLost - 2, 1) : 0)
-                if link.largeLost > 1 { link.trouble = .smallOnly }
+                if link.largeLost > 1 { link.problem = .smallOnly }
             }
         }
         links[node] = link

@@ -70,7 +70,7 @@ extension NodeCore {
     /// planes have a connection to it.
     package func isOutOfReach(_ name: String, isConnected: () -> Bool) -> Bool {
         guard let peer = member(named: name), member(peer.id)?.state == .alive else { return false }
-        return !isConnected() || linkTrouble(with: peer.id) != nil
+        return !isConnected() || linkProblem(with: peer.id) != nil
     }
 }
 

@@ -44,7 +44,7 @@ final class Lane {
 
     /// Where the lane is in its cycle.
     enum Phase: Sendable {
-        /// Nothing to do. The table forgets the lane, or keeps it in its idle list if it `remembersTrouble`.
+        /// Nothing to do. The table forgets the lane, or keeps it in its idle list if it `remembersProblem`.
         case idle
         /// In a ready queue.
         case ready
@@ -67,8 +67,8 @@ final class Lane {
         /// APNs asked us to wait, or the request was repeatedly left unprocessed. Never ends early.
         case asked
         /// APNs answered with a server error. A success of another lane of the outlet ends the rest.
-        case serverTrouble
-        /// APNs refused the credentials or topic. Ends like `serverTrouble`, but trials are less frequent.
+        case serverError
+        /// APNs refused the credentials or topic. Ends like `serverError`, but trials are less frequent.
         case refusal
 
         /// Whether another lane of the outlet that gets through ends it.
@@ -144,7 +144,7 @@ final class Lane {
     var isSilencer: Bool { silences > 2 }
 
     /// Whether its next request depends on how earlier ones fared, so that it is worth keeping without work.
-    var remembersTrouble: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
+    var remembersProblem: Bool { failures > 0 || silences > 0 || hasWaitedItsTurn }
 
     /// APNs has answered.
     func noteResponse() { silences = 0 }

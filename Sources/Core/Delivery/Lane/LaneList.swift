@@ -24,10 +24,10 @@ struct LaneList {
 struct OutletLanes {
     var ready = ReadyLanes()
     /// Lanes that rest because the server is in trouble or refuses, longest first.
-    var troubled = LaneList()
-    /// When the first lane in `troubled` is tried ahead of its back-off, in milliseconds since boot.
+    var failing = LaneList()
+    /// When the first lane in `failing` is tried ahead of its back-off, in milliseconds since boot.
     var tryAt = Int64.max
     /// When the current run of failures began, in milliseconds since boot; nil after a success.
-    var troubledSince: Int64?
+    var failingSince: Int64?
     var refusals = RefusalRecord()
 }

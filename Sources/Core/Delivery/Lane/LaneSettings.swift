@@ -27,7 +27,7 @@ public struct LaneSettings: Hashable, Sendable {
     /// The trial interval after refused credentials or topics. It is longer, so as not to look like an attack.
     public var refusedTrialMilliseconds: Int64
     /// How long an outlet must have had only failures for a success to count as the end of an outage.
-    public var troubleMillisecondsMin: Int64
+    public var problemMillisecondsMin: Int64
     /// Longest rest after 5xx for a lane that has got something newer to send.
     public var newsWaitMilliseconds: Int64
     /// Whether tokens that APNs has not accepted yet use separate outlets (`Outlet.Trust`).
@@ -47,7 +47,7 @@ public struct LaneSettings: Hashable, Sendable {
         configuration = BackOff(baseMilliseconds: 60_000, maxMilliseconds: 900_000)
         trialMilliseconds = 2_000
         refusedTrialMilliseconds = 15_000
-        troubleMillisecondsMin = 1_000
+        problemMillisecondsMin = 1_000
         newsWaitMilliseconds = 15_000
     }
 }

@@ -38,8 +38,8 @@ public final class LaneTable {
     /// How many apps share the table.
     private var appCount = 1
     private var outlets: [OutletLanes] = []
-    /// The number of lanes in the outlets' `troubled` lists.
-    private var troubledCount = 0
+    /// The number of lanes in the outlets' `failing` lists.
+    private var failingCount = 0
     private var resting = SlotHeap()
     private var positions: [Int32] = []
     /// Lanes without work that remember trouble, longest first.
@@ -86,7 +86,7 @@ public final class LaneTable {
     public var nextDeadline: Int64? {
         var next = resting.first?.key ?? .max
         if let lane = idle.first { next = min(next, lane.idleSince + settings.lingerMilliseconds) }
-        if troubledCount > 0 { for outlet in outlets where !outlet.troubled.isEmpty { next = min(next, outlet.tryAt) } }
+        if failingCount > 0 { for outlet in outlets where !outlet.failing.isEmpty { next = min(next, outlet.tryAt) } }
         return next == .max ? nil : next
     }
 
@@ -163,7 +163,7 @@ public final class LaneTable {
         case .accepted:
             conclude(lane, .accepted)
             if !lane.key.isInOtherEnvironment { outlets[Outlet(lane.destination).index].refusals.accept(now) }
-            if troubledCount > 0 { noteSuccess(outlet, now) }
+            if failingCount > 0 { noteSuccess(outlet, now) }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .fix, .channelLimit: refuse(lane, verdict.response, now)
         case .unclear: doubt(lane, verdict, now)
@@ -248,7 +248,7 @@ public final class LaneTable {
         while let node = resting.first, node.key <= now.bootMilliseconds, let lane = slots[Int(node.slot)] {
             goOnAfterRest(lane, now)
         }
-        if troubledCount > 0 { tryTroubled(now) }
+        if failingCount > 0 { tryFailing(now) }
         let idleUntil = now.bootMilliseconds - settings.lingerMilliseconds
         while let lane = idle.first, lane.idleSince <= idleUntil { forget(lane) }
         flush()
@@ -333,7 +333,7 @@ public final class LaneTable {
         case _ where verdict.pace == .serverError || verdict.response.status >= 500:
             // The core offers nothing newer while an important update waits, so no news would shorten this rest.
             let holdsNews = lane.current.map { $0.item.important && $0.item.event == .update } ?? false
-            sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverTrouble, now)
+            sleep(lane, milliseconds: holdsNews ? min(wait, settings.newsWaitMilliseconds) : wait, .serverError, now)
         default: sleep(lane, milliseconds: wait, .asked, now)
         }
     }
@@ -426,7 +426,7 @@ public final class LaneTable {
         case .resting(let rest) where rest.yieldsToNews:
             endRest(lane)
             enqueue(lane, again: false)
-        case .resting(.serverTrouble):
+        case .resting(.serverError):
             let latest = now.bootMilliseconds + settings.newsWaitMilliseconds
             guard let due = resting.key(of: lane.slot, positions: positions), due > latest else { return }
             resting.remove(lane.slot, positions: &positions)
@@ -454,12 +454,12 @@ public final class LaneTable {
 
     // MARK: Rests
 
-    /// Removes a resting lane from the heap and the `troubled` list. The caller sets its next phase.
+    /// Removes a resting lane from the heap and the `failing` list. The caller sets its next phase.
     private func endRest(_ lane: Lane) {
         resting.remove(lane.slot, positions: &positions)
         guard lane.rest?.isShared == true else { return }
-        outlets[lane.outlet].troubled.remove(lane)
-        troubledCount -= 1
+        outlets[lane.outlet].failing.remove(lane)
+        failingCount -= 1
     }
 
     private func goOnAfterRest(_ lane: Lane, _ now: Moment) {
@@ -471,20 +471,20 @@ public final class LaneTable {
         // A lane that rests was sent, so its outlet is known.
         let outlet = lane.outlet
         let trial = rest.isRefusal ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
-        if outlets[outlet].troubled.isEmpty {
+        if outlets[outlet].failing.isEmpty {
             outlets[outlet].tryAt = now.bootMilliseconds + trial
-            outlets[outlet].troubledSince = now.bootMilliseconds
-        } else if outlets[outlet].troubledSince == nil {
-            outlets[outlet].troubledSince = now.bootMilliseconds
+            outlets[outlet].failingSince = now.bootMilliseconds
+        } else if outlets[outlet].failingSince == nil {
+            outlets[outlet].failingSince = now.bootMilliseconds
         }
-        outlets[outlet].troubled.append(lane)
-        troubledCount += 1
+        outlets[outlet].failing.append(lane)
+        failingCount += 1
     }
 
     /// Wakes one resting lane of each troubled outlet to test whether APNs has recovered.
-    private func tryTroubled(_ now: Moment) {
+    private func tryFailing(_ now: Moment) {
         for outlet in outlets.indices where outlets[outlet].tryAt <= now.bootMilliseconds {
-            guard let lane = outlets[outlet].troubled.first else { continue }
+            guard let lane = outlets[outlet].failing.first else { continue }
             let trial =
                 lane.rest?.isRefusal == true ? settings.refusedTrialMilliseconds : settings.trialMilliseconds
             outlets[outlet].tryAt = now.bootMilliseconds + trial
@@ -495,10 +495,10 @@ public final class LaneTable {
     /// Wakes the outlet's resting lanes if this success ends a period of nothing but failures. A success among other
     /// successes does not wake them, because their failures are then specific to their destinations.
     private func noteSuccess(_ outlet: Int, _ now: Moment) {
-        guard let since = outlets[outlet].troubledSince else { return }
-        outlets[outlet].troubledSince = nil
-        guard now.bootMilliseconds - since >= settings.troubleMillisecondsMin else { return }
-        while let lane = outlets[outlet].troubled.first { goOnAfterRest(lane, now) }
+        guard let since = outlets[outlet].failingSince else { return }
+        outlets[outlet].failingSince = nil
+        guard now.bootMilliseconds - since >= settings.problemMillisecondsMin else { return }
+        while let lane = outlets[outlet].failing.first { goOnAfterRest(lane, now) }
     }
 
     // MARK: What an operator looks at
@@ -581,7 +581,7 @@ public final class LaneTable {
     /// Forgets a lane that has no work, at once or when its trouble is long enough ago.
     private func retire(_ lane: Lane, _ now: Moment) {
         lane.phase = .idle
-        guard lane.remembersTrouble else { return forget(lane) }
+        guard lane.remembersProblem else { return forget(lane) }
         // The list stays sorted by time even if a clock reading goes backwards.
         latest = max(latest, now.bootMilliseconds)
         lane.idleSince = latest

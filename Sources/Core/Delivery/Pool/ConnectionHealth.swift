@@ -22,7 +22,7 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
     }
 
     /// The text for when the whole pool has this sickness.
-    var trouble: String {
+    var problem: String {
         switch self {
         case .serverErrors: "APNs returns server errors"
         case .resets: "APNs resets request streams"

@@ -52,7 +52,7 @@ public final class ConnectionPool {
     /// When a request was served last, in milliseconds since boot.
     private var servedAt = Int64.min
     /// Since when and why all attempts have failed; nil while the pool is healthy.
-    public private(set) var trouble: PoolTrouble?
+    public private(set) var problem: PoolProblem?
     private static let unreachable = "no connection can be made"
     private var random: SplitMix64
     /// What the caller has not taken yet.
@@ -226,7 +226,7 @@ public final class ConnectionPool {
         hasBeenOpen = true
         misses = 0
         forgiveConnections()
-        if trouble?.reason == Self.unreachable { trouble = nil }
+        if problem?.reason == Self.unreachable { problem = nil }
         connections[at].setLimit(limit, now)
         grow(now)
     }
@@ -253,7 +253,7 @@ public final class ConnectionPool {
 
     /// Clears trouble that affected no request. An idle pool may not see a success to clear it for hours.
     private func forgiveConnections() {
-        if trouble?.metRequests == false { trouble = nil }
+        if problem?.metRequests == false { problem = nil }
     }
 
     /// The peer said GOAWAY.
@@ -283,7 +283,7 @@ public final class ConnectionPool {
             noteFailure(now, isReached: connection.isOpen)
             let reason = connection.isConnecting ? Self.unreachable : "connections close before any request succeeds"
             // Use `started`, not `inUse`: the requests may already have been reported as finished.
-            noteTrouble(reason, now, metRequests: connection.started > 0)
+            noteProblem(reason, now, metRequests: connection.started > 0)
         }
         if cause == .credentialsRefused { refuse("certificate refused", now, atOnce: true) }
         grow(now)
@@ -332,7 +332,7 @@ public final class ConnectionPool {
         }
         guard coming > 0 else { return true }
         // Open several at once only while APNs is serving the others.
-        guard failures == 0, misses == 0, trouble == nil else { return false }
+        guard failures == 0, misses == 0, problem == nil else { return false }
         return coming < 3 * (live - coming) && waiting > room + coming * settings.streamsMax
     }
 
@@ -434,11 +434,11 @@ public final class ConnectionPool {
             connections[at].health.end(now, settings)
         }
         if verdict.reaction == .signAgain {
-            noteTrouble("APNs refuses the provider token: \(verdict.response.text)", now)
+            noteProblem("APNs refuses the provider token: \(verdict.response.text)", now)
         }
         if verdict.closesConnection, connections[at].isOpen { drain(at, now) }
         if case .configuration(let reach) = verdict.reaction {
-            noteTrouble("APNs refuses: \(verdict.response.text)", now)
+            noteProblem("APNs refuses: \(verdict.response.text)", now)
             if reach == .credentials { refuse(verdict.response.text, now, atOnce: false) }
         }
     }
@@ -454,7 +454,7 @@ public final class ConnectionPool {
         guard let wait = circuit.refused(now, at: atOnce, settings: settings, random: &random) else { return }
         counters.refusals += 1
         effects.append(.report(.credentialsRefused(reason: reason, retryInMilliseconds: wait)))
-        noteTrouble("APNs refuses the credentials: \(reason)", now)
+        noteProblem("APNs refuses the credentials: \(reason)", now)
         // Prefer a new connection for the trial, but back off so as not to reconnect every few seconds for days.
         guard now.bootMilliseconds >= replaceNotBefore else { return }
         pauseReplacement(now)
@@ -471,7 +471,7 @@ public final class ConnectionPool {
             replaceNotBefore = .min
         }
         servedAt = now.bootMilliseconds
-        if trouble != nil { trouble = nil }
+        if problem != nil { problem = nil }
     }
 
     /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
@@ -487,13 +487,13 @@ public final class ConnectionPool {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(sickness, now, settings)
-        noteTrouble(response.map { "APNs answers \($0.named(now: now))" } ?? sickness.trouble, now)
+        noteProblem(response.map { "APNs answers \($0.named(now: now))" } ?? sickness.problem, now)
         examine(at, response?.text, now)
     }
 
-    private func noteTrouble(_ reason: String, _ now: Moment, metRequests: Bool = true) {
-        let former = trouble.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
-        trouble = PoolTrouble(
+    private func noteProblem(_ reason: String, _ now: Moment, metRequests: Bool = true) {
+        let former = problem.flatMap { $0.isRecent(bootMilliseconds: now.bootMilliseconds) ? $0 : nil }
+        problem = PoolProblem(
             sinceBootMilliseconds: former?.sinceBootMilliseconds ?? now.bootMilliseconds, reason: reason,
             lastBootMilliseconds: now.bootMilliseconds, metRequests: metRequests || former?.metRequests == true)
     }
@@ -502,7 +502,7 @@ public final class ConnectionPool {
     private func examine(_ at: Int, _ response: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
         guard let sickness = connections[at].diagnose(now, settings) else { return }
-        noteTrouble(trouble?.reason ?? sickness.trouble, now)
+        noteProblem(problem?.reason ?? sickness.problem, now)
         refundOpening(at, now)
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         guard mayReplaceAt <= now.bootMilliseconds else { return }
@@ -570,7 +570,7 @@ public final class ConnectionPool {
         switch connections[at].phase {
         case .connecting(let deadline) where deadline <= now.bootMilliseconds:
             noteFailure(now, isReached: false)
-            noteTrouble(Self.unreachable, now, metRequests: false)
+            noteProblem(Self.unreachable, now, metRequests: false)
             close(at, .connectTimeout)
         case .draining(let deadline) where deadline <= now.bootMilliseconds: close(at, .drainTimeout)
         case .draining where takeBackDeadline(connections[at]).map { $0 <= now.bootMilliseconds } ?? false:
@@ -593,7 +593,7 @@ public final class ConnectionPool {
         guard let deadline = connections[at].lifeDeadline(settings), deadline <= now.bootMilliseconds else { return }
         if let askedAt = connections[at].pingedAt {
             close(at, .silent)
-            noteTrouble("connections stop responding", now, metRequests: connections[at].inUse > 0)
+            noteProblem("connections stop responding", now, metRequests: connections[at].inUse > 0)
             return noteLoss(askedAt)
         }
         ping(at, now)

@@ -78,7 +78,7 @@ public enum PoolReport: Hashable, Sendable {
 }
 
 /// A period in which all of a pool's attempts to connect or send have failed.
-public struct PoolTrouble: Hashable, Sendable {
+public struct PoolProblem: Hashable, Sendable {
     /// When it began, in milliseconds since boot.
     public var sinceBootMilliseconds: Int64
     /// What went wrong last, in words.

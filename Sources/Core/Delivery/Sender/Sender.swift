@@ -150,14 +150,14 @@ public final class Sender {
 
     /// A route's trouble, if it concerns the app. That of doubtful and stuck routes never does, and that of the route
     /// for new tokens does not if its host has accepted a request of the app since.
-    public func trouble(of route: Route) -> PoolTrouble? {
+    public func problem(of route: Route) -> PoolProblem? {
         guard route.trust != .otherEnvironment else { return nil }
-        guard let trouble = route.pool.trouble, route.trust != .proven else { return route.pool.trouble }
+        guard let problem = route.pool.problem, route.trust != .proven else { return route.pool.problem }
         let isServed = routes.contains { other in
             other.app == route.app && other.isBroadcastHost == route.isBroadcastHost && other.trust != .otherEnvironment
-                && other.acceptedAt > trouble.lastBootMilliseconds
+                && other.acceptedAt > problem.lastBootMilliseconds
         }
-        return isServed || route.isDoubtful ? nil : trouble
+        return isServed || route.isDoubtful ? nil : problem
     }
 
     // MARK: Time
@@ -171,7 +171,7 @@ public final class Sender {
         for route in routes where route.pool.nextDeadline ?? .max <= now.bootMilliseconds { route.pool.tick(now: now) }
         for route in routes where route.budgetRetryAt ?? .max <= now.bootMilliseconds { route.budgetRetryAt = nil }
         for route in routes where route.watch?.deadline ?? .max <= now.bootMilliseconds {
-            route.watch?.noteFailure(route.pool.trouble?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
+            route.watch?.noteFailure(route.pool.problem?.reason ?? "APNs does not respond", now: now.bootMilliseconds)
             route.watch?.note(isWaiting: false, now: now.bootMilliseconds)
             lanes.abandon(route.outlets[0], now: now)
         }

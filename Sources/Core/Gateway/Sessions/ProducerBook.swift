@@ -34,7 +34,7 @@ package struct ProducerBook: Sendable {
     }
 
     private struct Account {
-        var limits: DoorLimits
+        var limits: ListenerLimits
         var arrivals: RateLimit
         /// The gateway limits the request rate too, but never sees lint requests, pages or malformed bodies.
         var httpRequests: RateLimit
@@ -49,13 +49,13 @@ package struct ProducerBook: Sendable {
         var refused = [UInt64](repeating: 0, count: CallerLimit.allCases.count)
 
         /// Applies changed limits, which resets the rate limits.
-        mutating func use(_ limits: DoorLimits) {
+        mutating func use(_ limits: ListenerLimits) {
             guard limits != self.limits else { return }
             let fresh = Account(limits)
             (self.limits, arrivals, httpRequests) = (fresh.limits, fresh.arrivals, fresh.httpRequests)
         }
 
-        init(_ limits: DoorLimits) {
+        init(_ limits: ListenerLimits) {
             self.limits = limits
             arrivals = RateLimit(limits.connectionsPerMinute, inMilliseconds: 60_000, burst: limits.connections)
             httpRequests = RateLimit(limits.requestsPerSecond, inMilliseconds: 1_000, burst: limits.requestsPerSecond)
@@ -79,8 +79,8 @@ package struct ProducerBook: Sendable {
     static let suspensionMilliseconds: Int64 = 60_000
     static let suspensionMillisecondsMax: Int64 = 86_400_000
 
-    private var settings: [String: DoorLimits]
-    private let otherLimits: DoorLimits
+    private var settings: [String: ListenerLimits]
+    private let otherLimits: ListenerLimits
     private var accounts: [String: Account] = [:]
     /// The name behind each key that was let in at the producers' port, by user ID.
     private var keyNames: [String: String] = [:]
@@ -93,13 +93,13 @@ package struct ProducerBook: Sendable {
     package var hidden = HiddenConnections()
 
     /// Begins without connections. `limits` has the limits by name, and `otherLimits` apply to all other names.
-    package init(limits: [String: DoorLimits], otherLimits: DoorLimits) {
+    package init(limits: [String: ListenerLimits], otherLimits: ListenerLimits) {
         settings = limits
         self.otherLimits = otherLimits
     }
 
     /// Takes new limits by name, also while connections are open.
-    package mutating func use(_ new: [String: DoorLimits]) {
+    package mutating func use(_ new: [String: ListenerLimits]) {
         settings = new
         for name in accounts.keys {
             let limits = limits(of: name)
@@ -107,7 +107,7 @@ package struct ProducerBook: Sendable {
         }
     }
 
-    private func limits(of name: String) -> DoorLimits { settings[name] ?? otherLimits }
+    private func limits(of name: String) -> ListenerLimits { settings[name] ?? otherLimits }
 
     private mutating func with<Result>(_ name: String, _ body: (inout Account) -> Result) -> Result {
         let (settings, otherLimits) = (settings, otherLimits)

@@ -27,8 +27,8 @@ final class Session {
     var bye: Int64?
     /// Whether its changes are refused until its caller says `hello` again.
     var mustGreet = false
-    /// Whether its door greets for it with every request.
-    var isGreetedByDoor = false
+    /// Whether its listener greets for it with every request.
+    var isGreetedByListener = false
 
     init(
         _ visitor: Visitor, connection: Connection, allowance: Allowance, credit: NodeCredit, heardAtMilliseconds: Int64
@@ -99,11 +99,11 @@ final class SessionTable {
     }
 
     /// Whether a user may open another session. At the limit, evicts one that has been silent for a while, since its
-    /// network may be gone. Sessions that a door greets for have that door's limits, and are left alone.
+    /// network may be gone. Sessions that a listener greets for have that listener's limits, and are left alone.
     func makeRoom(for session: Session, most: Int, now bootMilliseconds: Int64) -> Bool {
         guard sessions.count >= most else { return true }
         let others = (byUser[session.userBytes] ?? []).filter {
-            $0.connection != session.connection && !$0.isGreetedByDoor
+            $0.connection != session.connection && !$0.isGreetedByListener
         }
         guard others.count >= most else { return true }
         guard let silent = others.min(by: { $0.heardAtMilliseconds < $1.heardAtMilliseconds }),

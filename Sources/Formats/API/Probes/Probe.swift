@@ -32,8 +32,8 @@ public enum Probe: String, Sendable, CaseIterable {
     /// whether it is there. 503 when one of them is not just a warning.
     public static func health(_ document: JSONValue) -> HTTPResponse {
         var counts: [String: Int] = [:]
-        for trouble in document["cluster"]?["troubles"]?.array ?? [] {
-            counts[trouble["code"]?.string ?? "", default: 0] += 1
+        for condition in document["cluster"]?["troubles"]?.array ?? [] {
+            counts[condition["code"]?.string ?? "", default: 0] += 1
         }
         let found = Code.troubles.filter { counts[$0.id] != nil }
         let fails = found.contains(where: \.isUnhealthy)

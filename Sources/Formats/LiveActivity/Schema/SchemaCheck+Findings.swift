@@ -5,7 +5,7 @@ extension SchemaTable {
     func decodes(_ bytes: Span<UInt8>) -> Bool {
         var check = SchemaCheck(self)
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return false }
-        return !check.troubles.contains(where: \.isError)
+        return !check.mismatches.contains(where: \.isError)
     }
 
     /// What is wrong with the object at `range` of a payload that the scanner has accepted; paths begin with `root`.
@@ -14,17 +14,17 @@ extension SchemaTable {
         var check = SchemaCheck(self)
         check.notesUnknownKeys = unknownKeys
         do throws(JSONFault) { try JSONScanner.scan(bytes, visitor: &check) } catch { return [] }
-        guard !check.troubles.isEmpty else { return [] }
+        guard !check.mismatches.isEmpty else { return [] }
         var findings: [Finding] = []
-        for trouble in check.troubles {
-            let path = root + Self.path(trouble.steps, bytes)
-            if let missing = trouble.missing {
+        for mismatch in check.mismatches {
+            let path = root + Self.path(mismatch.steps, bytes)
+            if let missing = mismatch.missing {
                 findings += self.missing(missing.node, missing.object, path, bytes, base: range.lowerBound)
             } else {
                 findings.append(
                     Finding(
-                        trouble.code, trouble.isError ? .error : .warning,
-                        at: range.lowerBound + trouble.offset, path: path, detail: trouble.detail))
+                        mismatch.code, mismatch.isError ? .error : .warning,
+                        at: range.lowerBound + mismatch.offset, path: path, detail: mismatch.detail))
             }
         }
         return findings

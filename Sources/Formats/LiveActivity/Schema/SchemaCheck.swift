@@ -12,7 +12,7 @@ struct SchemaCheck: JSONVisitor {
     }
 
     /// A mismatch, recorded before the names for its message are read.
-    struct Trouble {
+    struct Mismatch {
         let code: Code
         let offset: Int
         let steps: [Step]
@@ -46,12 +46,12 @@ struct SchemaCheck: JSONVisitor {
     /// `Date.distantFuture`, give or take the days by which calendars differ. Apps use it to mean "never".
     static let distantFuture: ClosedRange<Double> = 63_113_000_000...63_115_000_000
     /// Nothing more is noted after this many troubles.
-    static let troublesMax = PayloadInspector.findingsMax
+    static let mismatchesMax = PayloadInspector.findingsMax
 
     let table: SchemaTable
     /// Whether members that a struct does not have are noted, which a decoder passes over.
     var notesUnknownKeys = false
-    private(set) var troubles: [Trouble] = []
+    private(set) var mismatches: [Mismatch] = []
     /// The innermost container; kept out of the array because every name and value looks at it.
     var top: Frame
     /// Number of containers that are open and of interest.
@@ -167,7 +167,7 @@ struct SchemaCheck: JSONVisitor {
         switch node.kind {
         case .structure where frame.found < node.required:
             add(
-                Trouble(
+                Mismatch(
                     code: .schemaMissingKey, offset: frame.offset, steps: steps(), detail: "",
                     missing: (frame.index, range)))
         case .cases where frame.found == 0 && frame.position > 0:
@@ -186,15 +186,15 @@ struct SchemaCheck: JSONVisitor {
 
     /// Notes trouble with the value at hand.
     mutating func note(_ code: Code, at offset: Int, _ detail: String) {
-        add(Trouble(code: code, offset: offset, steps: steps(), detail: detail))
+        add(Mismatch(code: code, offset: offset, steps: steps(), detail: detail))
     }
 
-    private mutating func add(_ trouble: Trouble) {
-        if troubles.count == Self.troublesMax {
-            guard trouble.isError, let warning = troubles.lastIndex(where: { !$0.isError }) else { return }
-            troubles.remove(at: warning)
+    private mutating func add(_ mismatch: Mismatch) {
+        if mismatches.count == Self.mismatchesMax {
+            guard mismatch.isError, let warning = mismatches.lastIndex(where: { !$0.isError }) else { return }
+            mismatches.remove(at: warning)
         }
-        troubles.append(trouble)
+        mismatches.append(mismatch)
     }
 
     private func steps() -> [Step] {

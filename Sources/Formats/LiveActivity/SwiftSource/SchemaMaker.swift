@@ -11,7 +11,7 @@ struct SchemaMaker {
     private static let shapeEffort: Int = 8
 
     let module: SourceModule
-    private(set) var warnings: [SourceTrouble] = []
+    private(set) var warnings: [SourceFailure] = []
     /// How many properties enclose the value being described; 0 for the content state and the attributes.
     private(set) var propertyDepth: Int = 0
     private var shapes: Int = 0
@@ -164,7 +164,7 @@ struct SchemaMaker {
     mutating func warn(_ text: String) {
         guard warnings.count < Self.warningsMax else { return }
         let problem = String("\(subject.name) \(text)".prefix(400))
-        let warning = SourceTrouble(file: subject.place.file, offset: subject.place.offset, problem: problem)
+        let warning = SourceFailure(file: subject.place.file, offset: subject.place.offset, problem: problem)
         if !warnings.contains(warning) { warnings.append(warning) }
     }
 }

@@ -7,7 +7,7 @@ extension SourceParser {
     ]
 
     /// `let a, b: Int`, `var c = 5 { didSet { … } }`.
-    mutating func properties(_ prefix: Prefix, _ scope: inout SourceType) throws(SourceTrouble) {
+    mutating func properties(_ prefix: Prefix, _ scope: inout SourceType) throws(SourceFailure) {
         let isConstant = token.text == "let"
         advance()
         var found: [SourceProperty] = []
@@ -30,7 +30,7 @@ extension SourceParser {
     }
 
     /// `var (a, b) = (1, 2)`.
-    private mutating func pattern() throws(SourceTrouble) -> [SourceProperty] {
+    private mutating func pattern() throws(SourceFailure) -> [SourceProperty] {
         let (first, start) = (index, place)
         if token.isMark("(") { try skipBalanced() }
         let names = tokens[first..<index].filter(\.isName)
@@ -43,7 +43,7 @@ extension SourceParser {
     /// Nil for a computed one, which is added to `computed`.
     private mutating func property(
         _ name: String, _ isConstant: Bool, _ start: SourcePlace, _ computed: inout [String: TypeSpelling]
-    ) throws(SourceTrouble) -> SourceProperty? {
+    ) throws(SourceFailure) -> SourceProperty? {
         var property = SourceProperty(name: name, type: nil, isDecoded: true, problem: nil, place: start)
         if take(":") { property.type = try declaredType() }
         if token.isMark("="), !ahead().isMark("=") {
@@ -107,11 +107,11 @@ extension SourceParser {
     }
 
     /// `case a, b = "x"`, `case moving(km: Double)`.
-    mutating func cases(_ scope: inout SourceType) throws(SourceTrouble) {
+    mutating func cases(_ scope: inout SourceType) throws(SourceFailure) {
         advance()
         repeat {
             let start = place
-            guard token.isName else { throw trouble("expected a case name") }
+            guard token.isName else { throw failure("expected a case name") }
             let name = token.text
             advance()
             let values = token.isMark("(") ? try associatedValues() : []
@@ -127,11 +127,11 @@ extension SourceParser {
         } while take(",")
     }
 
-    private mutating func associatedValues() throws(SourceTrouble) -> [(label: String?, type: TypeSpelling)] {
+    private mutating func associatedValues() throws(SourceFailure) -> [(label: String?, type: TypeSpelling)] {
         var values: [(label: String?, type: TypeSpelling)] = []
         advance()
         while !token.isMark(")") {
-            guard token.kind != .end else { throw trouble("unclosed bracket") }
+            guard token.kind != .end else { throw failure("unclosed bracket") }
             var label: String?
             if token.isName, ahead().isMark(":") {
                 label = token.text == "_" ? nil : token.text
@@ -143,7 +143,7 @@ extension SourceParser {
             }
             values.append((label, try declaredType()))
             if take("=") { try skipExpression(inBrackets: true) }
-            guard take(",") || token.isMark(")") else { throw trouble("expected ',' or ')' after an associated value") }
+            guard take(",") || token.isMark(")") else { throw failure("expected ',' or ')' after an associated value") }
         }
         advance()
         return values
@@ -151,7 +151,7 @@ extension SourceParser {
 
     /// Skips a value up to what ends it: a comma, a semicolon, a closing bracket, accessors, or a line that does not
     /// go on with it.
-    mutating func skipExpression(inBrackets: Bool = false) throws(SourceTrouble) {
+    mutating func skipExpression(inBrackets: Bool = false) throws(SourceFailure) {
         var previousJoins = true
         while token.kind != .end {
             if token.startsLine, !previousJoins, !joins(token), !inBrackets { return }
@@ -192,7 +192,7 @@ extension SourceParser {
     private mutating func skipGenericArguments() -> Bool {
         guard token.touches, ahead().touches else { return false }
         let start = index
-        do throws(SourceTrouble) {
+        do throws(SourceFailure) {
             advance()
             repeat { _ = try spelling(depth: 0) } while take(",")
         } catch {

@@ -1,7 +1,7 @@
 /// Types as they are spelled.
 extension SourceParser {
     /// Parses the type in a declaration. Unsupported syntax affects only that declaration.
-    mutating func declaredType() throws(SourceTrouble) -> TypeSpelling {
+    mutating func declaredType() throws(SourceFailure) -> TypeSpelling {
         let (first, start) = (index, place)
         if let type = try? spelling(depth: 0) { return type }
         index = first
@@ -12,8 +12,8 @@ extension SourceParser {
     }
 
     /// Parses one type. An unknown form is skipped and returned as `other`.
-    mutating func spelling(depth: Int) throws(SourceTrouble) -> TypeSpelling {
-        guard depth < Self.depthMax else { throw trouble("the type is nested too deeply") }
+    mutating func spelling(depth: Int) throws(SourceFailure) -> TypeSpelling {
+        guard depth < Self.depthMax else { throw failure("the type is nested too deeply") }
         while token.isMark("@"), ahead().isName {
             advance()
             advance()
@@ -43,18 +43,18 @@ extension SourceParser {
         return type
     }
 
-    private mutating func base(_ depth: Int) throws(SourceTrouble) -> TypeSpelling {
+    private mutating func base(_ depth: Int) throws(SourceFailure) -> TypeSpelling {
         let start = place
         if token.isMark("(") { return try parenthesised(depth) }
         if take("[") {
             let first = try spelling(depth: depth + 1)
             if take("]") { return .array(first) }
-            guard take(":") else { throw trouble("expected a type") }
+            guard take(":") else { throw failure("expected a type") }
             let value = try spelling(depth: depth + 1)
-            guard take("]") else { throw trouble("expected a type") }
+            guard take("]") else { throw failure("expected a type") }
             return .dictionary(key: first, value: value)
         }
-        guard token.isName else { throw trouble("expected a type") }
+        guard token.isName else { throw failure("expected a type") }
         if token.isWord("any") || token.isWord("some") {
             let word = token.text
             advance()
@@ -64,17 +64,17 @@ extension SourceParser {
         return try named(start, depth)
     }
 
-    private mutating func named(_ start: SourcePlace, _ depth: Int) throws(SourceTrouble) -> TypeSpelling {
+    private mutating func named(_ start: SourcePlace, _ depth: Int) throws(SourceFailure) -> TypeSpelling {
         var path: [String] = []
         var arguments: [TypeSpelling] = []
         repeat {
-            guard token.isName else { throw trouble("expected a type") }
+            guard token.isName else { throw failure("expected a type") }
             path.append(token.text)
             advance()
             if token.isMark("<"), token.touches {
                 advance()
                 repeat { arguments.append(try spelling(depth: depth + 1)) } while take(",")
-                guard take(">") else { throw trouble("expected a type") }
+                guard take(">") else { throw failure("expected a type") }
             }
         } while takeDot()
         return .named(path, arguments: arguments, start)
@@ -87,12 +87,12 @@ extension SourceParser {
     }
 
     /// `(T)` is `T`; anything else in parentheses is a tuple, or the parameters of a function.
-    private mutating func parenthesised(_ depth: Int) throws(SourceTrouble) -> TypeSpelling {
+    private mutating func parenthesised(_ depth: Int) throws(SourceFailure) -> TypeSpelling {
         let start = place
         let opening = index
         advance()
         if token.isName || token.isMark("[") || token.isMark("(") {
-            do throws(SourceTrouble) {
+            do throws(SourceFailure) {
                 let inner = try spelling(depth: depth + 1)
                 if take(")") { return inner }
             } catch {}

@@ -47,23 +47,23 @@ struct SourceParser {
         return true
     }
 
-    func trouble(_ problem: String) -> SourceTrouble {
-        SourceTrouble(file: file, offset: token.offset, problem: problem)
+    func failure(_ problem: String) -> SourceFailure {
+        SourceFailure(file: file, offset: token.offset, problem: problem)
     }
 
     /// The whole file as the members of expected a type name.
-    mutating func parseFile() throws(SourceTrouble) -> SourceType {
+    mutating func parseFile() throws(SourceFailure) -> SourceType {
         var scope = SourceType(kind: .other("file"), name: "", place: place)
         while token.kind != .end {
             // A stray brace at the outermost level closes nothing.
-            if token.isMark("}") { throw trouble("unmatched '}'") }
+            if token.isMark("}") { throw failure("unmatched '}'") }
             try declaration(&scope, depth: 0)
         }
         return scope
     }
 
     /// One declaration, or one token of what is none.
-    mutating func declaration(_ scope: inout SourceType, depth: Int) throws(SourceTrouble) {
+    mutating func declaration(_ scope: inout SourceType, depth: Int) throws(SourceFailure) {
         let prefix = try self.prefix()
         guard token.kind == .word else {
             if token.isMark("{") || token.isMark("(") || token.isMark("[") { return try skipBalanced() }
@@ -88,7 +88,7 @@ struct SourceParser {
     }
 
     /// Attributes and modifiers.
-    private mutating func prefix() throws(SourceTrouble) -> Prefix {
+    private mutating func prefix() throws(SourceFailure) -> Prefix {
         var prefix = Prefix()
         while true {
             if token.isMark("@"), ahead().isName {
@@ -117,11 +117,11 @@ struct SourceParser {
     }
 
     private mutating func type(_ kind: SourceType.Kind, _ prefix: Prefix, _ scope: inout SourceType, _ depth: Int)
-        throws(SourceTrouble)
+        throws(SourceFailure)
     {
-        guard depth < Self.depthMax else { throw trouble("types are nested too deeply") }
+        guard depth < Self.depthMax else { throw failure("types are nested too deeply") }
         advance()
-        guard token.isName else { throw trouble("expected a type name") }
+        guard token.isName else { throw failure("expected a type name") }
         var path = [token.text]
         var type = SourceType(kind: kind, name: token.text, place: place)
         advance()
@@ -134,9 +134,9 @@ struct SourceParser {
         type.macro = prefix.customAttribute
         type.genericParameters = genericParameters()
         try inheritance(&type)
-        guard take("{") else { throw trouble("\(type.name) has no body") }
+        guard take("{") else { throw failure("\(type.name) has no body") }
         while !token.isMark("}") {
-            guard token.kind != .end else { throw trouble("\(type.name) has no closing '}'") }
+            guard token.kind != .end else { throw failure("\(type.name) has no closing '}'") }
             try declaration(&type, depth: depth + 1)
         }
         advance()
@@ -158,7 +158,7 @@ struct SourceParser {
     }
 
     /// Reads the inheritance list and the `where` clause.
-    private mutating func inheritance(_ type: inout SourceType) throws(SourceTrouble) {
+    private mutating func inheritance(_ type: inout SourceType) throws(SourceFailure) {
         var isConstraint = false
         while token.kind != .end, !token.isMark("{") {
             if take("@") || token.isWord("nonisolated") || ahead().isMark(".") {
@@ -175,7 +175,7 @@ struct SourceParser {
         }
     }
 
-    private mutating func alias(_ scope: inout SourceType) throws(SourceTrouble) {
+    private mutating func alias(_ scope: inout SourceType) throws(SourceFailure) {
         advance()
         let start = place
         let name = token.text
@@ -191,7 +191,7 @@ struct SourceParser {
     }
 
     /// Skips a function, noting those that affect decoding.
-    private mutating func function(_ scope: inout SourceType) throws(SourceTrouble) {
+    private mutating func function(_ scope: inout SourceType) throws(SourceFailure) {
         let start = place
         let isInitializer = token.isWord("init")
         let isOverload = ahead().isWord("decode") || ahead().isWord("decodeIfPresent")
@@ -233,8 +233,8 @@ struct SourceParser {
     }
 
     /// From an opening bracket to after the one that closes it.
-    mutating func skipBalanced() throws(SourceTrouble) {
-        let start = trouble("unclosed bracket")
+    mutating func skipBalanced() throws(SourceFailure) {
+        let start = failure("unclosed bracket")
         var open: [Character] = []
         repeat {
             guard token.kind != .end else { throw start }
@@ -244,7 +244,7 @@ struct SourceParser {
                 case "[": open.append("]")
                 case "{": open.append("}")
                 case ")", "]", "}":
-                    guard open.popLast() == character else { throw trouble("mismatched bracket") }
+                    guard open.popLast() == character else { throw failure("mismatched bracket") }
                 default: break
                 }
             }

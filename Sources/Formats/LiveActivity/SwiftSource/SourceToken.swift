@@ -36,7 +36,7 @@ struct SourceToken: Hashable {
 }
 
 /// Something that the reader of Swift source does not understand.
-struct SourceTrouble: Error, Hashable {
+struct SourceFailure: Error, Hashable {
     let file: Int
     let offset: Int
     let problem: String

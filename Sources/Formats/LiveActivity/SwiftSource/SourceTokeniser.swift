@@ -21,14 +21,14 @@ struct SourceTokeniser {
     }
 
     /// All tokens of a file, the last one `end`. Branches of `#if` that iOS never compiles are dropped.
-    static func tokens(of bytes: [UInt8], file: Int) throws(SourceTrouble) -> [SourceToken] {
+    static func tokens(of bytes: [UInt8], file: Int) throws(SourceFailure) -> [SourceToken] {
         var tokeniser = SourceTokeniser(bytes, file: file)
         var tokens: [SourceToken] = []
         // Another encoding is harmless in comments, but would change a name or a string.
         let isValid = String(validating: bytes, as: UTF8.self) != nil
         while let token = try tokeniser.next() {
             guard isValid || tokeniser.isUTF8(from: token.offset) else {
-                throw tokeniser.trouble(token.offset, "the text is not UTF-8; save the file as UTF-8")
+                throw tokeniser.failure(token.offset, "the text is not UTF-8; save the file as UTF-8")
             }
             tokeniser.expectsOperand = token.kind == .mark ? operandMarks.contains(token.text) : token.isWord("return")
             if tokeniser.conditions.mayCompile { tokens.append(token) }
@@ -38,7 +38,7 @@ struct SourceTokeniser {
         return tokens
     }
 
-    private mutating func next() throws(SourceTrouble) -> SourceToken? {
+    private mutating func next() throws(SourceFailure) -> SourceToken? {
         touches = place > 0
         while try skipBlank() { touches = false }
         guard let byte = peek() else { return nil }
@@ -52,14 +52,14 @@ struct SourceTokeniser {
             while peek(hashes) == UInt8(ascii: "#") { hashes += 1 }
             if peek(hashes) == UInt8(ascii: "\"") { return try string(start, hashes: hashes) }
             if peek(hashes) == UInt8(ascii: "/") {
-                guard skipRegex(hashes: hashes) else { throw trouble(start, "unterminated regex literal") }
+                guard skipRegex(hashes: hashes) else { throw failure(start, "unterminated regex literal") }
                 return token(.regex, start..<place, start)
             }
         case UInt8(ascii: "/") where expectsOperand && peek(1) != 0x20 && peek(1) != UInt8(ascii: ")"):
             if skipRegex(hashes: 0) { return token(.regex, start..<place, start) }
-        case 0x1B: throw trouble(start, "found a terminal color code; remove it")
+        case 0x1B: throw failure(start, "found a terminal color code; remove it")
         case 0xE2 where peek(1) == 0x80 && (0x9C...0x9E).contains(peek(2) ?? 0):
-            throw trouble(start, "found a typographic quote; replace it with \"")
+            throw failure(start, "found a typographic quote; replace it with \"")
         case UInt8(ascii: "0")...UInt8(ascii: "9"): return number(start)
         case _ where Self.isLetter(byte):
             while let byte = peek(), Self.isLetter(byte) || Self.isDigit(byte), unicodeSpaceBytes == 0 { place += 1 }
@@ -94,7 +94,7 @@ struct SourceTokeniser {
     // MARK: - What means nothing
 
     /// Skips one blank, comment or directive; false when there is none.
-    private mutating func skipBlank() throws(SourceTrouble) -> Bool {
+    private mutating func skipBlank() throws(SourceFailure) -> Bool {
         guard let byte = peek() else { return false }
         switch byte {
         case 0x0A, 0x0D:
@@ -142,11 +142,11 @@ struct SourceTokeniser {
         while let byte = peek(), byte != 0x0A, byte != 0x0D { place += 1 }
     }
 
-    private mutating func skipComment() throws(SourceTrouble) {
+    private mutating func skipComment() throws(SourceFailure) {
         let start = place
         var depth = 0
         repeat {
-            guard let byte = peek() else { throw trouble(start, "unterminated comment") }
+            guard let byte = peek() else { throw failure(start, "unterminated comment") }
             if byte == UInt8(ascii: "/"), peek(1) == UInt8(ascii: "*") {
                 depth += 1
                 place += 2
@@ -160,16 +160,16 @@ struct SourceTokeniser {
         } while depth > 0
     }
 
-    private func trouble(_ offset: Int, _ problem: String) -> SourceTrouble {
-        SourceTrouble(file: file, offset: offset, problem: problem)
+    private func failure(_ offset: Int, _ problem: String) -> SourceFailure {
+        SourceFailure(file: file, offset: offset, problem: problem)
     }
 
     // MARK: - Literals
 
-    private mutating func quoted(_ start: Int) throws(SourceTrouble) -> SourceToken {
+    private mutating func quoted(_ start: Int) throws(SourceFailure) -> SourceToken {
         place += 1
         while let byte = peek(), byte != UInt8(ascii: "`"), byte != 0x0A { place += 1 }
-        guard peek() == UInt8(ascii: "`") else { throw trouble(start, "missing closing backtick") }
+        guard peek() == UInt8(ascii: "`") else { throw failure(start, "missing closing backtick") }
         place += 1
         return token(.quoted, start + 1..<place - 1, start)
     }
@@ -199,7 +199,7 @@ struct SourceTokeniser {
         return token(.number, start..<place, start)
     }
 
-    private mutating func string(_ start: Int, hashes: Int) throws(SourceTrouble) -> SourceToken {
+    private mutating func string(_ start: Int, hashes: Int) throws(SourceFailure) -> SourceToken {
         place += hashes
         let isLong = peek(1) == UInt8(ascii: "\"") && peek(2) == UInt8(ascii: "\"")
         let quotes = isLong ? 3 : 1
@@ -207,7 +207,7 @@ struct SourceTokeniser {
         let contents = place
         var isComplex = isLong
         while true {
-            guard let byte = peek(), isLong || byte != 0x0A else { throw trouble(start, "unterminated string") }
+            guard let byte = peek(), isLong || byte != 0x0A else { throw failure(start, "unterminated string") }
             if byte == UInt8(ascii: "\""), endsString(quotes: quotes, hashes: hashes) { break }
             if byte == UInt8(ascii: "\\"), isEscape(hashes) {
                 isComplex = true
@@ -232,11 +232,11 @@ struct SourceTokeniser {
     }
 
     /// From the opening parenthesis to after the closing one; strings inside are taken as plain ones.
-    private mutating func skipInterpolation(_ start: Int) throws(SourceTrouble) {
+    private mutating func skipInterpolation(_ start: Int) throws(SourceFailure) {
         var depth = 0
         var isInString = false
         repeat {
-            guard let byte = peek() else { throw trouble(start, "unterminated string") }
+            guard let byte = peek() else { throw failure(start, "unterminated string") }
             switch byte {
             case UInt8(ascii: "\\") where isInString: place += 1
             case UInt8(ascii: "\""): isInString.toggle()

@@ -38,23 +38,23 @@ public enum SwiftSource {
     public static func read(_ files: [File], effortMax: Int = .max) -> Reading {
         let files = files.map { File(name: $0.name, bytes: SavedText($0.bytes).bytes) }
         var root = SourceType(kind: .other("module"), name: "", place: SourcePlace(file: 0, offset: 0))
-        var troubles: [SourceTrouble] = []
+        var conditions: [SourceFailure] = []
         for (index, file) in files.enumerated() {
-            do throws(SourceTrouble) {
+            do throws(SourceFailure) {
                 guard file.bytes.count <= bytesMax else {
-                    throw SourceTrouble(file: index, offset: 0, problem: "the file is larger than \(bytesMax) bytes")
+                    throw SourceFailure(file: index, offset: 0, problem: "the file is larger than \(bytesMax) bytes")
                 }
                 let tokens = try SourceTokeniser.tokens(of: file.bytes, file: index)
                 var parser = SourceParser(tokens: tokens, file: index)
                 root.types += try parser.parseFile().types
-            } catch { troubles.append(error) }
+            } catch { conditions.append(error) }
         }
         var maker = SchemaMaker(SourceModule(root), effortMax: effortMax)
         let schemas = maker.schemas()
         if maker.isExhausted {
-            troubles.append(SourceTrouble(file: 0, offset: 0, problem: "the types are too large together"))
+            conditions.append(SourceFailure(file: 0, offset: 0, problem: "the types are too large together"))
         }
-        var faults = troubles.map { fault(.sourceNotUnderstood, $0, files) }
+        var faults = conditions.map { fault(.sourceNotUnderstood, $0, files) }
         if faults.isEmpty, schemas.isEmpty {
             let names = files.map(\.name).joined(separator: ", ")
             faults.append(Fault(.sourceWithoutAttributes, at: names))
@@ -63,9 +63,9 @@ public enum SwiftSource {
             schemas: schemas, faults: faults, warnings: maker.warnings.map { fault(.sourceUnchecked, $0, files) })
     }
 
-    private static func fault(_ code: Code, _ trouble: SourceTrouble, _ files: [File]) -> Fault {
-        let file = files[trouble.file]
-        let place = JSONLocation(of: trouble.offset, in: file.bytes.span)
-        return Fault(code, trouble.problem, at: "\(file.name):\(place)")
+    private static func fault(_ code: Code, _ failure: SourceFailure, _ files: [File]) -> Fault {
+        let file = files[failure.file]
+        let place = JSONLocation(of: failure.offset, in: file.bytes.span)
+        return Fault(code, failure.problem, at: "\(file.name):\(place)")
     }
 }

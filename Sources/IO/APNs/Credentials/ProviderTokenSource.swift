@@ -96,7 +96,7 @@ final class ProviderTokenSource: Sendable {
     }
 
     /// Age of the token in milliseconds (nil before the first) and how many were signed, for the statistics.
-    func figures(bootMilliseconds: Int64) -> (ageMilliseconds: Int64?, signings: UInt64) {
+    func metrics(bootMilliseconds: Int64) -> (ageMilliseconds: Int64?, signings: UInt64) {
         state.withLock { ($0.schedule.age(bootMilliseconds: bootMilliseconds), $0.signings) }
     }
 }

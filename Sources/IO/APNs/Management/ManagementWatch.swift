@@ -51,10 +51,10 @@ final class ManagementWatch: Sendable {
     }
 
     /// The current trouble; nil after a success, or if no operation has failed recently.
-    func trouble(bootMilliseconds now: Int64) -> APNsStatistics.Trouble? {
+    func problem(bootMilliseconds now: Int64) -> APNsStatistics.Problem? {
         state.withLock { $0 }.flatMap { failure in
             guard now - failure.last <= Self.recentMilliseconds else { return nil }
-            return APNsStatistics.Trouble(milliseconds: max(0, now - failure.since), reason: failure.reason)
+            return APNsStatistics.Problem(milliseconds: max(0, now - failure.since), reason: failure.reason)
         }
     }
 }

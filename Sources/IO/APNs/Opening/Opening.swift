@@ -45,7 +45,7 @@ final class Opening {
     private var runners: [Runner] = []
     private var started: UInt64 = 0
     /// The fault to report if all attempts fail.
-    private var trouble: Fault
+    private var problem: Fault
 
     /// `tag` is below 2^48 and different from those of all other descriptors of the poller.
     init(tag: UInt64, endpoint: APNsEndpoint, memory: AddressMemory, poller: Poller, connect: @escaping Connect) {
@@ -54,7 +54,7 @@ final class Opening {
         self.memory = memory
         self.poller = poller
         self.connect = connect
-        trouble = Fault(.apnsUnreachable, "no address", at: endpoint.authority)
+        problem = Fault(.apnsUnreachable, "no address", at: endpoint.authority)
     }
 
     /// The tag of the opening to which a descriptor's tag belongs.
@@ -80,7 +80,7 @@ final class Opening {
             case .drop(let address): drop(address, now)
             }
         }
-        return race?.isLost == true ? endpoint.attributed(trouble) : nil
+        return race?.isLost == true ? endpoint.attributed(problem) : nil
     }
 
     private func open(_ address: SocketAddress, _ now: Moment) {
@@ -106,7 +106,7 @@ final class Opening {
 
     private func fail(_ address: SocketAddress, _ fault: Fault, isHeard: Bool, _ now: Moment) {
         // Prefer the fault of a peer that responded, which is more informative.
-        if isHeard || trouble.code == .apnsUnreachable { trouble = fault }
+        if isHeard || problem.code == .apnsUnreachable { problem = fault }
         memory.note(endpoint) { book in
             if isHeard { book.noteNotServing(address, now: now) } else { book.failed(address, now: now) }
         }

@@ -32,7 +32,7 @@ public struct APNsStatistics: Sendable {
     }
 
     /// A period in which every attempt has failed.
-    public struct Trouble: Sendable, Hashable {
+    public struct Problem: Sendable, Hashable {
         /// For how long.
         public var milliseconds: Int64
         /// What went wrong last, in words.
@@ -68,7 +68,7 @@ public struct APNsStatistics: Sendable {
         /// How many management connections were replaced because they were sick, and the last of them.
         public var managementReplaced: (count: Int, last: Replacement?) = (count: 0, last: nil)
         /// Whether sending fails, why and for how long; nil while requests are served.
-        public var trouble: Trouble?
+        public var problem: Problem?
         /// Why a loop has no connection to APNs: its last failed attempt, or else the reconnect rate limit.
         public var connectFault: Fault?
         /// Why the latest push to the app's other environment failed; nil if it did not, or long ago.
@@ -76,7 +76,7 @@ public struct APNsStatistics: Sendable {
         /// Set while APNs refuses everything; nil after a success or when nothing is sent.
         public var refusals: Refusals?
         /// Set while channel operations fail; nil after a success or when none was tried recently.
-        public var management: Trouble?
+        public var management: Problem?
         /// Requests handed to connections.
         public var requests: UInt64 = 0
         /// Answers with 200.

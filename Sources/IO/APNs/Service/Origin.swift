@@ -26,7 +26,7 @@ final class Origin {
     var believedGeneration: UInt32 = 0
     /// Whether APNs accepted a request in this turn.
     var hasAccepted = false
-    var figures = AppFigures()
+    var metrics = AppMetrics()
     /// The last connection that was replaced because it was sick.
     var lastReplaced: APNsStatistics.Replacement?
     /// Why no connection could be opened since the last one that succeeded.
@@ -72,12 +72,12 @@ final class Origin {
 
     /// Counts an answer, and draws from it what concerns the app's provider token.
     func note(_ verdict: Verdict, tokenGeneration: UInt32, nanoseconds: Int64, _ now: Moment) {
-        figures.latency.record(nanoseconds)
+        metrics.latency.record(nanoseconds)
         if verdict.isAccepted {
-            figures.accepted += 1
+            metrics.accepted += 1
             hasAccepted = true
         } else {
-            figures.countRefusal(verdict.response)
+            metrics.countRefusal(verdict.response)
             context.judge(verdict, tokenGeneration: tokenGeneration, now)
         }
         if verdict.provesCredentials { believedGeneration = tokenGeneration }

@@ -23,7 +23,7 @@ final class SendLoop: Sendable {
     let commands: Mailbox<Command>
     /// Apps that were added since the worker looked last, in the order of their numbers.
     let newApps = Lock<[AppContext]>([])
-    let figures = Lock(LoopFigures())
+    let metrics = Lock(LoopMetrics())
     let responses: Lock<Ring<TracedResponse>> = Lock(Ring(capacity: 8_192))
     /// Whether this loop's connections reach APNs.
     let reach = Lock(Reach.idle)

@@ -100,7 +100,7 @@ extension SendWorker {
         guard let link, !loop.fence.isOpen,
             link.connection.hasUnsentRequests || link.connection.hasUndeliveredRequests
         else { return }
-        origins[link.id.route].figures.heldBack += 1
+        origins[link.id.route].metrics.heldBack += 1
         link.isAsked = true
         link.connection.abandon(into: &link.events)
         note(link)

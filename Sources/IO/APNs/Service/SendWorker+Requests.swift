@@ -24,17 +24,17 @@ extension SendWorker {
                 on: link.connection, tag: request.id.rawValue)
         else {
             sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: now)
-            origin.figures.unprocessed += 1
+            origin.metrics.unprocessed += 1
             return
         }
-        origin.figures.requests += 1
+        origin.metrics.requests += 1
         turnCount += 1
         markForFlush(link)
     }
 
     /// The connection reports the end of the request at its next flush.
     func cancel(_ flight: FlightID, _ id: LinkID) {
-        origins[id.route].figures.timeouts += 1
+        origins[id.route].metrics.timeouts += 1
         guard let link = origins[id.route].link(id.connection) else { return }
         link.connection.cancel(tag: flight.rawValue)
         markForFlush(link)
@@ -73,7 +73,7 @@ extension SendWorker {
         else { return }
         turnCount += 1
         let origin = origins[link.id.route]
-        if mayHaveArrived { origin.figures.responsesLost += 1 } else { origin.figures.unprocessed += 1 }
+        if mayHaveArrived { origin.metrics.responsesLost += 1 } else { origin.metrics.unprocessed += 1 }
     }
 
     func noteSizesLost(_ id: LinkID, _ finding: SizeLimit.Finding) {

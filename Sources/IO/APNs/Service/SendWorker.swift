@@ -283,7 +283,7 @@ final class SendWorker {
         settle()
     }
 
-    // MARK: Figures
+    // MARK: Metrics
 
     private func record(of origin: Origin, broadcast: Bool) -> RefusalRecord {
         let outlet = Outlet(app: origin.context.index, broadcast: broadcast)
@@ -294,22 +294,22 @@ final class SendWorker {
     private func publish() {
         isUnpublished = false
         publishedAt = now.bootMilliseconds
-        var figures = LoopFigures()
-        figures.lanes = sender.lanes.count
-        figures.counters = sender.lanes.counters
-        figures.inFlight = sender.inFlight
-        figures.apps = origins.map { origin in
-            LoopFigures.App(
-                index: origin.context.index, figures: origin.figures, pool: origin.pool.counters,
+        var metrics = LoopMetrics()
+        metrics.lanes = sender.lanes.count
+        metrics.counters = sender.lanes.counters
+        metrics.inFlight = sender.inFlight
+        metrics.apps = origins.map { origin in
+            LoopMetrics.App(
+                index: origin.context.index, metrics: origin.metrics, pool: origin.pool.counters,
                 connections: origin.links.filter(\.isOpen).map {
                     APNsStatistics.Connection(
                         streamsInUse: $0.connection.openStreams,
                         streamsAllowed: origin.pool.allowed($0.id.connection) ?? 0)
-                }, trouble: sender.trouble(of: origin.route), lastReplaced: origin.lastReplaced,
+                }, problem: sender.problem(of: origin.route), lastReplaced: origin.lastReplaced,
                 broadcasts: record(of: origin, broadcast: true), pushes: record(of: origin, broadcast: false),
                 connectFault: origin.route.trust == .proven || origin.route.watch != nil ? origin.connectFault : nil,
                 otherEnvironment: origin.route.watch)
         }
-        loop.figures.withLock { $0 = figures }
+        loop.metrics.withLock { $0 = metrics }
     }
 }

@@ -20,7 +20,7 @@ final class PhoneSite: HTTPHandler {
     private static let sessions: Int64 = 8
     private static let sweepMilliseconds: Int64 = 60_000
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private let keys: Lock<PhoneKeys>
     private var requests: PhoneQuota
     private var newTokens: PhoneQuota
@@ -30,7 +30,7 @@ final class PhoneSite: HTTPHandler {
     private var lastNumber: Int64 = 0
     private var sweepAt: Int64 = 0
 
-    init(_ node: DoorNode, _ settings: WebSettings.Phones, keys: Lock<PhoneKeys>) {
+    init(_ node: ListenerNode, _ settings: WebSettings.Phones, keys: Lock<PhoneKeys>) {
         (self.node, self.keys) = (node, keys)
         requests = PhoneQuota(settings.requestsPerMinute, perMilliseconds: 60_000, setting: "phone_requests_per_minute")
         newTokens = PhoneQuota(settings.tokensPerDay, perMilliseconds: 86_400_000, setting: "phone_tokens_per_day")
@@ -72,7 +72,7 @@ final class PhoneSite: HTTPHandler {
         if call.signsOut, let refusal = signOuts.charge(claims, now: now) { return refusal }
         let owner = AccessTokens.Owner(
             name: ProducerProtocol.phoneCaller, role: "producer", mark: String(lastNumber % Self.sessions))
-        guard node.asked.post([.message(message, DoorCaller(owner: owner, address: "", sinceMilliseconds: now))]) else {
+        guard node.asked.post([.message(message, HTTPCaller(owner: owner, address: "", sinceMilliseconds: now))]) else {
             if let charged { newTokens.refund(charged) }
             if call.signsOut { signOuts.refund(claims) }
             exchange.noteTurnedAway("too many requests are waiting")

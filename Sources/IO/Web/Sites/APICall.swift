@@ -20,7 +20,7 @@ final class APICall {
     /// The number of its first item.
     var first: Int64 = 0
     /// Who has sent `items`, and when.
-    var caller: DoorCaller?
+    var caller: HTTPCaller?
     var askedAt: Int64 = 0
     /// Set if the caller waits for outcomes.
     var preference: WaitPreference?

@@ -32,7 +32,7 @@ final class APISite: HTTPHandler {
     /// Between two signs of life on a stream, in milliseconds.
     private static let pulseMilliseconds: Int64 = 15_000
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private let console: ConsoleSite
     private let changes: ChangesSite
     let schemas: SchemaSite
@@ -62,7 +62,7 @@ final class APISite: HTTPHandler {
     private let run = String(UInt32.random(in: .min ... .max), radix: 36)
     private var pulseAt: Int64 = 0
 
-    init(_ node: DoorNode, _ tokens: TokenDirectory?, wakeup: Wakeup) {
+    init(_ node: ListenerNode, _ tokens: TokenDirectory?, wakeup: Wakeup) {
         self.node = node
         console = ConsoleSite(node)
         changes = ChangesSite(node)
@@ -288,13 +288,13 @@ final class APISite: HTTPHandler {
     /// Passes requests to the core. Returns a response only if there is nothing to wait for.
     private func ask(_ items: [APIRequest.Item], _ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
-        let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
+        let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
         work.preference = WaitPreference(exchange.request)
         work.first = lastNumber + 1
         lastNumber += Int64(items.count)
-        var requests: [DoorRequest] = []
+        var requests: [ListenerRequest] = []
         for item in items {
             switch item {
             case .success(let message):
@@ -316,7 +316,7 @@ final class APISite: HTTPHandler {
     /// Passes the next batches of an upload to the core. Returns the response once it is finished.
     private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
-        let caller = DoorCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
+        let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         work.deadline = arrivals.turnBegan + APICall.patienceMilliseconds
         while let message = work.upload?.next(sequence: lastNumber + 1, now: arrivals.turnBegan) {
             lastNumber += 1

@@ -39,14 +39,14 @@ final class ChangesSite {
     /// try another node instead of showing an old state.
     private static let silenceMilliseconds: Int64 = 20_000
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private var all: [Subject: Watched] = [:]
     /// What each request follows.
     private var subjects: [ObjectIdentifier: Subject] = [:]
     private var questions: [Int64: Subject] = [:]
     private var lastNumber = numbers.lowerBound
 
-    init(_ node: DoorNode) { self.node = node }
+    init(_ node: ListenerNode) { self.node = node }
 
     /// Whether a sequence number belongs to this site.
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
@@ -69,7 +69,7 @@ final class ChangesSite {
     private func ask(_ subject: Subject, now: Int64) {
         guard let followed = all[subject], followed.askedAt == nil, let first = followed.watchers.first else { return }
         lastNumber += 1
-        let caller = DoorCaller(owner: subject.owner, address: first.exchange.address)
+        let caller = HTTPCaller(owner: subject.owner, address: first.exchange.address)
         let question = ProducerMessage.get(Get(sequence: lastNumber, target: subject.target))
         guard node.asked.post([.message(question, caller)]) else { return }
         questions[lastNumber] = subject

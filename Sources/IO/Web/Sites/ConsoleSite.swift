@@ -49,7 +49,7 @@ final class ConsoleSite {
         let role: String
     }
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private var visits: [ObjectIdentifier: HTTPExchange] = [:]
     private var numbers: [Int64: HTTPExchange] = [:]
     private var lastNumber = firstNumber
@@ -58,7 +58,7 @@ final class ConsoleSite {
     private var traffic: Traffic = Traffic()
     private var ownName = ""
 
-    init(_ node: DoorNode) { self.node = node }
+    init(_ node: ListenerNode) { self.node = node }
 
     /// Whether an answer is to a question of the console.
     static func asked(_ number: Int64) -> Bool { number >= firstNumber }
@@ -127,8 +127,8 @@ final class ConsoleSite {
     }
 
     private func ask(_ questions: [Question], _ exchange: HTTPExchange, _ visit: Visit) {
-        let caller = DoorCaller(owner: visit.owner, address: exchange.address)
-        var requests: [DoorRequest] = []
+        let caller = HTTPCaller(owner: visit.owner, address: exchange.address)
+        var requests: [ListenerRequest] = []
         for question in questions {
             lastNumber += 1
             let message = question.message(sequence: lastNumber)

@@ -11,14 +11,14 @@ final class OutcomeSite {
     private final class Wait {
         let exchange: HTTPExchange
         let work: APICall
-        let caller: DoorCaller
+        let caller: HTTPCaller
         let preference: WaitPreference
         /// Queries without a result; 0 once the response is sent.
         var remaining: Int
 
-        init(_ exchange: HTTPExchange, _ work: APICall, _ caller: DoorCaller, _ preference: WaitPreference) {
+        init(_ exchange: HTTPExchange, _ work: APICall, _ caller: HTTPCaller, _ preference: WaitPreference) {
             (self.exchange, self.work, self.preference) = (exchange, work, preference)
-            self.caller = DoorCaller(owner: caller.owner, address: caller.address)
+            self.caller = HTTPCaller(owner: caller.owner, address: caller.address)
             remaining = work.outcomeQueries.count
         }
 
@@ -46,7 +46,7 @@ final class OutcomeSite {
     /// Leaves most of a session's unanswered requests to the caller's other work.
     private static let pollsPerCallerMax: Int = 64
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private var scheduled: [Poll] = []
     private var inFlight: [Int64: Poll] = [:]
     private var lastNumber: Int64 = numbers.lowerBound
@@ -54,7 +54,7 @@ final class OutcomeSite {
     /// When `poll` has work, in milliseconds since boot.
     private(set) var nextDeadline: Int64 = .max
 
-    init(_ node: DoorNode) { self.node = node }
+    init(_ node: ListenerNode) { self.node = node }
 
     static func asked(_ number: Int64) -> Bool { numbers.contains(number) }
 

@@ -17,7 +17,7 @@ final class ProbeSite: HTTPHandler {
         let askedAt: Int64
     }
 
-    private let node: DoorNode
+    private let node: ListenerNode
     private var questions: [Int64: [Question]] = [:]
     private var lastNumber: Int64 = 0
     /// The question about the status that is under way.
@@ -27,7 +27,7 @@ final class ProbeSite: HTTPHandler {
     /// Makes `/ready` fail, although the core still serves.
     var isStopping: Bool = false
 
-    init(_ node: DoorNode) { self.node = node }
+    init(_ node: ListenerNode) { self.node = node }
 
     func begin(_ exchange: HTTPExchange) -> HTTPOpening {
         guard Probe(target: exchange.request.target) != nil else {
@@ -66,16 +66,16 @@ final class ProbeSite: HTTPHandler {
         probe == .health
             ? Probe.health(document)
             : HTTPResponse(
-                200, Array(node.figures(document).utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
+                200, Array(node.metrics(document).utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     }
 
     /// The core has answered.
     func take(_ number: Int64, isReady: Bool, isLive: Bool) {
         for question in questions.removeValue(forKey: number) ?? [] {
             let isWell = question.probe == .live ? isLive : isReady && !isStopping
-            let trouble =
+            let condition =
                 question.probe == .live ? "an APNs loop is stalled" : "the node is joining, stopping or excluded"
-            question.exchange.respond(Probe.response(isWell, isWell ? "yes" : trouble))
+            question.exchange.respond(Probe.response(isWell, isWell ? "yes" : condition))
         }
     }
 

@@ -130,7 +130,7 @@ struct ActivityDocuments {
             json.member("time_ms", now.wallMilliseconds)
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
-            Figures.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
+            Metrics.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
             json.array("names", core.owner.inspector.keyRows(called: text, now: now)) { writeKey($0, &$1) }
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)

@@ -98,7 +98,7 @@ struct ClusterView {
         facts.hasLease = core.leaseUntil > now.bootMilliseconds
         facts.members = members(core).map { row in
             NodeFacts.MemberFact(
-                name: row.member.name, isHeard: row.state == .alive, link: core.linkTrouble(with: row.member.id),
+                name: row.member.name, isHeard: row.state == .alive, link: core.linkProblem(with: row.member.id),
                 isStranded: row.member.isStranded, isCutOff: row.member.isCutOff,
                 roundTrip: core.roundTrip(to: row.member.id), clockOffset: core.clockOffset(of: row.member.id),
                 flapMilliseconds: core.flapPenalty(of: row.member.id, now: now))
@@ -119,22 +119,22 @@ struct ClusterView {
         facts.witnesses = core.witnessesOfOldDirectory(now: now).map { core.knownName(of: $0) ?? "\($0)" }
         if core.isVoteDamaged, let id = core.id { facts.isVoteDamaged = core.voters.contains(id) }
         facts.spoiltRows = core.counters.spoiltRows
-        facts.diskIsFailing = core.diskTrouble != nil
+        facts.diskIsFailing = core.diskProblem != nil
         return facts
     }
 
-    func write(_ core: NodeCore, _ troubles: [Trouble], _ peers: MeshPeers, _ json: inout JSONWriter) {
+    func write(_ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers, _ json: inout JSONWriter) {
         let channels = core.state.channelCount
-        let figures = (term: core.term, stateIndex: core.stateIndex, channels: channels, troubles: troubles)
-        Figures.cluster.write(figures, &json) { json in writeCluster(core, troubles, &json) }
+        let metrics = (term: core.term, stateIndex: core.stateIndex, channels: channels, conditions: conditions)
+        Metrics.cluster.write(metrics, &json) { json in writeCluster(core, conditions, &json) }
         json.name("members")
         json.beginArray()
         for row in members(core) {
             write(core, row, row.member.id == core.id ? .current : peers.release(of: row.member), &json)
         }
         json.endArray()
-        Figures.shards.write(self, &json)
-        Figures.replicas.write(replicas, &json) { json in
+        Metrics.shards.write(self, &json)
+        Metrics.replicas.write(replicas, &json) { json in
             write(core, replicas.lacking, "lacking", &json)
             write(core, replicas.needed, "needed", &json)
             json.name("needed_zones")
@@ -165,7 +165,7 @@ struct ClusterView {
 
     private static let enrolledShown = 1_000
 
-    private func writeCluster(_ core: NodeCore, _ troubles: [Trouble], _ json: inout JSONWriter) {
+    private func writeCluster(_ core: NodeCore, _ conditions: [HealthCondition], _ json: inout JSONWriter) {
         json.member("name", settings.cluster.name)
         json.member("identity", core.cluster.map { "\($0)" } ?? "")
         json.object("node") { json in
@@ -188,13 +188,13 @@ struct ClusterView {
         rebalance.write(&json)
         json.member("is_single", settings.isClusterOfOne)
         let left = max(0, core.leaseUntil > now.bootMilliseconds ? core.leaseUntil - now.bootMilliseconds : 0)
-        Figures.lease.write(left, &json)
-        json.member("healthy", !troubles.contains { $0.code.isUnhealthy })
+        Metrics.lease.write(left, &json)
+        json.member("healthy", !conditions.contains { $0.code.isUnhealthy })
         // Deprecated fields of 0.1. Their replacements are `nodes` and `cluster.troubles`.
         json.count("nodes_expected", settings.nodes.count)
         json.name("reasons")
         json.beginArray()
-        for trouble in troubles where trouble.code.isUnhealthy { json.string(trouble.text) }
+        for condition in conditions where condition.code.isUnhealthy { json.string(condition.text) }
         json.endArray()
     }
 

@@ -14,7 +14,7 @@ internal import Wire
 
 /// What `carillon status` shows: one JSON object, `format` 1. Members are only ever added.
 ///
-/// Its numbers come from the table in `Figures`. This file puts the sections in their places and adds the rest.
+/// Its numbers come from the table in `Metrics`. This file puts the sections in their places and adds the rest.
 struct StatusDocument {
     /// The most producers that are listed, because the document's size is limited.
     private static let producersShown = 1000
@@ -68,37 +68,37 @@ struct StatusDocument {
         json.member("time_ms", now.wallMilliseconds)
         json.member("uptime_ms", now.bootMilliseconds - startedAtMilliseconds)
         let readings = readings(gateway, now: now)
-        Figures.top.writeMembers(readings, &json)
+        Metrics.top.writeMembers(readings, &json)
         reloader.configuration.write(settings, level: core.featureLevel, &json)
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        view.write(core, health.troubles(view, gateway, now: now), mesh.peers, &json)
+        view.write(core, health.conditions(view, gateway, now: now), mesh.peers, &json)
         writeMesh(readings, &json)
         json.object("stages") { json in writeStages(readings, &json) }
         writeStore(readings, &json, now: now)
         writeApps(readings, &json)
         writeBudgets(readings, &json, now: now)
-        write(producers.reports, as: Figures.producers, &json)
-        Figures.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
-        Figures.listeners.write(each: producers.httpListeners, &json) { $1.member("name", $0.name) }
-        Figures.process.write(ProcessUsage.current(), &json)
-        Figures.memory.write(core.memory.own, &json)
+        write(producers.reports, as: Metrics.producers, &json)
+        Metrics.webhooks.write(each: webhooks.readings, &json) { $1.member("name", $0.name) }
+        Metrics.listeners.write(each: producers.httpListeners, &json) { $1.member("name", $0.name) }
+        Metrics.process.write(ProcessUsage.current(), &json)
+        Metrics.memory.write(core.memory.own, &json)
         json.endObject()
         return json.bytes
     }
 
     private func writeMesh(_ readings: Readings, _ json: inout JSONWriter) {
-        Figures.mesh.write(readings, &json) { json in
+        Metrics.mesh.write(readings, &json) { json in
             mesh.writeMetrics(&json)
-            write(mesh.refusals, as: Figures.meshRefusals, &json)
+            write(mesh.refusals, as: Metrics.meshRefusals, &json)
         }
     }
 
     private func writeStages(_ readings: Readings, _ json: inout JSONWriter) {
-        for stage in [Figures.ingest, Figures.route, Figures.replicate, Figures.admit, Figures.dispatch] {
+        for stage in [Metrics.ingest, Metrics.route, Metrics.replicate, Metrics.admit, Metrics.dispatch] {
             stage.write(readings, &json)
         }
-        Figures.settle.write(readings, &json) { json in
-            Figures.startsByType.write(each: readings.owner.startsByType.counts, &json) { starts, json in
+        Metrics.settle.write(readings, &json) { json in
+            Metrics.startsByType.write(each: readings.owner.startsByType.counts, &json) { starts, json in
                 json.member("app", settings.apps[Int(starts.kind.app)].name)
                 json.member("type", String(decoding: starts.kind.attributesType, as: UTF8.self))
             }
@@ -106,11 +106,11 @@ struct StatusDocument {
     }
 
     private func writeStore(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {
-        let trouble = core.diskTrouble
-        Figures.store.write(readings, &json) { json in
+        let problem = core.diskProblem
+        Metrics.store.write(readings, &json) { json in
             json.count("journal_rows", 0)  // Deprecated field of 0.1: the store has no journal table.
-            json.member("disk", (trouble?.state ?? .well).name)
-            if let trouble { json.member("disk_since_ms", now.bootMilliseconds - trouble.since) }
+            json.member("disk", (problem?.state ?? .well).name)
+            if let problem { json.member("disk_since_ms", now.bootMilliseconds - problem.since) }
         }
     }
 
@@ -119,10 +119,10 @@ struct StatusDocument {
         let apps = zip(settings.apps, readings.apns.apps).map { app, apns in
             (name: app.name, environment: app.environment.rawValue, channels: channels[app.name] ?? 0, apns: apns)
         }
-        Figures.apps.write(each: apps, &json) { app, json in
+        Metrics.apps.write(each: apps, &json) { app, json in
             json.member("app", app.name)
             json.member("environment", app.environment)
-            writeTrouble(of: app.apns, &json)
+            writeProblem(of: app.apns, &json)
         }
     }
 
@@ -135,16 +135,16 @@ struct StatusDocument {
                 waitingStarts: core.owner.status.waitingStarts(app: UInt16(index), now: now),
                 priority: core.owner.status.priorityUse(app: UInt16(index), now: now))
         }
-        Figures.budgets.write(each: budgets, &json) { budget, json in
+        Metrics.budgets.write(each: budgets, &json) { budget, json in
             json.member("app", budget.app)
             if budget.priority.busiestCount > 0 { json.member("priority_10_key", budget.priority.busiestName) }
         }
     }
 
     /// Why the app's sends fail, what APNs has refused, and which connection was replaced last.
-    private func writeTrouble(of app: APNsStatistics.App, _ json: inout JSONWriter) {
-        if let trouble = app.trouble { json.member("failing_reason", trouble.reason) }
-        Figures.appRefusals.write(each: app.refused, &json) { response, json in
+    private func writeProblem(of app: APNsStatistics.App, _ json: inout JSONWriter) {
+        if let problem = app.problem { json.member("failing_reason", problem.reason) }
+        Metrics.appRefusals.write(each: app.refused, &json) { response, json in
             json.count("status", response.status)
             json.member("reason", response.reason)
         }
@@ -158,7 +158,7 @@ struct StatusDocument {
 
     /// Writes each caller's connections and the limits it has exceeded, by the name in its certificate.
     private func write(
-        _ reports: [ProducerBook.Report], as section: FigureSection<ProducerBook.Report>, _ json: inout JSONWriter
+        _ reports: [ProducerBook.Report], as section: MetricSection<ProducerBook.Report>, _ json: inout JSONWriter
     ) {
         section.write(each: Array(reports.prefix(Self.producersShown)), &json) { $1.member("name", $0.name) }
     }

@@ -14,14 +14,14 @@ struct CertificateAge {
         lifetimeMilliseconds = validity.upperBound - validity.lowerBound
     }
 
-    /// The trouble of the node `name`, if there is one. Tools renew a certificate when a third of its lifetime is
-    /// left, so the warning begins with the last sixth, when they have failed, and a month before the end at most.
-    func trouble(of name: String) -> Trouble? {
+    /// The health condition of the node `name`, if there is one. Tools renew a certificate when a third of its lifetime
+    /// is left, so the warning begins with the last sixth, when they have failed, and a month before the end at most.
+    func condition(of name: String) -> HealthCondition? {
         let subject = "the HTTPS certificate of \(name)"
-        if leftMilliseconds < 0 { return Trouble(.certificateExpired, about: name, "\(subject) has expired") }
+        if leftMilliseconds < 0 { return HealthCondition(.certificateExpired, about: name, "\(subject) has expired") }
         guard leftMilliseconds < min(lifetimeMilliseconds / 6, 30 * Self.day) else { return nil }
         let (unit, word) = leftMilliseconds < 2 * Self.day ? (Self.hour, "h") : (Self.day, "days")
-        return Trouble(
+        return HealthCondition(
             .certificateEnds, about: name, "\(subject) expires within \(leftMilliseconds / unit + 1) \(word)")
     }
 }

@@ -29,7 +29,7 @@ final class HealthMonitor {
     private let log: Logger
     /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot.
     private let begunAnewAt: Int64?
-    private var troubleWatch = TroubleWatch()
+    private var conditionWatch = ConditionWatch()
     /// The last logged fault of the database's housekeeping, kept so that it is logged only once.
     private var housekeepingTold: Code?
     /// When this node founded a cluster although its key is old, which suggests a lost disk. In milliseconds since
@@ -54,7 +54,7 @@ final class HealthMonitor {
     private var settings: Settings { reloader.settings }
 
     /// Everything that this node finds wrong.
-    func troubles(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [Trouble] {
+    func conditions(_ view: ClusterView, _ gateway: Gateway, now: Moment) -> [HealthCondition] {
         var facts = view.facts(core)
         facts.apps = appFacts(now: now)
         let descriptors = DescriptorUsage.current()
@@ -62,9 +62,9 @@ final class HealthMonitor {
         facts.openDescriptors = descriptors.open
         facts.unknownApps = core.owner.loader.appsWithoutSettings(now: now)
         facts.withheld = core.owner.status.withheldEvents(longerThan: NodeHealth.lateMilliseconds, now: now)
-        if let trouble = store.statistics().housekeepingTrouble {
-            let time = now.bootMilliseconds - trouble.since
-            facts.housekeeping = (trouble.chore, trouble.fault.code, time, store.statistics().logBytes)
+        if let problem = store.statistics().housekeepingProblem {
+            let time = now.bootMilliseconds - problem.since
+            facts.housekeeping = (problem.chore, problem.fault.code, time, store.statistics().logBytes)
         }
         facts.commitMilliseconds = store.statistics().usualCommitMicroseconds / 1000
         facts.directoryIsGone = !store.statistics().isInPlace
@@ -97,7 +97,7 @@ final class HealthMonitor {
         mesh.addFacts(to: &facts, now: now)
         facts.refoundedMilliseconds = refoundedAt.map { now.bootMilliseconds - $0 }
         noteRefusal(in: &facts, now: now)
-        return NodeHealth.troubles(facts)
+        return NodeHealth.conditions(facts)
     }
 
     private func noteRefusal(in facts: inout NodeFacts, now: Moment) {
@@ -120,31 +120,31 @@ final class HealthMonitor {
     /// A key older than this was not made for the cluster that is being founded.
     private static let oldKeySeconds: Int64 = 86_400
 
-    func isDue(now: Moment) -> Bool { troubleWatch.isDue(now: now.bootMilliseconds) }
+    func isDue(now: Moment) -> Bool { conditionWatch.isDue(now: now.bootMilliseconds) }
 
     /// Logs the troubles that persist and those that have ended.
     func check(_ gateway: Gateway, now: Moment) {
         let boot = now.bootMilliseconds
         watchStore()
         let view = ClusterView(core, settings, reloader.nodeName, now: now)
-        let (begun, ended) = troubleWatch.look(troubles(view, gateway, now: now), now: boot)
-        for trouble in begun {
+        let (begun, ended) = conditionWatch.look(conditions(view, gateway, now: now), now: boot)
+        for problem in begun {
             log.log(
-                trouble.code.isUnhealthy ? .error : .warning, "health condition raised",
+                problem.code.isUnhealthy ? .error : .warning, "health condition raised",
                 [
-                    "code": .string(trouble.code.id), "about": .string(trouble.about),
-                    "text": .string("\(trouble.text). \(trouble.code.action)"),
+                    "code": .string(problem.code.id), "about": .string(problem.about),
+                    "text": .string("\(problem.text). \(problem.code.action)"),
                 ])
         }
-        for trouble in ended {
-            log.notice("health condition cleared", ["code": .string(trouble.code.id), "about": .string(trouble.about)])
+        for problem in ended {
+            log.notice("health condition cleared", ["code": .string(problem.code.id), "about": .string(problem.about)])
         }
     }
 
     /// Logs once when housekeeping of the database begins to fail, and once when it works again.
     private func watchStore() {
         let statistics = store.statistics()
-        let fault = statistics.housekeepingTrouble?.fault
+        let fault = statistics.housekeepingProblem?.fault
         guard fault?.code != housekeepingTold else { return }
         housekeepingTold = fault?.code
         guard let fault else { return log.notice("database maintenance resumed", stage: .replicate) }
@@ -170,7 +170,7 @@ final class HealthMonitor {
 
     private func appFacts(now: Moment) -> [NodeFacts.AppFact] {
         let late = core.lateStates(longerThan: NodeHealth.lateMilliseconds, now: now)
-        let channels = core.channelTroubles(now: now)
+        let channels = core.channelProblems(now: now)
         let keys = core.owner.status.keyCount
         let silent = core.owner.counters.startsByType.silent(now: now)
         let sending = apns.statistics().apps
@@ -179,7 +179,7 @@ final class HealthMonitor {
         return zip(settings.apps, sending).enumerated().map { index, app in
             var fact = NodeFacts.AppFact(name: app.0.name, keys: keys)
             fact.otherEnvironmentFailure = app.1.otherEnvironmentFailure
-            if let trouble = app.1.trouble { fact.failing = (trouble.milliseconds, trouble.reason) }
+            if let problem = app.1.problem { fact.failing = (problem.milliseconds, problem.reason) }
             (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
                 fact.replaced = (last.connection, last.reason)
@@ -190,7 +190,7 @@ final class HealthMonitor {
                 fact.managementReplaced = (last.connection, last.reason)
             }
             if let refused = app.1.refusals { fact.refused = (refused.milliseconds, refused.reason, refused.isWide) }
-            if let trouble = app.1.management { fact.unmanaged = (trouble.milliseconds, trouble.reason) }
+            if let problem = app.1.management { fact.unmanaged = (problem.milliseconds, problem.reason) }
             if let found = channels.first(where: { Int($0.app) == index }) {
                 fact.missing = (found.missing, found.firstMissing?.name ?? "", found.milliseconds)
                 fact.renewed = (found.replaced, found.lastReplaced?.name ?? "")

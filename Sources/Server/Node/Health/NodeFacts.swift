@@ -13,7 +13,7 @@ struct NodeFacts {
         /// Whether this node has a connection to the member.
         var isConnected = true
         /// The trouble on the link to the member's data port; nil while messages get through in both directions.
-        var link: LinkTrouble?
+        var link: LinkProblem?
         /// Whether the member reports that its changes get no second copy.
         var isStranded = false
         /// Whether the member reports that it cannot reach APNs.

@@ -36,8 +36,10 @@ extension NodeHealth {
 
     static func certificate(_ code: Code) -> Rule {
         Rule(code) { facts in
-            guard let trouble = facts.certificate?.trouble(of: facts.name), trouble.code == code else { return [] }
-            return [(trouble.about, trouble.text)]
+            guard let condition = facts.certificate?.condition(of: facts.name), condition.code == code else {
+                return []
+            }
+            return [(condition.about, condition.text)]
         }
     }
 

@@ -44,11 +44,11 @@ struct NodeHealth {
     }
 
     /// Everything that is wrong, by the rules in their order.
-    static func troubles(_ facts: NodeFacts) -> [Trouble] {
+    static func conditions(_ facts: NodeFacts) -> [HealthCondition] {
         // A node outside any cluster knows nothing about one, so most rules do not apply.
         let isOutside = facts.isRemoved || !facts.awaitedVoters.isEmpty
         let rules = facts.duplicateOf != nil ? [duplicate] : isOutside ? outside : rules
-        return rules.flatMap { rule in rule.find(facts).map { Trouble(rule.code, about: $0.about, $0.text) } }
+        return rules.flatMap { rule in rule.find(facts).map { HealthCondition(rule.code, about: $0.about, $0.text) } }
     }
 
     /// The only rule for a process that must wait because another one has its name, and so learns nothing else.
@@ -248,9 +248,9 @@ struct NodeHealth {
         },
         Rule(.channelsUnmanaged) { facts in
             facts.apps.compactMap { app in
-                guard let trouble = app.unmanaged, trouble.milliseconds > lateMilliseconds else { return nil }
-                let text = "channel management for \(app.name) has been failing for \(seconds(trouble.milliseconds))"
-                return (app.name, "\(text): \(trouble.reason)")
+                guard let problem = app.unmanaged, problem.milliseconds > lateMilliseconds else { return nil }
+                let text = "channel management for \(app.name) has been failing for \(seconds(problem.milliseconds))"
+                return (app.name, "\(text): \(problem.reason)")
             }
         },
         Rule(.connectionReplaced) { facts in replacedConnections(facts) },

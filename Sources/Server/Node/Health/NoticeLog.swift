@@ -68,7 +68,7 @@ final class NoticeLog {
                 ])
         case .channelsUnknown(let index, let count):
             log.warning("APNs has unknown channels", stage: .settle, ["app": app(index), "count": .count(count)])
-        case .channelTrouble(let index, let reason):
+        case .channelProblem(let index, let reason):
             log.warning(
                 "channel operation failed", stage: .dispatch, ["app": app(index), "apns.reason": .string(reason)])
         case .tokenGone, .tokenQuarantined, .tokensDied, .tokensRevived: noteToken(notice)

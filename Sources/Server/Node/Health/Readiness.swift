@@ -65,8 +65,8 @@ struct Readiness {
             return member["generation"]?.integer == Int64(clamping: generation)
         }
         let isBehind: Bool = (status["copies"]?["lacking"]?.array ?? []).contains { $0["node"]?.string == name }
-        let lacksVote: Bool = (status["cluster"]?["troubles"]?.array ?? []).contains { (trouble: JSONValue) in
-            trouble["code"]?.string == Code.votersMissing.id && trouble["about"]?.string == name
+        let lacksVote: Bool = (status["cluster"]?["troubles"]?.array ?? []).contains { (condition: JSONValue) in
+            condition["code"]?.string == Code.votersMissing.id && condition["about"]?.string == name
         }
         return isAlive && !isBehind && !lacksVote
     }

@@ -86,17 +86,17 @@ package final class CarillonNode: Sendable {
         try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: name)
-        let door = try ProducerDoor(settings, node, log: log)
+        let transport = try ProducerTransport(settings, node, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
-        let description = NodeDescription(node, producers: door.endpoint, speaks: settings.cluster.meshProtocol)
-        let core = try door.closingOnFault { () throws(Fault) in
+        let description = NodeDescription(node, producers: transport.endpoint, speaks: settings.cluster.meshProtocol)
+        let core = try transport.closingOnFault { () throws(Fault) in
             try recover(store, coreSettings, description, log: log)
         }
-        let mesh = try door.closingOnFault { () throws(Fault) in try door.openMesh(node) }
-        let (endpoint, context, authenticator) = (door.endpoint, door.context, door.authenticator)
+        let mesh = try transport.closingOnFault { () throws(Fault) in try transport.openMesh(node) }
+        let (endpoint, context, authenticator) = (transport.endpoint, transport.context, transport.authenticator)
         let thread = LoopThread(name: "core")
-        let web = try door.openWeb(settings, node, rules, thread: thread, log: log)
+        let web = try transport.openWeb(settings, node, rules, thread: thread, log: log)
         let mailboxes = CoreLoop.Mailboxes(
             commits: Mailbox(capacity: 1 << 20, wakeup: thread.wakeup),
             reports: Mailbox(capacity: 1 << 20, wakeup: thread.wakeup))
@@ -106,9 +106,9 @@ package final class CarillonNode: Sendable {
                 readSettings: {
                     authenticator?.reloadSoon()
                     return readSettings?() ?? .success(LoadedSettings(settings: settings))
-                }, nodeName: name, log: log.with("core"), audit: door.audit, port: door.port,
-                web: web.map { WebEnd($0) }, mesh: mesh, allowList: door.allowList, identity: door.identity,
-                book: door.book, members: door.members, store: store, apns: apns, rules: rules, core: core,
+                }, nodeName: name, log: log.with("core"), audit: transport.audit, port: transport.port,
+                web: web.map { WebEnd($0) }, mesh: mesh, allowList: transport.allowList, identity: transport.identity,
+                book: transport.book, members: transport.members, store: store, apns: apns, rules: rules, core: core,
                 mailboxes: mailboxes, webhooks: webhooks, hasBegunAnew: hasBegunAnew, whenOver: whenOver))
         store.start { batch, failure in mailboxes.commits.post(.transaction(upTo: batch, failure: failure)) }
         apns.start { reports in mailboxes.reports.post(reports) }

@@ -59,7 +59,7 @@ package enum NodeCheck {
         if obstacle?.code == .storageLocked { findings.running = obstacle }
         if let fault = findings.running == nil ? obstacle : nil {
             faults.append(fault)
-        } else if let fault = Store.diskTrouble(directory: node.dataDirectory) {
+        } else if let fault = Store.diskProblem(directory: node.dataDirectory) {
             faults.append(fault)
         }
         // If the node is running, a port in use is assumed to be its own.
@@ -111,9 +111,9 @@ package enum NodeCheck {
         return [web, web?.ofPhoneListener].compactMap { listener in
             guard let file = listener?.identityFiles?.certificate,
                 let validity = listener.flatMap(WebService.certificateValidity),
-                let trouble = CertificateAge(validity, now: Clock.wallMilliseconds()).trouble(of: node.name)
+                let condition = CertificateAge(validity, now: Clock.wallMilliseconds()).condition(of: node.name)
             else { return nil }
-            return Fault(trouble.code, trouble.text, at: file)
+            return Fault(condition.code, condition.text, at: file)
         }
     }
 

@@ -58,7 +58,7 @@ struct ConfigurationState {
     func write(_ settings: Settings, level: FeatureLevel, _ json: inout JSONWriter) {
         let marks: [(String, String)] = settings.marks
         let values = (settings.sharedValues as [(String, String)]) + (schemaMarks as [(String, String)])
-        Figures.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
+        Metrics.configuration.write(Settings.fingerprint(of: marks + values), &json) { json in
             json.member("since_ms", sinceMilliseconds)
             json.strings("needs_restart", waiting)
             json.object("sections") { json in

@@ -167,7 +167,7 @@ extension CallerLimits {
     }
 }
 
-extension DoorLimits {
+extension ListenerLimits {
     init(_ limits: ProducerLimits) {
         self.init(
             caller: CallerLimits(limits), connectionsPerMinute: limits.connectionsPerMinute,
@@ -175,15 +175,15 @@ extension DoorLimits {
     }
 
     /// The limits of each `[producer.NAME]`, by name.
-    static func byName(_ producers: [ProducerSettings]) -> [String: DoorLimits] {
-        Dictionary(producers.map { ($0.name, DoorLimits($0.limits)) }, uniquingKeysWith: { first, _ in first })
+    static func byName(_ producers: [ProducerSettings]) -> [String: ListenerLimits] {
+        Dictionary(producers.map { ($0.name, ListenerLimits($0.limits)) }, uniquingKeysWith: { first, _ in first })
     }
 }
 
 extension ProducerBook {
     /// Makes a book in which all names but these producers have the limits of operators.
     init(_ producers: [ProducerSettings]) {
-        self.init(limits: DoorLimits.byName(producers), otherLimits: DoorLimits(.operators))
+        self.init(limits: ListenerLimits.byName(producers), otherLimits: ListenerLimits(.operators))
     }
 }
 

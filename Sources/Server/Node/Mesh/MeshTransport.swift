@@ -266,7 +266,7 @@ final class MeshTransport {
     private func redialAbsent(_ mesh: MeshPort, now: Moment) {
         for name in Set(peers.names + core.settings.seeds.map(\.name)) where mesh.isReachable(name, .control) {
             let row = core.member(named: name).flatMap { core.member($0.id) }
-            if let row, row.state == .alive, core.linkTrouble(with: row.member.id) == nil { continue }
+            if let row, row.state == .alive, core.linkProblem(with: row.member.id) == nil { continue }
             mesh.dialAgain(name, now: now.bootMilliseconds)
         }
     }
@@ -282,9 +282,9 @@ final class MeshTransport {
 
     func writeMetrics(_ json: inout JSONWriter) {
         if let mesh {
-            Figures.controlPlane.write(mesh.statistics(.control), &json)
-            Figures.dataPlane.write(mesh.statistics(.data), &json)
+            Metrics.controlPlane.write(mesh.statistics(.control), &json)
+            Metrics.dataPlane.write(mesh.statistics(.data), &json)
         }
-        Figures.pings.write(pingTimes, &json)
+        Metrics.pings.write(pingTimes, &json)
     }
 }

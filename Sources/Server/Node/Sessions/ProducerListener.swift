@@ -58,7 +58,7 @@ final class ProducerListener {
         startGate = StartGate(startedAtMilliseconds: startedAtMilliseconds)
     }
 
-    func use(_ settings: Settings) { book.withLock { $0.use(DoorLimits.byName(settings.producers)) } }
+    func use(_ settings: Settings) { book.withLock { $0.use(ListenerLimits.byName(settings.producers)) } }
 
     func close() { port.close() }
 

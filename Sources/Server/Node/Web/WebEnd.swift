@@ -14,13 +14,13 @@ internal import Wire
 /// Threads: the core's.
 final class WebEnd {
     private let service: WebService
-    private let asked: Mailbox<DoorRequest>
+    private let asked: Mailbox<ListenerRequest>
     private let responses: Mailbox<ListenerResponse>
     /// A random prefix for the identities of HTTP sessions. ZeroMQ clients choose their own and cannot guess it.
     private let mark: [UInt8]
-    private var batch: [DoorRequest] = []
+    private var batch: [ListenerRequest] = []
     /// Requests that wait for their turn, by their caller's name. Bounded by what callers may have under way.
-    private var waiting = FairQueue<String, (message: ProducerMessage, caller: DoorCaller)>()
+    private var waiting = FairQueue<String, (message: ProducerMessage, caller: HTTPCaller)>()
     /// Access tokens that expire soon, as last reported by the web loop.
     private var endingTokens: [AccessTokens.End] = []
     /// Why the TLS files cannot be used, if they cannot.
@@ -104,7 +104,7 @@ final class WebEnd {
     }
 
     /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.
-    private func connection(of caller: DoorCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
+    private func connection(of caller: HTTPCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
         let role = Role(rawValue: caller.owner.role)
         if let known = callers[caller.credential], hasSession(known.connection.number) {
             callers[caller.credential]?.role = role
@@ -128,7 +128,7 @@ final class WebEnd {
     }
 }
 
-extension DoorCaller {
+extension HTTPCaller {
     /// Two tokens of one name are two credentials.
     var credential: String { "\(owner.name)#\(owner.mark)" }
 }

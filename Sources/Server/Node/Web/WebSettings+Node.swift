@@ -40,19 +40,19 @@ extension WebSettings.Place {
     }
 }
 
-extension ProducerDoor {
+extension ProducerTransport {
     /// Opens the ports for HTTP; nil when the node has none.
     func openWeb(
         _ settings: Settings, _ node: NodeSettings, _ rules: Lock<GatewaySettings>, thread: LoopThread, log: Logger
     ) throws(Fault) -> WebService? {
         guard let places = WebSettings(settings, node) else { return nil }
         return try closingOnFault { () throws(Fault) in
-            try WebService(places, DoorNode(settings, rules, thread: thread, book: book, audit: audit, log: log))
+            try WebService(places, ListenerNode(settings, rules, thread: thread, book: book, audit: audit, log: log))
         }
     }
 }
 
-extension DoorNode {
+extension ListenerNode {
     /// Connects the HTTP service to a node whose core runs on `thread`. `rules` are the gateway's current settings.
     init(
         _ settings: Settings, _ rules: Lock<GatewaySettings>, thread: LoopThread, book: Lock<ProducerBook>,
@@ -71,7 +71,7 @@ extension DoorNode {
             linter: { owner, target in
                 rules.withLock { $0 }.linter(of: target, user: owner.name, role: Role(rawValue: owner.role))
             },
-            figures: { NodeMetrics.text($0, withNames: false) },
+            metrics: { NodeMetrics.text($0, withNames: false) },
             refused: { fault, address in audit.refused(fault, from: address) },
             warn: { fault in log.warning("web", ["code": .string(fault.code.id), "text": .text(fault)]) })
     }

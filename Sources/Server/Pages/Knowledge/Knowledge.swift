@@ -69,17 +69,17 @@ public struct Knowledge: Sendable {
         nodes.sorted().map { isBusy($0) ? "\($0) is too busy for this query. " : "\($0) is not responding. " }.joined()
     }
 
-    /// The sum of a figure over all nodes.
-    func sum(_ path: String...) -> Int64 { documents.reduce(0) { $0 + $1.figure(path) } }
+    /// The sum of a metric over all nodes.
+    func sum(_ path: String...) -> Int64 { documents.reduce(0) { $0 + $1.metric(path) } }
 
     /// A counter's growth per second, summed over all nodes; nil until there are two samples.
     func rate(_ path: String...) -> Double? {
         var total: Double?
         for response in nodes {
             guard let document = response.document, let before = earlier[response.name] else { continue }
-            let milliseconds = document.figure(["uptime_ms"]) - before.figure(["uptime_ms"])
+            let milliseconds = document.metric(["uptime_ms"]) - before.metric(["uptime_ms"])
             guard milliseconds > 0 else { continue }
-            let growth = max(0, document.figure(path) - before.figure(path))
+            let growth = max(0, document.metric(path) - before.metric(path))
             total = (total ?? 0) + Double(growth) * 1000 / Double(milliseconds)
         }
         return total
@@ -89,10 +89,10 @@ public struct Knowledge: Sendable {
 extension JSONValue {
     /// The integer at the end of a path; 0 when there is none.
     @inline(never)
-    func figure(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
+    func metric(_ path: [String]) -> Int64 { path.reduce(Optional(self)) { $0?[$1] }?.integer ?? 0 }
 
     @inline(never)
-    func figure(_ path: String...) -> Int64 { figure(path) }
+    func metric(_ path: String...) -> Int64 { metric(path) }
 
     /// The string of a member; empty when there is none.
     @inline(never)

@@ -30,19 +30,19 @@ extension HTML {
     }
 
     /// What is wrong, the worst first, and what to do.
-    static func troubles(_ title: HTML, _ troubles: [Trouble], atMost count: Int) -> HTML {
-        guard !troubles.isEmpty else { return "" }
-        let sorted = troubles.filter(\.code.isUnhealthy) + troubles.filter { !$0.code.isUnhealthy }
-        let rows = sorted.prefix(count).map { trouble -> HTML in
+    static func conditions(_ title: HTML, _ conditions: [HealthCondition], atMost count: Int) -> HTML {
+        guard !conditions.isEmpty else { return "" }
+        let sorted = conditions.filter(\.code.isUnhealthy) + conditions.filter { !$0.code.isUnhealthy }
+        let rows = sorted.prefix(count).map { condition -> HTML in
             // Do not capitalise a text that begins with a name, such as that of a node or an app.
-            let isName = !trouble.about.isEmpty && trouble.text.hasPrefix(trouble.about)
+            let isName = !condition.about.isEmpty && condition.text.hasPrefix(condition.about)
             return """
-                <li class="\(trouble.code.isUnhealthy ? "bad" : "warning")">
-                <strong>\(.prose(isName ? trouble.text : trouble.text.capitalisedFirst))</strong>
-                <span>\(.prose(trouble.code.action))</span></li>
+                <li class="\(condition.code.isUnhealthy ? "bad" : "warning")">
+                <strong>\(.prose(isName ? condition.text : condition.text.capitalisedFirst))</strong>
+                <span>\(.prose(condition.code.action))</span></li>
                 """
         }
-        let rest = troubles.count - rows.count
+        let rest = conditions.count - rows.count
         let more: HTML = rest > 0 ? "<p class=\"after\">\(Int64(rest)) more: run <code>carillon status</code>.</p>" : ""
         return "<section class=\"troubles\"><h2>\(title)</h2><ul>\(rows)</ul>\(more)</section>"
     }

@@ -16,19 +16,19 @@ struct APNsPage {
     }
 
     var body: HTML {
-        let failing = apps.filter { $0.app.figure("failing_ms") > 0 }
+        let failing = apps.filter { $0.app.metric("failing_ms") > 0 }
         let about: HTML = "Apple Push Notification service"
         let verdict: HTML
         if let (node, app) = failing.first {
             let words: HTML = """
                 Requests from \(node) for the app \(app.text("app")) have been failing for \
-                \(Figure.duration(app.figure("failing_ms"))): \
+                \(Format.duration(app.metric("failing_ms"))): \
                 \(.prose(app.text("failing_reason"))).
                 """
             verdict = .answer("bad", about: about, "Requests are failing", words)
         } else {
-            let streams = apps.reduce(0) { $0 + $1.app.figure("streams") }
-            let words: HTML = "\(Figure.count(streams, "request")) in flight."
+            let streams = apps.reduce(0) { $0 + $1.app.metric("streams") }
+            let words: HTML = "\(Format.count(streams, "request")) in flight."
             verdict = .answer("good", about: about, "No ongoing failures", words)
         }
         return """
@@ -45,11 +45,11 @@ struct APNsPage {
         let rows = apps.map { node, app -> HTML in
             let replaced = (app["replaced"]?.object ?? []).filter { ($0.value.integer ?? 0) > 0 }
                 .map { "\($0.name) \($0.value.integer ?? 0)" }.joined(separator: ", ")
-            let token = app["token_age_ms"]?.integer.map { Figure.duration($0) } ?? "–"
+            let token = app["token_age_ms"]?.integer.map { Format.duration($0) } ?? "–"
             return """
                 <tr><th scope="row">\(app.text("app"))<small>\(node), \(app.text("environment"))</small></th>
-                <td class="number">\(app.figure("connections"))</td>
-                <td class="number">\(app.figure("streams")) of \(Figure.count(app.figure("streams_limit")))</td>
+                <td class="number">\(app.metric("connections"))</td>
+                <td class="number">\(app.metric("streams")) of \(Format.count(app.metric("streams_limit")))</td>
                 <td class="number wide">\(token)</td><td class="wide">\(replaced.isEmpty ? "none" : replaced)</td></tr>
                 """
         }
@@ -70,9 +70,9 @@ struct APNsPage {
             overdue == 0
             ? "No update token is overdue."
             : """
-            <mark>Update tokens overdue: \(Figure.count(overdue)).</mark> \(.prose(Words.start("overdue").advice))
+            <mark>Update tokens overdue: \(Format.count(overdue)).</mark> \(.prose(Words.start("overdue").advice))
             """
-        let count: HTML = "<strong>\(Figure.count(sent))</strong> sent to APNs, including rejected starts."
+        let count: HTML = "<strong>\(Format.count(sent))</strong> sent to APNs, including rejected starts."
         return .section("Starts", "<p>\(count) \(words)</p>\(startsByType)")
     }
 
@@ -83,7 +83,7 @@ struct APNsPage {
             for row in document["stages"]?["settle"]?["starts_by_type"]?.array ?? [] {
                 let before = counts[[row.text("app"), row.text("type")]] ?? (0, 0)
                 counts[[row.text("app"), row.text("type")]] = (
-                    before.sent + row.figure("sent"), before.overdue + row.figure("overdue")
+                    before.sent + row.metric("sent"), before.overdue + row.metric("overdue")
                 )
             }
         }
@@ -91,8 +91,8 @@ struct APNsPage {
         let rows = counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { key, count -> HTML in
             """
             <tr><th scope="row">\(key[1].isEmpty ? "unknown" : key[1])<small>\(key[0])</small></th>
-            <td class="number">\(Figure.count(count.sent))</td>
-            <td class="number">\(Figure.count(count.overdue))</td></tr>
+            <td class="number">\(Format.count(count.sent))</td>
+            <td class="number">\(Format.count(count.overdue))</td></tr>
             """
         }
         return .table([.text("Type"), .number("Sent"), .number("No update token")], rows)
@@ -103,11 +103,11 @@ struct APNsPage {
         var counts: [String: Int64] = [:]
         for (_, app) in apps {
             let name = app.text("app")
-            counts[name] = max(counts[name] ?? 0, app.figure("channels"))
+            counts[name] = max(counts[name] ?? 0, app.metric("channels"))
         }
         let gauges = counts.sorted { $0.key < $1.key }.map { app, count -> HTML in
             """
-            <p>\(app) uses <strong>\(Figure.count(count))</strong> of the \(Figure.count(Self.channelsMax)) that Apple \
+            <p>\(app) uses <strong>\(Format.count(count))</strong> of the \(Format.count(Self.channelsMax)) that Apple \
             allows per app.</p><p class="gauge">\(Bar.share(count, of: Self.channelsMax))</p>
             """
         }

@@ -23,20 +23,20 @@ struct APNsResponses {
             guard let document = node.document else { continue }
             let before = known.earlier[node.name]
             if let before {
-                milliseconds = max(milliseconds, document.figure("uptime_ms") - before.figure("uptime_ms"))
+                milliseconds = max(milliseconds, document.metric("uptime_ms") - before.metric("uptime_ms"))
             }
             for app in document["apps"]?.array ?? [] {
                 let name = app.text("app")
                 let former = before?["apps"]?.array?.first { $0.text("app") == name }
-                add(name, "", 200, app.figure("accepted"), before: former.map { $0.figure("accepted") })
+                add(name, "", 200, app.metric("accepted"), before: former.map { $0.metric("accepted") })
                 for refusal in app["refused"]?.array ?? [] {
                     let reason = refusal.text("reason")
                     let same = former?["refused"]?.array?.first {
                         $0.text("reason") == reason && $0["status"] == refusal["status"]
                     }
                     add(
-                        name, reason, refusal.figure("status"), refusal.figure("count"),
-                        before: former.map { _ in same?.figure("count") ?? 0 })
+                        name, reason, refusal.metric("status"), refusal.metric("count"),
+                        before: former.map { _ in same?.metric("count") ?? 0 })
                 }
             }
         }
@@ -67,8 +67,8 @@ struct APNsResponses {
                 : "<code>\(reason)</code><small>\(.prose(Words.reason(row.reason)))</small>"
             return """
                 <tr><th scope="row">\(response)</th>
-                <td class="number">\(rate.map { Figure.rate($0) } ?? "…")</td>
-                <td class="number">\(Figure.count(row.count))</td></tr>
+                <td class="number">\(rate.map { Format.rate($0) } ?? "…")</td>
+                <td class="number">\(Format.count(row.count))</td></tr>
                 """
         }
         return "\(.table([.text("Response"), .number("Per second"), .number("Total")], lines))\(scope)"

@@ -26,7 +26,7 @@ struct ClusterPage {
         let name: HTML = "\(cluster?.text("name") ?? "")"
         return """
             \(.answer(health.isHealthy ? "good" : "bad", about: name, word, lead))
-            \(.troubles(health.isHealthy ? "Warnings" : "Problems", health.troubles, atMost: 50))
+            \(.conditions(health.isHealthy ? "Warnings" : "Problems", health.conditions, atMost: 50))
             \(table)
             \(matrix)
             """
@@ -40,7 +40,7 @@ struct ClusterPage {
     }
 
     private var table: HTML {
-        let total = known.documents.map { $0.figure("shards", "total") }.max() ?? 0
+        let total = known.documents.map { $0.metric("shards", "total") }.max() ?? 0
         let rows = nodes.map { node -> HTML in
             guard let document = node.document else {
                 return """
@@ -48,16 +48,16 @@ struct ClusterPage {
                     <td colspan="5"><mark>not responding</mark></td></tr>
                     """
             }
-            let active = document.figure("shards", "active")
-            let pings = document.figure("mesh", "pings", "p99_us")
+            let active = document.metric("shards", "active")
+            let pings = document.metric("mesh", "pings", "p99_us")
             return """
                 <tr><th scope="row"><bdi>\(node.name)</bdi><small>\(document.text("phase")), up \
-                <span class="time">\(Figure.duration(document.figure("uptime_ms")))</span>\
+                <span class="time">\(Format.duration(document.metric("uptime_ms")))</span>\
                 \(Self.moving(document))</small></th>
-                <td class="number">\(Figure.count(active))\(Bar.share(active, of: total))</td>
-                <td class="number">\(Figure.count(document.figure("copies", "short")))</td>
-                <td class="number wide">\(Figure.duration(microseconds: pings))</td>
-                <td class="number wide">\(document.figure("process", "resident_bytes") / 1_048_576) MiB</td>
+                <td class="number">\(Format.count(active))\(Bar.share(active, of: total))</td>
+                <td class="number">\(Format.count(document.metric("copies", "short")))</td>
+                <td class="number wide">\(Format.duration(microseconds: pings))</td>
+                <td class="number wide">\(document.metric("process", "resident_bytes") / 1_048_576) MiB</td>
                 <td class="wide">\(document["store"]?.text("disk") ?? "")</td></tr>
                 """
         }
@@ -70,8 +70,8 @@ struct ClusterPage {
 
     /// A phrase about the shards that the node is taking over; empty when there are none.
     private static func moving(_ document: JSONValue) -> String {
-        let count = document.figure("shards", "opening")
-        return count > 0 ? ", opening \(Figure.count(count, "shard"))" : ""
+        let count = document.metric("shards", "opening")
+        return count > 0 ? ", opening \(Format.count(count, "shard"))" : ""
     }
 
     /// What each node thinks of each other one.
@@ -92,7 +92,7 @@ struct ClusterPage {
                     } ?? ""
                 var heard: HTML = "reachable"
                 if let trip = member?["round_trip_ms"]?.integer {
-                    let time: String = trip < 1 ? "< 1 ms" : Figure.duration(trip)
+                    let time: String = trip < 1 ? "< 1 ms" : Format.duration(trip)
                     heard = "ping <span class=\"time\">\(time)</span>"
                 }
                 return "<td>\(state == "alive" ? heard : "<mark>\(state)</mark>" as HTML)\(offset)</td>"

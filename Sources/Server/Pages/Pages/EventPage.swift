@@ -36,7 +36,7 @@ struct EventPage {
 
     private static func summary(_ steps: [TraceStep]) -> String {
         guard let end = steps.last(where: { $0.stage == "Settle" }) else { return "The trace has no outcome yet." }
-        return "\(Words.step(end.text)) after \(Figure.duration(end.atMilliseconds - steps[0].atMilliseconds))."
+        return "\(Words.step(end.text)) after \(Format.duration(end.atMilliseconds - steps[0].atMilliseconds))."
     }
 
     private func waterfall(_ steps: [TraceStep]) -> HTML {
@@ -47,13 +47,13 @@ struct EventPage {
             let identifiers: [HTML] = step.identifierLines.map { "<small><code>\($0)</code></small>" }
             return """
                 <tr><th scope="row">\(step.stage)<small>\(step.node)</small></th>
-                <td>\(Words.step(step.text))\(identifiers)</td><td class="number">+\(Figure.duration(times[index]))</td>
+                <td>\(Words.step(step.text))\(identifiers)</td><td class="number">+\(Format.duration(times[index]))</td>
                 <td class="bar">\(Bar.piece(start, times[index], of: times.last ?? 0))</td></tr>
                 """
         }
         let columns: [Column] = [.text("Stage"), .text("Detail"), .number("Elapsed"), .picture]
         let summary: String = traces.count > 1 ? Self.summary(steps) : ""
-        let start: HTML = "<p>Started at \(Figure.time(steps[0].atMilliseconds)). \(summary)</p>"
+        let start: HTML = "<p>Started at \(Format.time(steps[0].atMilliseconds)). \(summary)</p>"
         return .section(Self.title(steps[0].key), "\(start)\(.table(columns, rows, kind: "waterfall"))")
     }
 

@@ -7,7 +7,7 @@ struct FunnelSection {
     var body: HTML {
         let rows: [HTML] = funnel.steps.map { step in
             let bar: HTML = Bar.share(Int64(step.count), of: Int64(funnel.targeted))
-            return "<li><strong>\(Figure.count(Int64(step.count)))</strong> <span>\(step.label)</span>\(bar)</li>"
+            return "<li><strong>\(Format.count(Int64(step.count)))</strong> <span>\(step.label)</span>\(bar)</li>"
         }
         var html: HTML = "<ol class=\"funnel\">\(rows)</ol>"
         if funnel.isInProgress { html += "<p>A start is scheduled or still being sent.</p>" }

@@ -24,7 +24,7 @@ struct Headline {
         let used = known.sum("stages", "route", "tokens")
         let refused = known.sum("stages", "route", "tokens_quarantined")
         let silent = known.silent { $0.subject == .waiting }
-        let unserved = health.troubles.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
+        let unserved = health.conditions.first { [.shardsUnserved, .shardsStuck, .clusterUnmade].contains($0.code) }
         if let worst, (worst.unsent ?? 0) > Self.lateMilliseconds {
             (mood, word, sentence) = (.bad, "Updates are stuck", worst.delaySentence)
         } else if let unserved {
@@ -37,7 +37,7 @@ struct Headline {
             let others: String = known.responses { $0.subject == .waiting }.map(\.node).joined(separator: ", ")
             (mood, word) = (.late, others.isEmpty ? "Unknown" : "Partly unknown")
             sentence = "\(known.absence(of: silent))\(others.isEmpty ? "" : "No updates are delayed on \(others).")"
-        } else if let warning = health.troubles.first(where: { Self.lacking.contains($0.code) }) {
+        } else if let warning = health.conditions.first(where: { Self.lacking.contains($0.code) }) {
             (mood, word, sentence) = (.late, "Some devices may be behind", "Reason: \(.prose(warning.text)).")
         } else if let reason = health.reasons.first {
             (mood, word) = (.late, "The cluster needs attention")
@@ -45,7 +45,7 @@ struct Headline {
         } else if refused > used {
             (mood, word) = (.late, "APNs rejects most tokens")
             sentence = """
-                APNs has rejected \(Figure.count(refused)) of \(Figure.count(refused + used, "token")). Check the \
+                APNs has rejected \(Format.count(refused)) of \(Format.count(refused + used, "token")). Check the \
                 app's <code>environment</code> and <code>bundle_id</code>.
                 """
         } else if let tokenless = Undelivered(known, .tokenless).sentence {
@@ -62,14 +62,14 @@ struct Headline {
     private static func upToDate(_ known: Knowledge, refused: Int64) -> (String, HTML) {
         let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
         let earlier: Int64 = known.responses { $0.subject == .waiting }
-            .reduce(0) { $0 + $1.document.figure("missed_earlier_count") }
+            .reduce(0) { $0 + $1.document.metric("missed_earlier_count") }
         var words: HTML = "Only updates from the last 3 s and scheduled updates can still be pending."
-        let lost: Int64 = apps.reduce(0) { $0 + $1.figure("answers_lost") }
-        if lost > 0 { words += " \(Figure.count(lost, "request")) got no response from APNs." }
-        if refused > 0 { words += " APNs rejects \(Figure.count(refused, "token"))." }
-        if earlier > 0 { words += " \(Figure.count(earlier, "update")) failed more than 15 minutes ago." }
+        let lost: Int64 = apps.reduce(0) { $0 + $1.metric("answers_lost") }
+        if lost > 0 { words += " \(Format.count(lost, "request")) got no response from APNs." }
+        if refused > 0 { words += " APNs rejects \(Format.count(refused, "token"))." }
+        if earlier > 0 { words += " \(Format.count(earlier, "update")) failed more than 15 minutes ago." }
         words += " APNs does not confirm delivery to the phone."
-        let isAccepted: Bool = earlier == 0 && apps.contains { $0.figure("accepted") > 0 }
+        let isAccepted: Bool = earlier == 0 && apps.contains { $0.metric("accepted") > 0 }
         return (isAccepted ? "APNs has accepted the latest state" : "No updates are delayed", words)
     }
 }

@@ -24,7 +24,7 @@ struct KeyListPage {
         let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
         let absence: String = known.absence(of: Array(Set(failed + down)))
         warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
-        count = responses.reduce(0) { $0 + $1.document.figure("known") }
+        count = responses.reduce(0) { $0 + $1.document.metric("known") }
         next = responses.compactMap { node, document in document["next"]?.integer.map { "\(node):\($0)" } }
             .joined(separator: ",")
     }
@@ -32,7 +32,7 @@ struct KeyListPage {
     var body: HTML {
         """
         <section class="head"><h1>Names</h1>
-        <p class="lead">\(Figure.count(count)) \(count == 1 ? "channel or activity" : "channels and activities").</p>
+        <p class="lead">\(Format.count(count)) \(count == 1 ? "channel or activity" : "channels and activities").</p>
         <form action="/console/names" role="search"><label for="text">Name contains</label>
         <div class="row"><input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
         <button>Search</button></div></form></section>
@@ -50,7 +50,7 @@ struct KeyListPage {
             let state = Self.state(of: row)
             return """
                 <tr><th scope="row">\(row.link)<small>\(row.app), \(row.kind)</small></th><td>\(state)</td>
-                <td class="number wide">\(Figure.time(row.acceptedAt))</td><td class="wide">\(row.node)</td></tr>
+                <td class="number wide">\(Format.time(row.acceptedAt))</td><td class="wide">\(row.node)</td></tr>
                 """
         }
         let columns: [Column] = [.text("Name"), .text("Status"), .wideNumber("Published"), .wide("Owner")]
@@ -59,7 +59,7 @@ struct KeyListPage {
 
     static func state(of row: KeyRow) -> HTML {
         if row.isLate {
-            return "<mark>pending for \(Figure.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
+            return "<mark>pending for \(Format.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }
         if let miss = row.miss { return "<mark>\(row.missLabel)</mark><small>\(miss)</small>" }
         if !row.newChannelID.isEmpty, row.miss == nil { return "<mark>has a new channel ID</mark>" }

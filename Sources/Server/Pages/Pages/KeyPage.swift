@@ -54,8 +54,8 @@ struct KeyPage {
 
     private func budget(_ document: JSONValue) -> HTML {
         guard let budget = document["budget"] else { return "" }
-        let (left, capacity) = (budget.figure("left"), budget.figure("capacity"))
-        let perMinute = budget.figure("per_1000_s") * 60 / 1000
+        let (left, capacity) = (budget.metric("left"), budget.metric("capacity"))
+        let perMinute = budget.metric("per_1000_s") * 60 / 1000
         return """
             <section><h2>Rate limit</h2><p><strong>\(left)</strong> of \(capacity) broadcasts available.
             Refills at \(perMinute) per minute.</p>
@@ -69,8 +69,8 @@ struct KeyPage {
     private func starts(_ document: JSONValue) -> HTML {
         if let funnel = document["funnel"] { return FunnelSection(funnel: FunnelView(json: funnel)).body }
         // An owner of release 0.2 sends only the counts by state.
-        guard let counts = document["start_counts"], counts.figure("counted") > 0 else { return "" }
-        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.figure($1) } }
+        guard let counts = document["start_counts"], counts.metric("counted") > 0 else { return "" }
+        func count(_ words: String...) -> Int64 { words.reduce(0) { $0 + counts.metric($1) } }
         let vain = count("refused", "limited", "no-start-token", "sending")
         let all = count("counted")
         let total = count("known")
@@ -113,13 +113,13 @@ struct KeyPage {
         let hasEnded: Bool = document["name"]?.text("event") == "end"
         let rows = tokens.map { token -> HTML in
             let who = [token.text("user"), token.text("device")].filter { !$0.isEmpty }.joined(separator: ", ")
-            let trouble = token.text("quarantine")
-            var state: HTML = hasEnded ? "ended" : "registered \(Figure.time(token["registered_at_ms"]?.integer))"
+            let problem = token.text("quarantine")
+            var state: HTML = hasEnded ? "ended" : "registered \(Format.time(token["registered_at_ms"]?.integer))"
             if token["is_behind"]?.bool == true { state = "first update pending" }
             if token.text("kind") != "update" {
                 state = token["is_on_channel"]?.bool == true ? "on a channel" : "has no update token"
             }
-            if !trouble.isEmpty { state = "<mark>token rejected</mark>" }
+            if !problem.isEmpty { state = "<mark>token rejected</mark>" }
             let address = Link(
                 "/console/why", ("phone", token.text("device").isEmpty ? token.text("user") : token.text("device")))
             let name: HTML =
@@ -129,8 +129,8 @@ struct KeyPage {
         }
         let columns: [Column] = [.text("Device"), .text("Status")]
         let table: HTML = rows.isEmpty ? "" : .table(columns, rows)
-        let count = document.figure("tokens")
-        let words = count == 0 ? "No active update tokens." : "\(Figure.count(count, "active update token"))."
+        let count = document.metric("tokens")
+        let words = count == 0 ? "No active update tokens." : "\(Format.count(count, "active update token"))."
         let list: HTML = paged(table, isEmpty: rows.isEmpty, next: document["next"]?.integer)
         return "<section id=\"followers\"><h2>Subscribers</h2><p>\(words)</p>\(list)</section>"
     }
@@ -164,7 +164,7 @@ struct KeyPage {
         if !channel.isEmpty { facts.append(("APNs channel ID", "<code>\(channel)</code>")) }
         if let newest = document["newest"] {
             facts.append(("Producer", "\(newest.text("producer"))"))
-            facts.append(("Payload", "\(Figure.count(newest.figure("payload_bytes"))) bytes"))
+            facts.append(("Payload", "\(Format.count(newest.metric("payload_bytes"))) bytes"))
         }
         let rows = facts.map { "<div><dt>\($0)</dt><dd>\($1)</dd></div>" as HTML }
         return "<section><h2>Details</h2><dl class=\"facts\">\(rows)</dl></section>"

@@ -68,7 +68,7 @@ struct KeyRow {
     }
 
     var delaySentence: HTML {
-        "The \(latest) of \(link) has been pending for \(Figure.duration(unsent ?? 0)): \(wait)."
+        "The \(latest) of \(link) has been pending for \(Format.duration(unsent ?? 0)): \(wait)."
     }
 
     /// `wait` as a sentence, with what to do.
@@ -105,7 +105,7 @@ struct KeyRow {
         }
         guard isTokenless else { return "Publish the state again with a later `expires_at_ms`." }
         let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
-        guard details["start_counts"]?.figure("known") == 0 else { return register }
+        guard details["start_counts"]?.metric("known") == 0 else { return register }
         return "If you published a start, the activity's timeline in the console shows its outcome. " + register
     }
 

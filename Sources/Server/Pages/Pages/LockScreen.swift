@@ -29,7 +29,7 @@ struct LockScreen {
             var seconds: Int64? = value?.integer
             if case .decimal(let number)? = value { seconds = Int64(exactly: number.rounded()) }
             if member["is_date"]?.bool == true, let seconds, seconds >= 0 {
-                found.append((name: name, value: Figure.clock(seconds % 86_400 * 1000) + " UTC"))
+                found.append((name: name, value: Format.clock(seconds % 86_400 * 1000) + " UTC"))
             } else {
                 found += flat(value, name)
             }
@@ -42,7 +42,7 @@ struct LockScreen {
         switch value {
         case .object(let members):
             members.flatMap { flat($0.value, name.isEmpty ? $0.name : "\(name) \($0.name)") }
-        case .array(let elements): [(name, Figure.count(Int64(elements.count), "element"))]
+        case .array(let elements): [(name, Format.count(Int64(elements.count), "element"))]
         case .string(let text): [(name, text)]
         case .integer(let number): [(name, "\(number)")]
         case .decimal(let number): [(name, "\(number)")]
@@ -53,7 +53,7 @@ struct LockScreen {
 
     /// The card; what differs from `other` is marked.
     func card(_ title: String, _ note: HTML, changedFrom other: LockScreen? = nil) -> HTML {
-        Self.figure(title, note, "<div class=\"card\">\(inside(changedFrom: other))</div>")
+        Self.metric(title, note, "<div class=\"card\">\(inside(changedFrom: other))</div>")
     }
 
     /// The content and the alert as running text. Values that differ from `other` are emphasized.
@@ -70,10 +70,10 @@ struct LockScreen {
     /// A placeholder as large as this card, so that the layout does not shift when a state arrives.
     func empty(_ title: String, _ note: HTML, _ words: HTML) -> HTML {
         let ghost: HTML = "<div class=\"ghost\" aria-hidden=\"true\">\(inside(changedFrom: nil))</div>"
-        return Self.figure(title, note, "<div class=\"card empty\"><p>\(words)</p>\(ghost)</div>")
+        return Self.metric(title, note, "<div class=\"card empty\"><p>\(words)</p>\(ghost)</div>")
     }
 
-    private static func figure(_ title: String, _ note: HTML, _ card: HTML) -> HTML {
+    private static func metric(_ title: String, _ note: HTML, _ card: HTML) -> HTML {
         "<figure class=\"phone\"><figcaption><h2>\(title)</h2><p>\(note)</p></figcaption>\(card)</figure>"
     }
 

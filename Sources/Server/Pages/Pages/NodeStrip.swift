@@ -8,12 +8,12 @@ struct NodeStrip {
     init(_ known: Knowledge) { self.known = known }
 
     var body: HTML {
-        let total = known.documents.map { $0.figure("shards", "total") }.max() ?? 0
+        let total = known.documents.map { $0.metric("shards", "total") }.max() ?? 0
         let nodes = known.nodes.sorted { $0.name < $1.name }.map { node -> HTML in
             guard let document = node.document else {
                 return "<li class=\"bad\"><strong><bdi>\(node.name)</bdi></strong> <span>not responding</span></li>"
             }
-            let active = document.figure("shards", "active")
+            let active = document.metric("shards", "active")
             let phase = document.text("phase")
             let part = total > 0 ? "\(active * 100 / total)%" : ""
             return """

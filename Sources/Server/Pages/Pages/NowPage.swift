@@ -33,14 +33,14 @@ struct NowPage {
         return """
             <div class="first">
             \(.answer(verdict.mood.rawValue, about: question, "\(verdict.word)", verdict.sentence))
-            \(.troubles(title, health.troubles, atMost: 6))
+            \(.conditions(title, health.conditions, atMost: 6))
             \(NodeStrip(known).body)
             </div>
             \(TrafficSections(known: known).charts)
             \(waits)
             \(Undelivered(known, .missed).table)
             \(TrafficSections(known: known).busiest)
-            \(figures)
+            \(metrics)
             <div class="pair">
             \(way)
             \(answers)
@@ -48,9 +48,9 @@ struct NowPage {
             """
     }
 
-    // MARK: Figures
+    // MARK: Metrics
 
-    private var figures: HTML {
+    private var metrics: HTML {
         var (ack, apns) = (Times(), Times())
         for node in known.nodes {
             guard let document = node.document else { continue }
@@ -64,8 +64,8 @@ struct NowPage {
         }
         return """
             <dl class="figures">
-            <div><dt>Channels and activities</dt><dd>\(Figure.count(known.sum("stages", "route", "keys")))</dd></div>
-            <div><dt>Update tokens</dt><dd>\(Figure.count(known.sum("stages", "route", "tokens")))</dd></div>
+            <div><dt>Channels and activities</dt><dd>\(Format.count(known.sum("stages", "route", "keys")))</dd></div>
+            <div><dt>Update tokens</dt><dd>\(Format.count(known.sum("stages", "route", "tokens")))</dd></div>
             <div><dt>Ack latency, p50</dt>\(Self.spread(ack))</div>
             <div><dt>APNs latency, p50</dt>\(Self.spread(apns))</div>
             </dl>
@@ -78,8 +78,8 @@ struct NowPage {
             return "<dd class=\"none\">–</dd><dd class=\"more\">no recent samples</dd>"
         }
         return """
-            <dd>\(Figure.duration(microseconds: half))</dd>
-            <dd class="more">p99 \(Figure.duration(microseconds: most))</dd>
+            <dd>\(Format.duration(microseconds: half))</dd>
+            <dd class="more">p99 \(Format.duration(microseconds: most))</dd>
             """
     }
 
@@ -92,7 +92,7 @@ struct NowPage {
         let rows = late.prefix(8).map { row -> HTML in
             """
             <tr><th scope="row">\(row.link)</th><td>\(row.wait.capitalisedFirst)</td>
-            <td class="number">\(Figure.duration(row.unsent ?? 0))</td></tr>
+            <td class="number">\(Format.duration(row.unsent ?? 0))</td></tr>
             """
         }
         return .section("Delayed updates", .table([.text("Name"), .text("Reason"), .number("Pending for")], rows))
@@ -116,9 +116,9 @@ struct NowPage {
             let most = stages[stage]?.percentile(0.99)
             return """
                 <tr><th scope="row">\(stage.capitalisedFirst)<small>\(meaning)</small></th>
-                <td class="number">\(rate.map { Figure.rate($0) } ?? "…")</td>
-                <td class="number">\(half.map { Figure.duration($0 / 1000) } ?? "–")</td>
-                <td class="number">\(most.map { Figure.duration($0 / 1000) } ?? "–")</td>
+                <td class="number">\(rate.map { Format.rate($0) } ?? "…")</td>
+                <td class="number">\(half.map { Format.duration($0 / 1000) } ?? "–")</td>
+                <td class="number">\(most.map { Format.duration($0 / 1000) } ?? "–")</td>
                 <td class="bar">\(Bar.spread(half ?? 0, most ?? 0, of: longest))</td></tr>
                 """
         }

@@ -29,11 +29,11 @@ struct PhoneStates {
         LockScreen(payload, declared: document["state_members"]?.array)
     }
 
-    private var published: HTML { "published at \(Figure.time(row.acceptedAt))" }
+    private var published: HTML { "published at \(Format.time(row.acceptedAt))" }
 
     private func now(_ newest: LockScreen) -> HTML {
         let taken = document["taken"]
-        if row.kind == "activity", document.figure("tokens") == 0, taken == nil {
+        if row.kind == "activity", document.metric("tokens") == 0, taken == nil {
             return newest.card("Latest state", "\(published); no active token")
         }
         let waits = row.isLate || row.delay == "not-before"
@@ -41,7 +41,7 @@ struct PhoneStates {
         let title = waits ? "Pending" : row.miss == nil ? "Not confirmed" : "Not delivered"
         guard waits || row.miss != nil || row.outcome == "unknown" else {
             let shown = taken?["payload"].map { screen($0) } ?? newest
-            let note: HTML = taken.map { "sent at \(Figure.time($0["at_ms"]?.integer))" } ?? published
+            let note: HTML = taken.map { "sent at \(Format.time($0["at_ms"]?.integer))" } ?? published
             let nothing = shown.empty("Pending", "", "No delayed update.")
             return "\(shown.card(taken == nil ? "Latest state" : "Accepted by APNs", note))\(nothing)"
         }
@@ -50,17 +50,17 @@ struct PhoneStates {
             return "\(newest.empty("Accepted by APNs", "not available", words))\(newest.card(title, published))"
         }
         let shown = screen(payload)
-        let card = shown.card("Accepted by APNs", "sent at \(Figure.time(taken["at_ms"]?.integer))")
+        let card = shown.card("Accepted by APNs", "sent at \(Format.time(taken["at_ms"]?.integer))")
         return "\(card)\(newest.card(title, published, changedFrom: shown))"
     }
 
     private func then(_ time: Int64, _ newest: LockScreen) -> HTML {
         guard let showed = document["showed"], let payload = showed["payload"] else {
             let words: HTML = "The history does not reach back to this time."
-            return "\(newest.empty("Earlier state", Figure.time(time), words))\(newest.card("Latest state", published))"
+            return "\(newest.empty("Earlier state", Format.time(time), words))\(newest.card("Latest state", published))"
         }
         let shown = screen(payload)
-        let note: HTML = "at \(Figure.time(time)), sent at \(Figure.time(showed["at_ms"]?.integer))"
+        let note: HTML = "at \(Format.time(time)), sent at \(Format.time(showed["at_ms"]?.integer))"
         return "\(shown.card("Earlier state", note))\(newest.card("Latest state", published, changedFrom: shown))"
     }
 
@@ -82,10 +82,10 @@ struct PhoneStates {
         return """
             <form class="past" action="/console/name"><input type="hidden" name="app" value="\(row.app)">
             <input type="hidden" name="\(kind)" value="\(row.name)">
-            <label for="at">State accepted by APNs as of <output for="at">\(Figure.time(time ?? last))</output></label>
+            <label for="at">State accepted by APNs as of <output for="at">\(Format.time(time ?? last))</output></label>
             <div class="row"><input id="at" name="at" type="range" min="\(first)" max="\(last)" value="\(time ?? last)">
             <button>Show</button></div></form>
-            <p class="after steps">\(links)\(now)<span>History starts at \(Figure.time(first)).</span></p>
+            <p class="after steps">\(links)\(now)<span>History starts at \(Format.time(first)).</span></p>
             """
     }
 }

@@ -29,18 +29,18 @@ struct Timeline {
         var outcome: HTML = "\(Words.outcome(event.text("outcome")))"
         if !event.text("reason").isEmpty { outcome += " <code>\(event.text("reason"))</code>" }
         if let first, let settled = event["settled_ms"]?.integer {
-            outcome += "<small>after \(Figure.duration(settled - first))</small>"
+            outcome += "<small>after \(Format.duration(settled - first))</small>"
         }
-        let gone: HTML = "<small>\(Figure.count(Int64(count), "event")), details no longer available</small>"
+        let gone: HTML = "<small>\(Format.count(Int64(count), "event")), details no longer available</small>"
         return """
-            <tr class="\(event.text("outcome"))"><th scope="row">\(Figure.time(first))</th>
+            <tr class="\(event.text("outcome"))"><th scope="row">\(Format.time(first))</th>
             <td>\(event["id"] == nil ? gone : details(event, previous: previous))</td><td>\(outcome)</td></tr>
             """
     }
 
     private func details(_ event: JSONValue, previous: JSONValue?) -> HTML {
         let address = Link("/console/event", ("id", event.text("id")), ("key", "\(row.app)/\(row.kind)/\(row.name)"))
-        var facts: String = "\(event.text("event")), priority \(event.figure("priority"))"
+        var facts: String = "\(event.text("event")), priority \(event.metric("priority"))"
         if event["important"]?.bool == true { facts += ", important" }
         if event["has_alert"]?.bool == true { facts += ", with alert" }
         let content: HTML = screen(event)?.summary(changedFrom: screen(previous)) ?? ""

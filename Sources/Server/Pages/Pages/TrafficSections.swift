@@ -8,10 +8,10 @@ struct TrafficSections {
     var charts: HTML {
         func points(_ series: Traffic.Series) -> [Double?] { known.traffic.points(series, now: known.now) }
         let charts: [Chart] = [
-            Chart(title: "Events/s", points: points(.events), format: Figure.rate),
-            Chart(title: "Pushes accepted/s", points: points(.pushes), format: Figure.rate),
-            Chart(title: "Delivery lag", points: points(.lag)) { Figure.duration(Int64($0)) },
-            Chart(title: "APNs errors/s", points: points(.errors), isAlarming: true, format: Figure.rate),
+            Chart(title: "Events/s", points: points(.events), format: Format.rate),
+            Chart(title: "Pushes accepted/s", points: points(.pushes), format: Format.rate),
+            Chart(title: "Delivery lag", points: points(.lag)) { Format.duration(Int64($0)) },
+            Chart(title: "APNs errors/s", points: points(.errors), isAlarming: true, format: Format.rate),
         ]
         let reporting: [String] = responses.filter { $0.document["traffic"] != nil }.map(\.node)
         let missing: String = known.silent { $0.subject == .waiting && reporting.contains($0.node ?? known.own) }
@@ -27,18 +27,18 @@ struct TrafficSections {
 
     var busiest: HTML {
         func rank(_ row: JSONValue) -> (Double, Int64, String) {
-            let rate = Double(row.figure("events")) / Double(max(1, row.figure("window_ms")))
-            return (rate, row.figure("tokens"), row.text("name"))
+            let rate = Double(row.metric("events")) / Double(max(1, row.metric("window_ms")))
+            return (rate, row.metric("tokens"), row.text("name"))
         }
         let all: [JSONValue] = responses.flatMap { $0.document["busiest"]?.array ?? [] }
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
             let row = KeyRow(document, node: "")
             let audience: String =
-                row.kind == "channel" ? "broadcast" : Figure.count(document.figure("tokens"), "token")
+                row.kind == "channel" ? "broadcast" : Format.count(document.metric("tokens"), "token")
             return """
                 <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td><td class="wide">\(audience)</td>
-                <td>\(KeyListPage.state(of: row))</td><td class="number">\(Figure.count(document.figure("events"))) in \
-                \(Figure.duration(document.figure("window_ms")))</td></tr>
+                <td>\(KeyListPage.state(of: row))</td><td class="number">\(Format.count(document.metric("events"))) in \
+                \(Format.duration(document.metric("window_ms")))</td></tr>
                 """
         }
         let columns: [Column] = [.text("Name"), .wide("App"), .wide("Audience"), .text("Status"), .number("Events")]

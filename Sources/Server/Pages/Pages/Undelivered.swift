@@ -15,7 +15,7 @@ struct Undelivered {
         var total: Int64 = 0
         var found: [KeyRow] = []
         for (node, document) in known.responses(where: { $0.subject == .waiting }) {
-            total += document.figure(kind.rawValue + "_count")
+            total += document.metric(kind.rawValue + "_count")
             for row in document[kind.rawValue]?.array ?? [] { found.append(KeyRow(row, node: node)) }
         }
         count = total
@@ -30,7 +30,7 @@ struct Undelivered {
             let before: String = index > 0 ? ", " : count > 5 ? ", including " : ": "
             list += "\(before)\(row.link)"
         }
-        let others: HTML = count > 1 ? " Also affected: \(Figure.count(count - 1, "other key"))\(list)." : ""
+        let others: HTML = count > 1 ? " Also affected: \(Format.count(count - 1, "other key"))\(list)." : ""
         let words: HTML = "The \(first.latest) of \(first.link) \(first.reach): \(miss).\(others)"
         return words
     }

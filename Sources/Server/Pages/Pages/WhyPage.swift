@@ -22,8 +22,8 @@ struct WhyPage {
         silence = known.absence(of: known.silent { $0.subject == .phone(text) })
         // A node of an older version does not say what it serves.
         let shards = responses.compactMap { $0.document["shards"] }
-        let total = shards.count == responses.count ? shards.map { $0.figure("total") }.max() ?? 0 : 0
-        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.figure("active"))) }
+        let total = shards.count == responses.count ? shards.map { $0.metric("total") }.max() ?? 0 : 0
+        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.metric("active"))) }
         let keyRows: [KeyRow] = responses.flatMap { node, document in
             (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
         }
@@ -34,9 +34,9 @@ struct WhyPage {
         let isScanned: Bool = responses.allSatisfy { $0.document["is_whole"]?.bool == true }
         isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
         keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
-        let now: Int64 = responses.map { $0.document.figure("time_ms") }.max() ?? 0
+        let now: Int64 = responses.map { $0.document.metric("time_ms") }.max() ?? 0
         // The most recent activity comes first, and tokens without an activity last.
-        let sorted = rows.sorted { $0.figure("name", "accepted_at_ms") > $1.figure("name", "accepted_at_ms") }
+        let sorted = rows.sorted { $0.metric("name", "accepted_at_ms") > $1.metric("name", "accepted_at_ms") }
         let found: [Finding] =
             keyRows.map { Self.finding(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) }
             + sorted.compactMap { Self.finding($0, among: isScanned ? rows : nil, now: now) }
@@ -78,7 +78,7 @@ struct WhyPage {
     /// Why finding no problem proves nothing, and what to do.
     private var unsearched: String {
         if unserved > 0 {
-            return "\(silence)\(Figure.count(unserved, "shard")) could not be searched. Run `carillon shards`."
+            return "\(silence)\(Format.count(unserved, "shard")) could not be searched. Run `carillon shards`."
         }
         return silence
             + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
@@ -90,7 +90,7 @@ struct WhyPage {
             APNs does not confirm delivery to the phone. The phone may be offline or have Live Activities turned off. \
             iOS also throttles frequent updates and ends an activity after 8 hours.
             """
-        if keys.contains(where: { $0.details.figure("priority") == 5 }) {
+        if keys.contains(where: { $0.details.metric("priority") == 5 }) {
             text += " The latest update has priority 5, which iOS may delay; use priority 10 for urgent updates."
             text += " Updates beyond `priority_10_per_hour` are demoted to 5."
         }

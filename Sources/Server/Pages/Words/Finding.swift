@@ -102,9 +102,9 @@ extension Finding {
     private static func failedStart(of key: KeyRow, events: [JSONValue]) -> Finding? {
         guard key.isTokenless, key.event != "start" else { return nil }
         let state: String = "no-start-token"
-        let count: Int64 = key.details.figure("start_counts", state)
-        let isInTimeline: Bool = events.contains { $0.figure("instance") == key.instance && $0.text("reason") == state }
-        guard count == key.details.figure("start_counts", "known"), count > 0 || isInTimeline else { return nil }
+        let count: Int64 = key.details.metric("start_counts", state)
+        let isInTimeline: Bool = events.contains { $0.metric("instance") == key.instance && $0.text("reason") == state }
+        guard count == key.details.metric("start_counts", "known"), count > 0 || isInTimeline else { return nil }
         return Finding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
             advice: Words.start(state).advice)
@@ -120,7 +120,7 @@ extension Finding {
         }
         guard key.isLate else { return nil }
         return Finding(
-            fact: "The \(key.latest) of \(key.link) has been pending for \(Figure.duration(unsent)).",
+            fact: "The \(key.latest) of \(key.link) has been pending for \(Format.duration(unsent)).",
             advice: key.waitAdvice)
     }
 
@@ -135,7 +135,7 @@ extension Finding {
         // A start keeps the outcome of its first pass, although devices can be started later.
         if key.event == "start", key.reason == "no-follower" || key.reason == "no-start-token" {
             let reached: [String] = ["pending", "overdue", "joined", "channel", "dismissed", "ended"]
-            if reached.contains(where: { key.details.figure("start_counts", $0) > 0 }) { return nil }
+            if reached.contains(where: { key.details.metric("start_counts", $0) > 0 }) { return nil }
         }
         if key.event == "start", key.reason == "no-follower" {
             return Finding(
@@ -143,7 +143,7 @@ extension Finding {
                 advice: "Check each topic with `carillon topic show`. Devices that follow one later are still started.")
         }
         if key.miss != nil, let off = starts(of: key, in: activitiesOff),
-            key.details.figure("start_counts", activitiesOff) == key.details.figure("start_counts", "known")
+            key.details.metric("start_counts", activitiesOff) == key.details.metric("start_counts", "known")
         {
             return off
         }
@@ -179,11 +179,11 @@ extension Finding {
     }
 
     private static func starts(of key: KeyRow, in state: String) -> Finding? {
-        let unsent: Int64 = state == "refused" ? key.details.figure("start_counts", activitiesOff) : 0
-        let count: Int64 = key.details.figure("start_counts", state) - unsent
+        let unsent: Int64 = state == "refused" ? key.details.metric("start_counts", activitiesOff) : 0
+        let count: Int64 = key.details.metric("start_counts", state) - unsent
         guard count > 0 else { return nil }
         let words = Words.start(state)
-        return Finding(fact: "\(Figure.count(count, "device")): \(words.fact)", advice: words.advice)
+        return Finding(fact: "\(Format.count(count, "device")): \(words.fact)", advice: words.advice)
     }
 
     private static func channelProblem(of key: KeyRow) -> Finding? {
@@ -194,7 +194,7 @@ extension Finding {
     }
 
     private static func channelHint(_ key: KeyRow) -> String {
-        guard key.details.figure("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
+        guard key.details.metric("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
             return ""
         }
         return "Updates for this activity must be published to its channel. Check that channel by its name, too."
@@ -204,7 +204,7 @@ extension Finding {
         guard !key.event.isEmpty else { return Finding(isCause: false, fact: "\(key.link) has no events yet.") }
         let event: HTML = "\(key.latest) of \(key.link)"
         let age: String =
-            key.acceptedAt.flatMap { now > 0 ? ", published \(Figure.duration(now - $0)) ago" : nil } ?? ""
+            key.acceptedAt.flatMap { now > 0 ? ", published \(Format.duration(now - $0)) ago" : nil } ?? ""
         let fact: HTML =
             if key.unsent != nil {
                 "The \(event) is pending: \(key.wait)."

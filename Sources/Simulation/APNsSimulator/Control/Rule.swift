@@ -63,7 +63,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
     case idleIsAnswered = "idle_is_answered"
     case acceptsUnknownTokens = "accepts_unknown_tokens"
     case errorsShrinkStreams = "errors_shrink_streams"
-    case certificateTroubleIsGoAway = "certificate_trouble_is_goaway"
+    case certificateProblemIsGoAway = "certificate_trouble_is_goaway"
     case refusesIncompleteBroadcasts = "refuses_incomplete_broadcasts"
     case refusesUnreadableBodies = "refuses_unreadable_bodies"
     case endedTokensAreUnregistered = "ended_tokens_are_unregistered"
@@ -76,7 +76,7 @@ public enum SwitchRule: String, Sendable, Hashable, CaseIterable {
         case .idleIsAnswered: \.idleIsAnswered
         case .acceptsUnknownTokens: \.acceptsUnknownTokens
         case .errorsShrinkStreams: \.readings.errorsShrinkStreams
-        case .certificateTroubleIsGoAway: \.readings.certificateTroubleIsGoAway
+        case .certificateProblemIsGoAway: \.readings.certificateProblemIsGoAway
         case .refusesIncompleteBroadcasts: \.readings.refusesIncompleteBroadcasts
         case .refusesUnreadableBodies: \.readings.refusesUnreadableBodies
         case .endedTokensAreUnregistered: \.readings.endedTokensAreUnregistered

@@ -10,7 +10,7 @@ extension SimulatedAPNs {
     }
 
     func checkCertificate(_ inquiry: Inquiry) throws(Refusal) {
-        if let trouble = inquiry.certificate?.trouble(in: rules.environment) { throw Refusal(trouble) }
+        if let problem = inquiry.certificate?.problem(in: rules.environment) { throw Refusal(problem) }
     }
 
     func checkProviderToken(_ inquiry: inout Inquiry) throws(Refusal) {

@@ -17,14 +17,14 @@ public struct Readings: Hashable, Sendable {
     public var errorsShrinkStreams: Bool
     /// Whether a bad client certificate ends the connection with GOAWAY at once, last stream 0, as was seen; else
     /// every request is answered 403 (1.4).
-    public var certificateTroubleIsGoAway: Bool
+    public var certificateProblemIsGoAway: Bool
 
     /// Makes a set of readings; the defaults are the usual ones.
     public init(
         timestamps: TimestampReading = TimestampReading(), refusesIncompleteBroadcasts: Bool = true,
         lateJoinersGetStoredMessage: Bool = false, refusesUnreadableBodies: Bool = false,
         endedTokensAreUnregistered: Bool = false,
-        errorsShrinkStreams: Bool = true, certificateTroubleIsGoAway: Bool = false
+        errorsShrinkStreams: Bool = true, certificateProblemIsGoAway: Bool = false
     ) {
         self.timestamps = timestamps
         self.refusesIncompleteBroadcasts = refusesIncompleteBroadcasts
@@ -32,7 +32,7 @@ public struct Readings: Hashable, Sendable {
         self.refusesUnreadableBodies = refusesUnreadableBodies
         self.endedTokensAreUnregistered = endedTokensAreUnregistered
         self.errorsShrinkStreams = errorsShrinkStreams
-        self.certificateTroubleIsGoAway = certificateTroubleIsGoAway
+        self.certificateProblemIsGoAway = certificateProblemIsGoAway
     }
 }
 

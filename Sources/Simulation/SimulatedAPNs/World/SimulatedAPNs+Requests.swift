@@ -101,7 +101,7 @@ extension SimulatedAPNs {
 
     /// Whether its token was accepted, or its certificate is good.
     private func isTrusted(_ connection: Connection) -> Bool {
-        connection.firstKey != nil || connection.certificate.map { $0.trouble(in: rules.environment) == nil } ?? false
+        connection.firstKey != nil || connection.certificate.map { $0.problem(in: rules.environment) == nil } ?? false
     }
 
     /// Tells every connection with an accepted token how many streams it may have, after `faults.streams` was changed.

@@ -66,11 +66,11 @@ public struct SimulatedAPNs: Sendable {
         connections[connection] = Connection(
             listener: listener, certificate: certificate, streams: rules.streamsAtFirst,
             nowMilliseconds: nowMilliseconds)
-        guard let trouble = certificate.trouble(in: rules.environment) else {
+        guard let problem = certificate.problem(in: rules.environment) else {
             return setStreams(connection, streamsAllowed, &effects)
         }
-        guard rules.readings.certificateTroubleIsGoAway else { return }
-        sendGoAway(connection, lastStream: 0, reason: trouble, into: &effects)
+        guard rules.readings.certificateProblemIsGoAway else { return }
+        sendGoAway(connection, lastStream: 0, reason: problem, into: &effects)
     }
 
     /// The connection is gone.

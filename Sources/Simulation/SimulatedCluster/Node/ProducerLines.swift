@@ -4,10 +4,10 @@ internal import Gateway
 /// `ProducerBook` lets them in and is told of them as in a real node, where each name has one key.
 struct ProducerLines: Sendable {
     /// The default limits of a producer. Those of the gateway and of HTTP do not apply here.
-    private static let limits: DoorLimits = {
+    private static let limits: ListenerLimits = {
         var caller = CallerLimits.unlimited
         (caller.sessions, caller.requestsPerSecond) = (64, 50_000)
-        return DoorLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
+        return ListenerLimits(caller: caller, connectionsPerMinute: 60, httpRequests: 256, waitingBytes: 64 << 20)
     }()
 
     private var book = ProducerBook(limits: [:], otherLimits: Self.limits)

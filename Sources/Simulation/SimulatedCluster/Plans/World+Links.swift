@@ -35,7 +35,7 @@ extension World {
     private var areLinksWell: Bool {
         nodes.allSatisfy { node in
             nodes.allSatisfy { other in
-                other.core.identity.map { node.core.linkTrouble(with: $0.id) == nil } ?? false
+                other.core.identity.map { node.core.linkProblem(with: $0.id) == nil } ?? false
             }
         }
     }

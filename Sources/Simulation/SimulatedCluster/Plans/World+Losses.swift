@@ -27,10 +27,10 @@ extension World {
             scheme.lostShards.insert(shard)
         }
         for victim in victims { if let node = self.node(withID: victim) { wipe(node) } }
-        let isInTrouble = scheme.dice.chance(perMille: 500)
+        let hasProblem = scheme.dice.chance(perMille: 500)
         plan(
             .operatorLooks,
-            after: isInTrouble
+            after: hasProblem
                 ? scheme.dice.between(3_000, 10_000) : options.chaosMilliseconds - time + Self.operatorWaits)
     }
 

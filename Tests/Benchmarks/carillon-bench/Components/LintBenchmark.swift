@@ -40,9 +40,9 @@ enum LintBenchmark {
             ])
         precondition(failures == 0, "a subject decided wrongly")
         let ratio = times[2] / times[1]
-        let figures = times.map { Measure.column(Measure.decimals($0 / 1000), 12) }.joined()
+        let metrics = times.map { Measure.column(Measure.decimals($0 / 1000), 12) }.joined()
         print(
-            Measure.column("\(size / 1000) KB", 10) + Measure.column("\(payload.count)", 7) + figures
+            Measure.column("\(size / 1000) KB", 10) + Measure.column("\(payload.count)", 7) + metrics
                 + Measure.decimals(ratio))
         return ratio
     }

@@ -22,7 +22,7 @@ enum MeshBenchmark {
     }
 
     private static func planes(_ arguments: NodeBench.Arguments) throws(Fault) -> Double {
-        var table = FigureTable(
+        var table = MetricTable(
             "mesh", ["planes", "I/O threads", "bulk", "pings", "p50 ms", "p99 ms", "max ms", "MB/s", "CPU ms/MB"])
         var worst = 0.0
         let bulk = arguments["megabytes", default: 1024]
@@ -31,11 +31,11 @@ enum MeshBenchmark {
         ] as [(Bool, Int32, Int)] {
             let run = try MeshRun(encrypts: encrypts, ioThreads: threads)
             defer { run.end() }
-            let cpu = ProcessFigures.cpuMicroseconds(getpid())
+            let cpu = ProcessMetrics.cpuMicroseconds(getpid())
             let start = Clock.monotonicNanoseconds()
             let trips = try run.measure(megabytes: megabytes, credit: arguments["credit", default: 16]).sorted()
             let seconds = Double(Clock.monotonicNanoseconds() - start) / 1e9
-            let used = ProcessFigures.cpuMicroseconds(getpid()) - cpu
+            let used = ProcessMetrics.cpuMicroseconds(getpid()) - cpu
             let p99 = NodeBench.percentile(trips, 0.99) / 1e6
             if encrypts { worst = max(worst, p99) }
             table.add([
@@ -46,7 +46,7 @@ enum MeshBenchmark {
                 .number(megabytes == 0 ? 0 : used / 1000 / Double(megabytes)),
             ])
         }
-        table.notes = ["both nodes and all their threads on this machine", ProcessFigures.machine]
+        table.notes = ["both nodes and all their threads on this machine", ProcessMetrics.machine]
         table.show(json: arguments.json)
         return worst
     }
@@ -81,7 +81,7 @@ enum MeshBenchmark {
                 }, { _ = MeshFrame.decodeData(frame) }, { _ = MeshFrame.encode(ping, header) },
                 { _ = MeshFrame.decodeControl(pingBytes) },
             ])
-        var table = FigureTable("mesh codec", ["message", "bytes", "encode ns", "decode ns"])
+        var table = MetricTable("mesh codec", ["message", "bytes", "encode ns", "decode ns"])
         table.add([
             .text("copies, per row"), .number(Double(frame.count / rows)), .number(times[0] / Double(rows)),
             .number(times[1] / Double(rows)),

@@ -40,8 +40,8 @@ enum PayloadBenchmark {
             ])
         precondition(failures == 0, "\(name): a subject refused the payload")
         let ratio = times[2] / times[0]
-        let figures = times.map { Measure.column(Measure.decimals($0 / 1000), 12) }.joined()
-        print(Measure.column(name, 20) + Measure.column("\(payload.count)", 7) + figures + Measure.decimals(ratio))
+        let metrics = times.map { Measure.column(Measure.decimals($0 / 1000), 12) }.joined()
+        print(Measure.column(name, 20) + Measure.column("\(payload.count)", 7) + metrics + Measure.decimals(ratio))
         return ratio
     }
 

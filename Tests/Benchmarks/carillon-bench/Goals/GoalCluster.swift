@@ -63,18 +63,18 @@ final class GoalCluster {
     static var now: Double { Double(Clock.monotonicNanoseconds()) / 1e9 }
 
     var cpuMicroseconds: Double {
-        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessFigures.cpuMicroseconds($1) }
+        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessMetrics.cpuMicroseconds($1) }
     }
 
     /// Resident memory of the first node at rest, in units of 1,000 bytes. jemalloc keeps what was freed for 10 s.
     func restingKilobytes() throws(Fault) -> Double {
         try rest()
         poll(nil, 0, 10_000)
-        return ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmRSS") * 1048.576
+        return ProcessMetrics.mebibytes(cluster.nodeProcess ?? 0, "VmRSS") * 1048.576
     }
 
     /// The most that it has ever been.
-    var peakKilobytes: Double { ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmHWM") * 1048.576 }
+    var peakKilobytes: Double { ProcessMetrics.mebibytes(cluster.nodeProcess ?? 0, "VmHWM") * 1048.576 }
 
     /// Waits until each node has used less than a tenth of a CPU for two seconds on average, so that work that was put
     /// off is not charged to the next measurement. `meanwhile` is called every 50 ms.

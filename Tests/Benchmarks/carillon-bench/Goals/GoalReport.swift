@@ -10,7 +10,7 @@ struct GoalReport {
 
     /// One figure. Without a goal it is only shown.
     struct Line {
-        let figure: String
+        let measured: String
         let ours: Double
         let against: String
         let theirs: Double?
@@ -29,8 +29,8 @@ struct GoalReport {
             }
         }
 
-        var cells: [FigureTable.Value] {
-            func cell(_ number: Double?) -> FigureTable.Value { number.map { .number($0) } ?? .text("-") }
+        var cells: [MetricTable.Value] {
+            func cell(_ number: Double?) -> MetricTable.Value { number.map { .number($0) } ?? .text("-") }
             let wanted =
                 switch goal {
                 case .atMost(let bound): "≤ \(Measure.decimals(bound))"
@@ -40,7 +40,9 @@ struct GoalReport {
                 case nil: "-"
                 }
             let result = isReached.map { $0 ? "reached" : "MISSED" } ?? (goal == nil ? "-" : "skipped")
-            return [.text(figure), cell(ours), .text(against), cell(theirs), cell(ratio), .text(wanted), .text(result)]
+            return [
+                .text(measured), cell(ours), .text(against), cell(theirs), cell(ratio), .text(wanted), .text(result),
+            ]
         }
     }
 
@@ -49,10 +51,11 @@ struct GoalReport {
     var notes: [String] = []
 
     /// Adds the medians of the rounds of both sides.
-    mutating func add(_ figure: String, _ ours: [Double], against: String = "-", _ theirs: [Double] = [], goal: Goal?) {
+    mutating func add(_ measured: String, _ ours: [Double], against: String = "-", _ theirs: [Double] = [], goal: Goal?)
+    {
         lines.append(
             Line(
-                figure: figure, ours: Measure.median(ours), against: against,
+                measured: measured, ours: Measure.median(ours), against: against,
                 theirs: theirs.isEmpty ? nil : Measure.median(theirs), goal: goal))
     }
 

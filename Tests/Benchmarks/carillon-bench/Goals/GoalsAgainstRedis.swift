@@ -70,8 +70,8 @@ extension GoalsBenchmark {
                     nodeCPU: (bench.cpuMicroseconds - cpu) / Double(times.count)))
             if let run = try redis.round(arguments, seconds: seconds) { theirs.append(run) }
         }
-        func add(_ figure: String, _ goal: GoalReport.Goal?, _ value: (AckSample) -> Double) {
-            report.add(figure, ours.map(value), against: "Redis ×\(nodes), Go", theirs.map(value), goal: goal)
+        func add(_ measured: String, _ goal: GoalReport.Goal?, _ value: (AckSample) -> Double) {
+            report.add(measured, ours.map(value), against: "Redis ×\(nodes), Go", theirs.map(value), goal: goal)
         }
         add("CPU µs/push", .ratioAtMost(cpuRatio), \.nodeCPU)
         // Carillon saves CPU by gathering, which the producers of a Redis could do too.

@@ -46,7 +46,7 @@ struct GoalsBenchmark {
 
     /// Measures the rows and prints the table. False when a goal is missed or a row fails.
     private func show(_ rows: [Row], json: Bool) -> Bool {
-        var table = FigureTable("goals", ["row", "figure", "Carillon", "against", "theirs", "ratio", "goal", "result"])
+        var table = MetricTable("goals", ["row", "figure", "Carillon", "against", "theirs", "ratio", "goal", "result"])
         var isGood = true
         for row in rows {
             let progress = "measuring \(row.rawValue)\n"
@@ -66,7 +66,7 @@ struct GoalsBenchmark {
             "medians of \(rounds) interleaved rounds, of \(seconds) s where a rate is measured; debt and memory once",
             "all processes share the CPUs; CPU is user and system time, without producers and the stand-in for APNs",
             "budgets and limits are raised so far that none applies",
-            ProcessFigures.machine,
+            ProcessMetrics.machine,
         ]
         if scale < 100 { table.notes.append("SCALE \(scale) %: only --scale 100 settles the goals of rows 5 to 9") }
         table.show(json: json)

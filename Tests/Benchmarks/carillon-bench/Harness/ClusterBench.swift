@@ -79,8 +79,8 @@ final class ClusterBench {
     func shards(of name: String) throws(Fault) -> ShardsResponse { try ShardsResponse(try admin(at: name)) }
 
     /// What a node has counted of pings.
-    func pings(of name: String) throws(Fault) -> PingFigures {
-        try PingFigures(try admin(at: name), cluster.node(name))
+    func pings(of name: String) throws(Fault) -> PingMetrics {
+        try PingMetrics(try admin(at: name), cluster.node(name))
     }
 
     private func admin(at name: String) throws(Fault) -> CarillonProducer {
@@ -99,11 +99,11 @@ final class ClusterBench {
 
     /// CPU time of all nodes so far, in microseconds.
     var cpuMicroseconds: Double {
-        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessFigures.cpuMicroseconds($1) }
+        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessMetrics.cpuMicroseconds($1) }
     }
 
     /// Resident memory of all nodes in MiB.
     var residentMebibytes: Double {
-        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessFigures.mebibytes($1, "VmRSS") }
+        cluster.nodes.compactMap(\.processID).reduce(0) { $0 + ProcessMetrics.mebibytes($1, "VmRSS") }
     }
 }

@@ -34,9 +34,9 @@ final class RedisBaseline {
         defer { LocalCluster.remove(data) }
         let payload = String(decoding: NodeBench.payload(1), as: UTF8.self)
         let line = [program, "-directory", data, "-seconds", "\(seconds)", "-payload", payload] + arguments
-        let figures = (commandOutput(line) ?? "").split(whereSeparator: \.isWhitespace).compactMap { Double($0) }
-        guard figures.count == 4 else { throw Fault(.internalTrouble, "the round with Redis failed") }
-        return AckSample(perSecond: figures[0], p50: figures[2], p99: figures[3], nodeCPU: figures[1])
+        let metrics = (commandOutput(line) ?? "").split(whereSeparator: \.isWhitespace).compactMap { Double($0) }
+        guard metrics.count == 4 else { throw Fault(.internalTrouble, "the round with Redis failed") }
+        return AckSample(perSecond: metrics[0], p50: metrics[2], p99: metrics[3], nodeCPU: metrics[1])
     }
 }
 

@@ -77,7 +77,7 @@ final class SteadyLoad: Sendable {
     }
 
     /// Nanoseconds from handing over to the acks since the last call, shortest first, and how many were refused.
-    func takeFigures() -> (latencies: [Int64], refused: Int) {
+    func takeMetrics() -> (latencies: [Int64], refused: Int) {
         state.withLock { state in
             defer { (state.latencies, state.refused) = ([], 0) }
             return (state.latencies.sorted(), state.refused)

@@ -46,7 +46,7 @@ enum AcksBenchmark {
                 }
             }
         }
-        var table = FigureTable(
+        var table = MetricTable(
             "acks",
             ["variant", "in flight", "acks/s", "min", "max", "p50 ms", "p99 ms", "node µs/ack", "client µs/ack"])
         for (index, runs) in samples.enumerated() {
@@ -58,7 +58,7 @@ enum AcksBenchmark {
                 .number(Measure.median(runs.map(\.nodeCPU))), .number(Measure.median(runs.map(\.clientCPU))),
             ])
         }
-        table.notes = ["medians of \(samples[0].count) interleaved rounds; \(keys) keys", ProcessFigures.machine]
+        table.notes = ["medians of \(samples[0].count) interleaved rounds; \(keys) keys", ProcessMetrics.machine]
         table.show(json: arguments.json)
     }
 
@@ -73,8 +73,8 @@ enum AcksBenchmark {
     }
 
     private static func run(_ variant: Variant, _ window: Int, milliseconds: Int64) throws(Fault) -> AckSample {
-        let cpu = ProcessFigures.cpuMicroseconds(variant.process)
-        let own = ProcessFigures.cpuMicroseconds(getpid())
+        let cpu = ProcessMetrics.cpuMicroseconds(variant.process)
+        let own = ProcessMetrics.cpuMicroseconds(getpid())
         let start = Clock.monotonicNanoseconds()
         try variant.load.run(window: window, count: .max, milliseconds: milliseconds)
         let nanoseconds = Clock.monotonicNanoseconds() - start
@@ -83,7 +83,7 @@ enum AcksBenchmark {
         return AckSample(
             perSecond: count * 1e9 / Double(nanoseconds), p50: NodeBench.percentile(latencies, 0.5) / 1e6,
             p99: NodeBench.percentile(latencies, 0.99) / 1e6,
-            nodeCPU: (ProcessFigures.cpuMicroseconds(variant.process) - cpu) / count,
-            clientCPU: (ProcessFigures.cpuMicroseconds(getpid()) - own) / count)
+            nodeCPU: (ProcessMetrics.cpuMicroseconds(variant.process) - cpu) / count,
+            clientCPU: (ProcessMetrics.cpuMicroseconds(getpid()) - own) / count)
     }
 }

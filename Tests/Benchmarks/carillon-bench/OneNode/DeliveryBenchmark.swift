@@ -78,27 +78,27 @@ enum DeliveryBenchmark {
         let load = try DeliveryLoad(
             try cluster.clientSettings(), admin: try cluster.clientSettings(admin: true), channels: channels)
         try control.setFaults([.delayMilliseconds(50)])
-        let idle = ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmRSS")
+        let idle = ProcessMetrics.mebibytes(cluster.nodeProcess ?? 0, "VmRSS")
         _ = try load.run(perSecond: 1000, seconds: 2)
         return Variant(name: name, cluster: cluster, load: load, idle: idle, rates: rates)
     }
 
     private static func run(_ variant: Variant, _ rate: Int, _ seconds: Int) throws(Fault) -> Sample {
         let simulator = variant.cluster.simulatorProcess ?? 0
-        let node = ProcessFigures.cpuMicroseconds(variant.process)
-        let theirs = ProcessFigures.cpuMicroseconds(simulator)
+        let node = ProcessMetrics.cpuMicroseconds(variant.process)
+        let theirs = ProcessMetrics.cpuMicroseconds(simulator)
         let outcome = try variant.load.run(perSecond: rate, seconds: seconds)
         let count = Double(max(1, outcome.published))
         return Sample(
-            rate: rate, outcome: outcome, nodeCPU: (ProcessFigures.cpuMicroseconds(variant.process) - node) / count,
-            simulatorCPU: (ProcessFigures.cpuMicroseconds(simulator) - theirs) / count,
-            resident: ProcessFigures.mebibytes(variant.process, "VmRSS"))
+            rate: rate, outcome: outcome, nodeCPU: (ProcessMetrics.cpuMicroseconds(variant.process) - node) / count,
+            simulatorCPU: (ProcessMetrics.cpuMicroseconds(simulator) - theirs) / count,
+            resident: ProcessMetrics.mebibytes(variant.process, "VmRSS"))
     }
 
     private static func show(
         _ variants: [Variant], _ samples: [[[Sample]]], channels: Int, seconds: Int, json: Bool
     ) {
-        var table = FigureTable(
+        var table = MetricTable(
             "delivery",
             [
                 "variant", "events/s", "reached %", "conflated %", "p50 ms", "p99 ms", "ack p50 ms", "ack p99 ms",
@@ -117,7 +117,7 @@ enum DeliveryBenchmark {
                     .number(median { NodeBench.percentile($0.outcome.acks, 0.5) / 1e6 }),
                     .number(median { NodeBench.percentile($0.outcome.acks, 0.99) / 1e6 }),
                     .number(median(\.nodeCPU)), .number(median(\.simulatorCPU)), .number(variant.idle),
-                    .number(median(\.resident)), .number(ProcessFigures.mebibytes(variant.process, "VmHWM")),
+                    .number(median(\.resident)), .number(ProcessMetrics.mebibytes(variant.process, "VmHWM")),
                 ])
             }
         }
@@ -125,7 +125,7 @@ enum DeliveryBenchmark {
         table.notes = [
             "medians of \(samples[0][0].count) interleaved rounds of \(seconds) s",
             "\(channels) channels, CURVE, answers after 50 ms",
-            "events with another outcome or none: \(other)", ProcessFigures.machine,
+            "events with another outcome or none: \(other)", ProcessMetrics.machine,
         ]
         table.show(json: json)
     }

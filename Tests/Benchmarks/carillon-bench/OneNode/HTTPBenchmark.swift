@@ -29,10 +29,10 @@ enum HTTPBenchmark {
         }
         let (node, port, token) = try launch(cluster)
         let load = try AckLoad([try cluster.clientSettings()], keys: keys)
-        let idle = ProcessFigures.mebibytes(node, "VmRSS")
+        let idle = ProcessMetrics.mebibytes(node, "VmRSS")
         try load.run(window: 1000, count: 2 * keys, milliseconds: 20_000)
 
-        var table = FigureTable(
+        var table = MetricTable(
             "http", ["in flight", "door", "acks/s", "p50 ms", "p99 ms", "node µs/ack", "share of ZeroMQ"])
         var isGood = true
         let milliseconds = Int64(arguments["milliseconds", default: 2000])
@@ -66,7 +66,7 @@ enum HTTPBenchmark {
         }
         let streams = try streams(arguments["streams", default: 1000])
         table.notes = [
-            "memory of the node: \(Measure.decimals(idle)) MiB idle; \(streams)", ProcessFigures.machine,
+            "memory of the node: \(Measure.decimals(idle)) MiB idle; \(streams)", ProcessMetrics.machine,
             isGood ? "goal met" : "GOAL MISSED: half the rate of ZeroMQ",
         ]
         table.show(json: arguments.json)
@@ -86,7 +86,7 @@ enum HTTPBenchmark {
     }
 
     private static func sample(_ node: Int32, _ body: () throws(Fault) -> [Int64]) throws(Fault) -> AckSample {
-        let cpu = ProcessFigures.cpuMicroseconds(node)
+        let cpu = ProcessMetrics.cpuMicroseconds(node)
         let start = Clock.monotonicNanoseconds()
         let latencies = try body()
         let nanoseconds = Clock.monotonicNanoseconds() - start
@@ -95,7 +95,7 @@ enum HTTPBenchmark {
         return AckSample(
             perSecond: count * 1e9 / Double(nanoseconds), p50: NodeBench.percentile(sorted, 0.5) / 1e6,
             p99: NodeBench.percentile(sorted, 0.99) / 1e6,
-            nodeCPU: (ProcessFigures.cpuMicroseconds(node) - cpu) / count)
+            nodeCPU: (ProcessMetrics.cpuMicroseconds(node) - cpu) / count)
     }
 
     /// What open streams take, those of receipts and those that follow a name each.
@@ -109,13 +109,13 @@ enum HTTPBenchmark {
             cluster.remove()
         }
         let (node, port, token) = try launch(cluster)
-        let before = ProcessFigures.mebibytes(node, "VmRSS")
+        let before = ProcessMetrics.mebibytes(node, "VmRSS")
         let receipts = try HTTPLoad(port: port, token: token, connections: count)
         try receipts.follow("/v1/receipts")
-        let with = ProcessFigures.mebibytes(node, "VmRSS")
+        let with = ProcessMetrics.mebibytes(node, "VmRSS")
         let changes = try HTTPLoad(port: port, token: token, connections: count)
         try changes.follow("/v1/apps/cricket/activities/none/changes")
-        let withBoth = ProcessFigures.mebibytes(node, "VmRSS")
+        let withBoth = ProcessMetrics.mebibytes(node, "VmRSS")
         return "\(Measure.decimals(before)) MiB for a new one, \(Measure.decimals(with - before)) more with \(count) "
             + "streams of receipts, \(Measure.decimals(withBoth - with)) more with \(count) that follow a name"
     }

@@ -44,7 +44,7 @@ enum StartBenchmark {
         let load = try AckLoad([try cluster.clientSettings()], keys: keys)
         try load.run(window: 1000, count: keys + 1, milliseconds: 120_000)
         for round in 0..<arguments["rounds", default: 5] { large.append(try start(cluster, 1000 + round)) }
-        var table = FigureTable(
+        var table = MetricTable(
             "start",
             ["keys on disk", "first answer ms", "first ack ms", "first delivery ms", "recovery ms", "resident MiB"])
         for (count, samples) in [(1, small), (keys + 1, large)] {
@@ -54,11 +54,11 @@ enum StartBenchmark {
                 median(\.resident),
             ])
         }
-        table.notes = ["medians of \(small.count) starts after kill -9, with CURVE", ProcessFigures.machine]
+        table.notes = ["medians of \(small.count) starts after kill -9, with CURVE", ProcessMetrics.machine]
         table.show(json: arguments.json)
     }
 
-    private typealias Value = FigureTable.Value
+    private typealias Value = MetricTable.Value
 
     private static func start(_ cluster: LocalCluster, _ number: Int) throws(Fault) -> Sample {
         cluster.killNode()
@@ -82,8 +82,8 @@ enum StartBenchmark {
             }
         }
         sample.delivery = elapsed()
-        sample.recovery = recovery(ProcessFigures.read(cluster.nodeLog))
-        sample.resident = ProcessFigures.mebibytes(cluster.nodeProcess ?? 0, "VmRSS")
+        sample.recovery = recovery(ProcessMetrics.read(cluster.nodeLog))
+        sample.resident = ProcessMetrics.mebibytes(cluster.nodeProcess ?? 0, "VmRSS")
         return sample
     }
 

@@ -32,8 +32,8 @@ enum LeaseBenchmark {
 
     // MARK: Kills
 
-    private static func killTable(_ all: [World.Settings], _ kills: Int) -> FigureTable {
-        var table = FigureTable(
+    private static func killTable(_ all: [World.Settings], _ kills: Int) -> MetricTable {
+        var table = MetricTable(
             "leases: milliseconds until shards are served after kill -9",
             ["lease", "election", "other first p50", "last p50", "p99", "coordinator first p50", "last p50", "p99"])
         for settings in all {
@@ -60,9 +60,9 @@ enum LeaseBenchmark {
         var first: [Int64] = []
         var last: [Int64] = []
         for _ in 0..<kills {
-            guard let figures = world.failOver(ofCoordinator: isCoordinator) else { continue }
-            first.append(figures.first)
-            last.append(figures.last)
+            guard let metrics = world.failOver(ofCoordinator: isCoordinator) else { continue }
+            first.append(metrics.first)
+            last.append(metrics.last)
         }
         if first.count < kills { print("\(kills - first.count) of \(kills) kills came to no end") }
         return (first.sorted(), last.sorted())
@@ -70,8 +70,8 @@ enum LeaseBenchmark {
 
     // MARK: Stalls
 
-    private static func stallTable(_ all: [World.Settings], _ minutes: Int) -> FigureTable {
-        var table = FigureTable(
+    private static func stallTable(_ all: [World.Settings], _ minutes: Int) -> MetricTable {
+        var table = MetricTable(
             "leases: per hour, when nobody is killed",
             [
                 "lease", "election", "stalls", "losses of the one", "losses of others", "coordinators",
@@ -82,14 +82,14 @@ enum LeaseBenchmark {
                 var settings = settings
                 settings.nodes = 5
                 var world = World(settings, seed: 3)
-                guard let figures = world.stall(stalls, milliseconds: Int64(minutes) * 60_000) else {
+                guard let metrics = world.stall(stalls, milliseconds: Int64(minutes) * 60_000) else {
                     print("lease \(settings.leaseMilliseconds): the cluster does not come to rest")
                     continue
                 }
                 table.add(
                     label(settings) + [
-                        .text("\(stalls)"), .number(figures.longLosses), .number(figures.otherLosses),
-                        .number(figures.elections), .number(figures.withoutLease),
+                        .text("\(stalls)"), .number(metrics.longLosses), .number(metrics.otherLosses),
+                        .number(metrics.elections), .number(metrics.withoutLease),
                     ])
             }
         }
@@ -100,7 +100,7 @@ enum LeaseBenchmark {
         return table
     }
 
-    private static func label(_ settings: World.Settings) -> [FigureTable.Value] {
+    private static func label(_ settings: World.Settings) -> [MetricTable.Value] {
         [
             .text("\(settings.leaseMilliseconds)"),
             .text("\(settings.electionMilliseconds.lowerBound)–\(settings.electionMilliseconds.upperBound)"),

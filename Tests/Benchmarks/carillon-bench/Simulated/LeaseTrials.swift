@@ -16,7 +16,7 @@ extension LeaseWorld {
     }
 
     /// What an hour of stalls cost.
-    struct StallFigures {
+    struct StallMetrics {
         /// Times that a node lost its shards: the one that stalls long, and all others.
         var longLosses = 0.0
         var otherLosses = 0.0
@@ -84,8 +84,8 @@ extension LeaseWorld {
 
     // MARK: Stalls
 
-    /// Lets nodes stall for so long; figures per hour.
-    mutating func stall(_ stalls: Stalls, milliseconds: Int64) -> StallFigures? {
+    /// Lets nodes stall for so long; metrics per hour.
+    mutating func stall(_ stalls: Stalls, milliseconds: Int64) -> StallMetrics? {
         guard rest(limit: 300_000) else { return nil }
         watch.reset()
         var next = nodes.indices.map { _ in time + dice.below(1000) }
@@ -102,7 +102,7 @@ extension LeaseWorld {
                 without += nodes[index].core.leaseUntil > moment.bootMilliseconds ? 0 : 1
             }
         }
-        return figures(stalls, hours: Double(milliseconds) / 3_600_000, without: without, of: running)
+        return metrics(stalls, hours: Double(milliseconds) / 3_600_000, without: without, of: running)
     }
 
     /// Freezes a node if it is its turn; returns when it is to be looked at again, in milliseconds from now.
@@ -118,9 +118,9 @@ extension LeaseWorld {
         return still + 250 + dice.below(2250)
     }
 
-    private func figures(_ stalls: Stalls, hours: Double, without: Int, of running: Int) -> StallFigures {
+    private func metrics(_ stalls: Stalls, hours: Double, without: Int, of running: Int) -> StallMetrics {
         let bad = stalls == .short ? 0 : watch.losses[0]
-        return StallFigures(
+        return StallMetrics(
             longLosses: Double(bad) / hours, otherLosses: Double(watch.losses.reduce(0, +) - bad) / hours,
             elections: Double(watch.terms.count) / hours,
             withoutLease: 100 * Double(without) / Double(max(1, running)))

@@ -44,8 +44,8 @@ enum MembershipBenchmark {
 
     // MARK: Detection
 
-    private static func detection(_ profiles: [Profile]) -> FigureTable {
-        var table = FigureTable(
+    private static func detection(_ profiles: [Profile]) -> MetricTable {
+        var table = MetricTable(
             "membership: detection",
             [
                 "settings", "nodes", "suspect p50 s", "dead p50 s", "dead p99 s", "all know p50 s", "all know p99 s",
@@ -53,13 +53,13 @@ enum MembershipBenchmark {
             ])
         for profile in profiles {
             for (count, crashes) in [(3, 300), (10, 300), (100, 40), (200, 20)] {
-                let figures = detect(profile.settings, count: count, crashes: crashes)
+                let metrics = detect(profile.settings, count: count, crashes: crashes)
                 let idle = idle(profile.settings, count: count)
                 table.add(
                     [.text(profile.name), .number(Double(count))]
                         + [
-                            figures.suspect.percentile(50), figures.dead.percentile(50), figures.dead.percentile(99),
-                            figures.known.percentile(50), figures.known.percentile(99), idle.bytes, idle.messages,
+                            metrics.suspect.percentile(50), metrics.dead.percentile(50), metrics.dead.percentile(99),
+                            metrics.known.percentile(50), metrics.known.percentile(99), idle.bytes, idle.messages,
                             idle.bytesWithExchange,
                         ].map { .number($0) })
             }
@@ -79,7 +79,7 @@ enum MembershipBenchmark {
     private static func detect(_ settings: GossipSettings, count: Int, crashes: Int) -> Detection {
         var world = formed(settings, count: count, seed: UInt64(count))
         var dice = Dice(seed: 17)
-        var figures = Detection()
+        var metrics = Detection()
         for _ in 0..<crashes {
             world.run(milliseconds: dice.between(5_000, 9_000))
             world.forgetObservations()
@@ -94,18 +94,18 @@ enum MembershipBenchmark {
                     atMost: 120_000,
                     until: { world in others.allSatisfy { world.state(of: id, seenBy: $0) == .dead } })
             else { continue }
-            figures.known.append(Double(known) / 1_000)
+            metrics.known.append(Double(known) / 1_000)
             func first(_ state: MemberState) -> Double? {
                 world.observations.first { $0.row.member.id == id && $0.row.state == state }
                     .map { Double($0.milliseconds - start) / 1_000 }
             }
-            if let time = first(.suspect) { figures.suspect.append(time) }
-            if let time = first(.dead) { figures.dead.append(time) }
+            if let time = first(.suspect) { metrics.suspect.append(time) }
+            if let time = first(.dead) { metrics.dead.append(time) }
             world.restart(victim, seeds: ["n0", "n1", "n2"])
             let all = world.running()
             _ = world.run(atMost: 60_000) { $0.agree(all) }
         }
-        return figures
+        return metrics
     }
 
     private static func idle(
@@ -143,8 +143,8 @@ enum MembershipBenchmark {
 
     // MARK: Stalls
 
-    private static func stalls(_ profiles: [Profile]) -> FigureTable {
-        var table = FigureTable(
+    private static func stalls(_ profiles: [Profile]) -> MetricTable {
+        var table = MetricTable(
             "membership: dead verdicts while nodes stand still for 0.5 to 4.5 s half of the time",
             ["settings", "10 nodes, 1 bad", "50 nodes, 3 bad", "healthy by healthy"])
         for profile in profiles {

@@ -15,7 +15,7 @@ enum PlacementBenchmark {
 
     @Sendable
     static func run(_ arguments: [String]) -> Int32 {
-        var table = FigureTable(
+        var table = MetricTable(
             "placement",
             [
                 "nodes", "owners max/mean", "owners min/mean", "copies max/mean", "join moved/ideal",
@@ -23,10 +23,10 @@ enum PlacementBenchmark {
             ])
         var isGood = true
         for count in [3, 10, 50, 100, 200] {
-            let figures = Figures(nodes: count)
+            let metrics = Metrics(nodes: count)
             isGood =
-                isGood && figures.owners.max <= ownersGoal && figures.join <= movedGoal && figures.loss <= movedGoal
-            table.add(figures.row)
+                isGood && metrics.owners.max <= ownersGoal && metrics.join <= movedGoal && metrics.loss <= movedGoal
+            table.add(metrics.row)
         }
         table.notes = [
             "ideal of a join: the newcomer's share of all copies; of a loss: the copies that were lost",
@@ -36,7 +36,7 @@ enum PlacementBenchmark {
         return isGood ? 0 : 1
     }
 
-    private struct Figures {
+    private struct Metrics {
         var nodes: Int
         var owners = (max: 0.0, min: 0.0)
         var replicaSpread = 0.0
@@ -51,8 +51,8 @@ enum PlacementBenchmark {
             let first = timed(Placement(), members(0..<count))
             var state = ClusterState()
             let placement = placed(first, into: &state, count)
-            owners = (Figures.owners(first, count).max() ?? 0, Figures.owners(first, count).min() ?? 0)
-            replicaSpread = Figures.replicaShares(first, count).max() ?? 0
+            owners = (Metrics.owners(first, count).max() ?? 0, Metrics.owners(first, count).min() ?? 0)
+            replicaSpread = Metrics.replicaShares(first, count).max() ?? 0
             bytes = state.encode().count
             let joined = timed(placement, members(0..<count + 1))
             join = Double(moved(first, joined)) / (Double(first.count * min(replicas, count)) / Double(count + 1))
@@ -60,7 +60,7 @@ enum PlacementBenchmark {
             let lost = timed(placement, members(1..<count))
             let missing = first.count { $0.contains(node(0)) }
             loss = Double(moved(first, lost)) / Double(missing)
-            ownersAfterLoss = (Figures.owners(lost, count).max() ?? 0) * Double(count - 1) / Double(count)
+            ownersAfterLoss = (Metrics.owners(lost, count).max() ?? 0) * Double(count - 1) / Double(count)
         }
 
         private mutating func timed(_ current: Placement, _ members: [PlacementPlan.Candidate]) -> [[NodeID]] {
@@ -86,12 +86,12 @@ enum PlacementBenchmark {
             zip(old, new).reduce(0) { sum, pair in sum + pair.1.count { !pair.0.contains($0) } }
         }
 
-        var row: [FigureTable.Value] {
-            let figures = [
+        var row: [MetricTable.Value] {
+            let metrics = [
                 owners.max, owners.min, replicaSpread, join, loss, ownersAfterLoss, milliseconds[0], milliseconds[1],
                 milliseconds.count > 2 ? milliseconds[2] : 0, Double(bytes),
             ]
-            return [.text("\(nodes)")] + figures.map(FigureTable.Value.number)
+            return [.text("\(nodes)")] + metrics.map(MetricTable.Value.number)
         }
     }
 

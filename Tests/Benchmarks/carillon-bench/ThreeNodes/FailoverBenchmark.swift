@@ -27,7 +27,7 @@ enum FailoverBenchmark {
     }
 
     /// Milliseconds, one entry each time.
-    private struct Figures {
+    private struct Metrics {
         var first: [Int64] = []
         var last: [Int64] = []
 
@@ -43,8 +43,8 @@ enum FailoverBenchmark {
         defer { bench.end() }
         try fill(bench, keys)
         let targets = probeTargets(bench.map, keys)
-        var kills = [Figures(), Figures()]
-        var ends = [Figures(), Figures()]
+        var kills = [Metrics(), Metrics()]
+        var ends = [Metrics(), Metrics()]
         var number = 2_000_000_000_000
         let turns =
             (0..<arguments["kills", default: 100]).map { ($0, true) }
@@ -64,17 +64,17 @@ enum FailoverBenchmark {
     }
 
     private static func show(
-        _ kills: [Figures], _ ends: [Figures], _ keys: Int, _ bench: ClusterBench, json: Bool
+        _ kills: [Metrics], _ ends: [Metrics], _ keys: Int, _ bench: ClusterBench, json: Bool
     ) {
-        var table = FigureTable(
+        var table = MetricTable(
             "failover", ["lost", "times", "first p50 ms", "last p50 ms", "last p99 ms", "last max ms"])
-        for (name, figures) in [
+        for (name, metrics) in [
             ("kill -9, coordinator", kills[0]), ("kill -9, another", kills[1]), ("SIGTERM, coordinator", ends[0]),
             ("SIGTERM, another", ends[1]),
-        ] where !figures.last.isEmpty {
-            let last = figures.last.sorted()
+        ] where !metrics.last.isEmpty {
+            let last = metrics.last.sorted()
             table.add([
-                .text(name), .number(Double(last.count)), .number(NodeBench.percentile(figures.first.sorted(), 0.5)),
+                .text(name), .number(Double(last.count)), .number(NodeBench.percentile(metrics.first.sorted(), 0.5)),
                 .number(NodeBench.percentile(last, 0.5)), .number(NodeBench.percentile(last, 0.99)),
                 .number(Double(last.last ?? 0)),
             ])
@@ -83,7 +83,7 @@ enum FailoverBenchmark {
             "\(keys) keys, three nodes with \(Int(bench.residentMebibytes)) MiB; kill: until the first and the last "
                 + "lost shard took an event again; SIGTERM: longest time between two acks of a shard, probed every "
                 + "\(probeMilliseconds) ms",
-            ProcessFigures.machine,
+            ProcessMetrics.machine,
         ]
         table.show(json: json)
     }

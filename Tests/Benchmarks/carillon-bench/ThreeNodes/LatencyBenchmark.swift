@@ -101,11 +101,11 @@ enum LatencyBenchmark {
     private static func measure(
         _ bench: ClusterBench, _ names: [String], _ row: inout LatencyTable.Row, _ body: () throws(Fault) -> Void
     ) throws(Fault) {
-        let before = try figures(bench, names)
+        let before = try metrics(bench, names)
         let start = Clock.bootMilliseconds()
         try body()
         row.seconds += Double(Clock.bootMilliseconds() - start) / 1000
-        row.pings.add(try figures(bench, names).since(before))
+        row.pings.add(try metrics(bench, names).since(before))
     }
 
     // MARK: Slow flushes
@@ -126,14 +126,14 @@ enum LatencyBenchmark {
             ("\(delay) ms: all three", names),
         ] as [(String, [String])] {
             disks.slow(slowed, milliseconds: delay)
-            _ = load.takeFigures()
+            _ = load.takeMetrics()
             var row = LatencyTable.Row(what)
             try measure(bench, names, &row) {
                 load.run(
                     perSecond: arguments["rate", default: 1000],
                     milliseconds: Int64(arguments["seconds", default: 60]) * 1000)
             }
-            let acks = load.takeFigures()
+            let acks = load.takeMetrics()
             row.acksPerSecond = Double(acks.latencies.count) / row.seconds
             row.ackMilliseconds = NodeBench.percentile(acks.latencies, 0.5) / 1e6
             if acks.refused > 0 { row.note = "\(acks.refused) events refused" }
@@ -144,8 +144,8 @@ enum LatencyBenchmark {
 
     // MARK: Both
 
-    private static func figures(_ bench: ClusterBench, _ names: [String]) throws(Fault) -> PingFigures {
-        var all = PingFigures()
+    private static func metrics(_ bench: ClusterBench, _ names: [String]) throws(Fault) -> PingMetrics {
+        var all = PingMetrics()
         for name in names { all.add(try bench.pings(of: name)) }
         return all
     }

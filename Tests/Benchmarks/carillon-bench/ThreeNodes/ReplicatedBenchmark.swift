@@ -23,7 +23,7 @@ enum ReplicatedBenchmark {
         let keys = arguments["keys", default: 100_000]
         let only = arguments["window", default: 0]
         let windows = only > 0 ? [only] : [1, 100, 1000]
-        var table = FigureTable(
+        var table = MetricTable(
             "replicated",
             [
                 "variant", "sent to", "in flight", "acks/s", "min", "max", "p50 ms", "p99 ms", "nodes µs/ack",
@@ -40,7 +40,7 @@ enum ReplicatedBenchmark {
         }
         table.notes += [
             "medians of \(arguments["rounds", default: 5]) interleaved rounds; \(keys) keys; W = 2 of 3",
-            ProcessFigures.machine,
+            ProcessMetrics.machine,
         ]
         table.show(json: arguments.json)
     }
@@ -58,7 +58,7 @@ enum ReplicatedBenchmark {
     private static func measure(
         _ bench: ClusterBench, _ loads: [AckLoad], _ windows: [Int], _ arguments: NodeBench.Arguments,
         _ variant: String,
-        _ table: inout FigureTable
+        _ table: inout MetricTable
     ) throws(Fault) {
         var samples: [[AckSample]] = Array(repeating: [], count: loads.count * windows.count)
         for _ in 0..<arguments["rounds", default: 5] {
@@ -71,7 +71,7 @@ enum ReplicatedBenchmark {
         }
         for (index, runs) in samples.enumerated() {
             let rates = runs.map(\.perSecond)
-            func median(_ value: (AckSample) -> Double) -> FigureTable.Value {
+            func median(_ value: (AckSample) -> Double) -> MetricTable.Value {
                 .number(Measure.median(runs.map(value)))
             }
             table.add([
@@ -86,7 +86,7 @@ enum ReplicatedBenchmark {
         _ bench: ClusterBench, _ load: AckLoad, _ window: Int, _ milliseconds: Int64
     ) throws(Fault) -> AckSample {
         let cpu = bench.cpuMicroseconds
-        let own = ProcessFigures.cpuMicroseconds(getpid())
+        let own = ProcessMetrics.cpuMicroseconds(getpid())
         let start = Clock.monotonicNanoseconds()
         try load.run(window: window, count: .max, milliseconds: milliseconds)
         let nanoseconds = Clock.monotonicNanoseconds() - start
@@ -95,6 +95,6 @@ enum ReplicatedBenchmark {
         return AckSample(
             perSecond: count * 1e9 / Double(nanoseconds), p50: NodeBench.percentile(latencies, 0.5) / 1e6,
             p99: NodeBench.percentile(latencies, 0.99) / 1e6, nodeCPU: (bench.cpuMicroseconds - cpu) / count,
-            clientCPU: (ProcessFigures.cpuMicroseconds(getpid()) - own) / count)
+            clientCPU: (ProcessMetrics.cpuMicroseconds(getpid()) - own) / count)
     }
 }

@@ -27,7 +27,7 @@ package enum Notice: Hashable, Sendable {
     /// APNs has channels that this cluster does not know; they are left alone.
     case channelsUnknown(app: UInt16, count: Int)
     /// APNs refused or could not be asked about a channel.
-    case channelTrouble(app: UInt16, reason: String)
+    case channelProblem(app: UInt16, reason: String)
     /// A token was removed because APNs said that it is dead.
     case tokenGone(app: UInt16, status: UInt16, reason: String)
     /// A token is kept but not sent to any more: it is not of this app's environment or topic.

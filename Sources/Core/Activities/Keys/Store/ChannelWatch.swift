@@ -67,22 +67,22 @@ package struct ChannelWatch: Sendable {
         return now - note.at < Self.replacedMilliseconds
     }
 
-    func troubles(now: Int64) -> [ChannelTroubles] {
-        var found: [UInt16: ChannelTroubles] = [:]
+    func problems(now: Int64) -> [ChannelProblems] {
+        var found: [UInt16: ChannelProblems] = [:]
         // Sort, so that the same examples are reported each time.
         for (key, note) in missing.sorted(by: Self.isBefore) {
-            var troubles = found[note.app] ?? ChannelTroubles(app: note.app)
-            troubles.missing += 1
-            if troubles.firstMissing == nil {
-                (troubles.firstMissing, troubles.milliseconds) = (key, max(0, now - note.at))
+            var problems = found[note.app] ?? ChannelProblems(app: note.app)
+            problems.missing += 1
+            if problems.firstMissing == nil {
+                (problems.firstMissing, problems.milliseconds) = (key, max(0, now - note.at))
             }
-            found[note.app] = troubles
+            found[note.app] = problems
         }
         for (key, note) in replaced.sorted(by: Self.isBefore) where now - note.at < Self.replacedMilliseconds {
-            var troubles = found[note.app] ?? ChannelTroubles(app: note.app)
-            troubles.replaced += 1
-            troubles.lastReplaced = key
-            found[note.app] = troubles
+            var problems = found[note.app] ?? ChannelProblems(app: note.app)
+            problems.replaced += 1
+            problems.lastReplaced = key
+            found[note.app] = problems
         }
         return found.values.sorted { $0.app < $1.app }
     }

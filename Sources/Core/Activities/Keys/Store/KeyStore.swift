@@ -71,8 +71,8 @@ package final class KeyStore {
     package func key(ofTicket ticket: UInt64) -> Key? { states[ticket: ticket]?.key }
 
     /// What is wrong with the cluster's channels, by app.
-    package func channelTroubles(now: Moment) -> [ChannelTroubles] {
-        channels.watch.troubles(now: now.bootMilliseconds)
+    package func channelProblems(now: Moment) -> [ChannelProblems] {
+        channels.watch.problems(now: now.bootMilliseconds)
     }
 
     package func isKnownChannel(_ keyState: KeyState) -> Bool {

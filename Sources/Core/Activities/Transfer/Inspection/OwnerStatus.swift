@@ -28,7 +28,7 @@ package final class OwnerStatus {
 
     package var channelCounts: [String: Int] { events.keys.channelCounts }
 
-    package func channelTroubles(now: Moment) -> [ChannelTroubles] { events.keys.channelTroubles(now: now) }
+    package func channelProblems(now: Moment) -> [ChannelProblems] { events.keys.channelProblems(now: now) }
 
     package func ageOfNewestUnsent(now: Moment) -> Int64 { events.monitor.ageOfNewestUnsent(now: now) }
 

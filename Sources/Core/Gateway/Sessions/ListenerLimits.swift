@@ -1,6 +1,6 @@
-/// The limits of one caller as `ProducerBook` applies them at the doors, before the gateway sees a request.
-package struct DoorLimits: Hashable, Sendable {
-    /// The limits that the gateway applies. The doors use its number of sessions and its request rate.
+/// The limits of one caller as `ProducerBook` applies them at the listeners, before the gateway sees a request.
+package struct ListenerLimits: Hashable, Sendable {
+    /// The limits that the gateway applies. The listeners use its number of sessions and its request rate.
     package var caller: CallerLimits
     /// Connections made in a minute over a long time.
     package var connectionsPerMinute: Int

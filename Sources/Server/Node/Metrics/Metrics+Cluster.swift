@@ -7,9 +7,11 @@ internal import Messaging
 internal import Replication
 internal import Telemetry
 
-/// The figures of the cluster as this node sees it, and of what happens between the nodes.
-extension Figures {
-    static let cluster = FigureSection<(term: UInt64, stateIndex: UInt64, channels: Int, troubles: [Trouble])>(
+/// The metrics of the cluster as this node sees it, and of what happens between the nodes.
+extension Metrics {
+    static let cluster = MetricSection<
+        (term: UInt64, stateIndex: UInt64, channels: Int, conditions: [HealthCondition])
+    >(
         ["cluster"],
         [
             .gauge("term", "The coordinator's term.", metric: "carillon_cluster_term") { $0.term },
@@ -17,21 +19,21 @@ extension Figures {
             .gauge(
                 "channels", "Channels in the cluster. APNs allows 10,000 per app.", metric: "carillon_channels"
             ) { $0.channels },
-            .troubles(
+            .conditions(
                 "troubles", "1 for each active health condition; see carillon errors REASON.",
                 metric: "carillon_trouble"
-            ) { $0.troubles },
+            ) { $0.conditions },
         ])
 
     /// Read from the milliseconds that are left of the lease.
-    static let lease = FigureSection<Int64>(
+    static let lease = MetricSection<Int64>(
         ["cluster", "lease"],
         [
             .flag("held", "1 while the node holds its lease to send.", metric: "carillon_lease_held") { $0 > 0 },
             .gauge("remaining_ms", "Time until the lease expires.") { $0 },
         ])
 
-    static let shards = FigureSection<ClusterView>(
+    static let shards = MetricSection<ClusterView>(
         ["shards"],
         [
             .gauge("total", "Shards in the cluster, including the registry.") { _ in ClusterView.total },
@@ -46,7 +48,7 @@ extension Figures {
             .gauge("rows", "Rows in this node's replicas, including tombstones.") { $0.rows },
         ])
 
-    static let replicas = FigureSection<ReplicaCount>(
+    static let replicas = MetricSection<ReplicaCount>(
         ["copies"],
         [
             .gauge("wanted", "Target number of replicas per shard.") { $0.wanted },
@@ -55,7 +57,7 @@ extension Figures {
             ) { $0.short },
         ])
 
-    static let mesh = FigureSection<Readings>(
+    static let mesh = MetricSection<Readings>(
         ["mesh"],
         [
             .counter(
@@ -126,9 +128,9 @@ extension Figures {
     static let controlPlane = plane("control")
     static let dataPlane = plane("data")
 
-    private static func plane(_ name: String) -> FigureSection<MeshStatistics> {
+    private static func plane(_ name: String) -> MetricSection<MeshStatistics> {
         func series(_ metric: String) -> Series { Series(metric, help: nil, [MetricLabel("plane", name)]) }
-        let rows: [FigureRow<MeshStatistics>] = [
+        let rows: [MetricRow<MeshStatistics>] = [
             .counter(
                 "sent", "Messages sent to other nodes.", metric: series("carillon_mesh_messages_sent_total")
             ) { $0.sent },
@@ -146,10 +148,10 @@ extension Figures {
             .counter("connections_cut", "Peer connections closed by this node.") { $0.cut },
             .counter("dialled", "Outgoing peer sockets created.") { $0.dialled },
         ]
-        return FigureSection(["mesh", FigureStep(stringLiteral: name)], rows)
+        return MetricSection(["mesh", MetricStep(stringLiteral: name)], rows)
     }
 
-    static let pings = FigureSection<PingTimes>(
+    static let pings = MetricSection<PingTimes>(
         ["mesh", "pings"],
         [
             .counter("answered", "Pings to live nodes that got a response.") { $0.roundTrips.count },
@@ -166,8 +168,8 @@ extension Figures {
             ) { $0.roundTrips.counts },
         ])
 
-    static let meshRefusals = FigureSection<ProducerBook.Report>(
-        ["mesh", FigureStep(each: "refused", by: [("member", "name")])],
+    static let meshRefusals = MetricSection<ProducerBook.Report>(
+        ["mesh", MetricStep(each: "refused", by: [("member", "name")])],
         [
             .gauge("connections", "Open connections of a peer that exceeded a limit.") { $0.connections },
             .counters(

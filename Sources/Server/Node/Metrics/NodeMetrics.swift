@@ -2,7 +2,7 @@ internal import Codes
 package import LiveActivity
 internal import Telemetry
 
-/// Renders a status document as metrics, by the table in `Figures`. It reads the document rather than the node, because
+/// Renders a status document as metrics, by the table in `Metrics`. It reads the document rather than the node, because
 /// the web thread and `carillon metrics` have only that.
 ///
 /// Unauthenticated callers must not learn the names of apps, producers and nodes. For them those labels are dropped,
@@ -14,21 +14,21 @@ package enum NodeMetrics {
     /// The whole page.
     package static func text(_ document: JSONValue, withNames hasNames: Bool) -> String {
         var page = MetricPage(hasNames: hasNames)
-        for group in Figures.all {
+        for group in Metrics.all {
             for place in places(group.path, in: document) {
-                for figure in group.figures { add(figure, at: place, to: &page) }
+                for metric in group.metrics { add(metric, at: place, to: &page) }
             }
         }
         return page.text
     }
 
-    private static func places(_ path: [FigureStep], in document: JSONValue) -> [Place] {
+    private static func places(_ path: [MetricStep], in document: JSONValue) -> [Place] {
         var places: [Place] = [(document, [])]
         for step in path { places = places.flatMap { follow(step, from: $0) } }
         return places
     }
 
-    private static func follow(_ step: FigureStep, from place: Place) -> [Place] {
+    private static func follow(_ step: MetricStep, from place: Place) -> [Place] {
         let found = place.object?[step.member]
         guard let keys = step.keys else { return [(found, place.labels)] }
         return (found?.array ?? []).map { element in
@@ -36,12 +36,12 @@ package enum NodeMetrics {
         }
     }
 
-    private static func add(_ figure: Figure, at place: Place, to page: inout MetricPage) {
-        guard let series = figure.metric else { return }
-        let (name, help, labels) = (series.name, series.help ?? figure.help, place.labels + series.labels)
-        let value = place.object?[figure.member]
+    private static func add(_ metric: Metric, at place: Place, to page: inout MetricPage) {
+        guard let series = metric.series else { return }
+        let (name, help, labels) = (series.name, series.help ?? metric.help, place.labels + series.labels)
+        let value = place.object?[metric.member]
         let number = value?.integer ?? 0
-        switch figure.kind {
+        switch metric.kind {
         case .counter: page.count(name, help, number, labels)
         case .gauge: page.add(name, help, number, labels)
         case .age: page.worst(name, help, number / 1000 + (number % 1000 > 0 ? 1 : 0), labels)
@@ -51,11 +51,12 @@ package enum NodeMetrics {
             for member in value?.object ?? [] {
                 page.count(name, help, member.value.integer ?? 0, labels + [MetricLabel(label, member.name)])
             }
-        case .troubles:
-            for trouble in value?.array ?? [] {
-                guard let code = trouble["code"]?.string.flatMap(Code.named) else { continue }
+        case .conditions:
+            for condition in value?.array ?? [] {
+                guard let code = condition["code"]?.string.flatMap(Code.named) else { continue }
                 let severity = MetricLabel("severity", code.isUnhealthy ? "unhealthy" : "warning")
-                page.add(name, help, 1, [MetricLabel("reason", code.slug), .name("about", trouble["about"]), severity])
+                page.add(
+                    name, help, 1, [MetricLabel("reason", code.slug), .name("about", condition["about"]), severity])
             }
         }
     }

@@ -1,6 +1,6 @@
 /// One thing that keeps a cluster from being well, as `carillon status` tells it: each comes from one row of
 /// `Code.troubles`.
-public struct Trouble: Hashable, Sendable {
+public struct HealthCondition: Hashable, Sendable {
     /// What kind it is, and what to do.
     public let code: Code
     /// The node, app or name that is to blame; troubles of one kind about the same are one.

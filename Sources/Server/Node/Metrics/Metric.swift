@@ -1,7 +1,7 @@
 internal import Telemetry
 
-/// One number that a node tells of itself: a member of its status document, and perhaps a metric.
-struct Figure: Sendable {
+/// One number that a node tells of itself: a member of its status document, and perhaps a Prometheus series.
+struct Metric: Sendable {
     /// What the member holds, and so what kind of metric it makes.
     enum Kind: Sendable, Equatable {
         /// A number that only grows, until the node ends.
@@ -16,22 +16,22 @@ struct Figure: Sendable {
         case histogram
         /// An object of counters. The metric has their names in this label.
         case counters(label: String)
-        /// A list of troubles, each of which counts 1 in the metric.
-        case troubles
+        /// A list of health conditions, each of which counts 1 in the metric.
+        case conditions
     }
 
     /// The name in the status document.
     let member: String
     let kind: Kind
     let help: String
-    /// Nil for a figure that only the status document has.
-    let metric: Series?
+    /// Nil for a metric that only the status document has.
+    let series: Series?
 }
 
-/// What Prometheus calls a figure. Figures that share a name differ in their labels, and have a help text in common.
+/// What Prometheus calls a metric. Metrics that share a name differ in their labels, and have a help text in common.
 struct Series: Sendable, ExpressibleByStringLiteral {
     let name: String
-    /// Nil: that of the figure.
+    /// Nil: that of the metric.
     let help: String?
     let labels: [MetricLabel]
 
@@ -42,8 +42,8 @@ struct Series: Sendable, ExpressibleByStringLiteral {
     init(stringLiteral name: String) { self.init(name, help: nil, []) }
 }
 
-/// One step on the way from the top of the status document to some figures.
-struct FigureStep: Sendable, ExpressibleByStringLiteral {
+/// One step on the way from the top of the status document to some metrics.
+struct MetricStep: Sendable, ExpressibleByStringLiteral {
     let member: String
     /// For a list: the labels that tell its elements apart, and the members that hold their values. Nil for an object.
     let keys: [(label: String, member: String)]?
@@ -53,8 +53,8 @@ struct FigureStep: Sendable, ExpressibleByStringLiteral {
     init(stringLiteral member: String) { (self.member, keys) = (member, nil) }
 }
 
-/// The figures of one object of the status document, or of every element of a list.
-struct FigureGroup: Sendable {
-    let path: [FigureStep]
-    let figures: [Figure]
+/// The metrics of one object of the status document, or of every element of a list.
+struct MetricGroup: Sendable {
+    let path: [MetricStep]
+    let metrics: [Metric]
 }

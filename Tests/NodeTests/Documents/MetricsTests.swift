@@ -6,12 +6,12 @@ import Testing
 
 @testable import Node
 
-/// The table of figures against the documentation and against a node.
-@Suite struct FiguresTests {
+/// The table of metrics against the documentation and against a node.
+@Suite struct MetricsTests {
     private static let opening = """
         # Metrics
 
-        Generated from `Sources/Server/Node/Figures` by `FiguresTests` with `CARILLON_UPDATE_DOCS=1`.
+        Generated from `Sources/Server/Node/Metrics` by `MetricsTests` with `CARILLON_UPDATE_DOCS=1`.
 
         The numeric fields of `carillon status -o json`, and the Prometheus metrics that `/metrics` and
         `carillon metrics` export for them. Counters reset when the node restarts. Ages are in milliseconds in the
@@ -21,39 +21,39 @@ import Testing
 
         """
 
-    private func line(_ figure: Figure, _ path: [FigureStep]) -> String {
+    private func line(_ metric: Metric, _ path: [MetricStep]) -> String {
         var labels = path.flatMap { $0.keys ?? [] }.map(\.label)
-        labels += (figure.metric?.labels ?? []).map { "\($0.name)=\"\($0.value)\"" }
-        var kind = "\(figure.kind)"
-        if case .counters(let label) = figure.kind { (kind, labels) = ("counters", labels + [label]) }
-        if figure.kind == .troubles { (kind, labels) = ("list", ["reason", "about", "severity"]) }
+        labels += (metric.series?.labels ?? []).map { "\($0.name)=\"\($0.value)\"" }
+        var kind = "\(metric.kind)"
+        if case .counters(let label) = metric.kind { (kind, labels) = ("counters", labels + [label]) }
+        if metric.kind == .conditions { (kind, labels) = ("list", ["reason", "about", "severity"]) }
         let braces = labels.isEmpty ? "" : "{" + labels.joined(separator: ",") + "}"
-        let metric = figure.metric.map { "`\($0.name)\(braces)`" } ?? ""
-        return "| `\(figure.member)` | \(kind) | \(metric) | \(figure.help) |\n"
+        let series = metric.series.map { "`\($0.name)\(braces)`" } ?? ""
+        return "| `\(metric.member)` | \(kind) | \(series) | \(metric.help) |\n"
     }
 
-    private func title(_ path: [FigureStep]) -> String {
+    private func title(_ path: [MetricStep]) -> String {
         path.map { $0.member + ($0.keys == nil ? "" : "[]") }.joined(separator: ".")
     }
 
     @Test func theReferenceIsWhatTheTableSays() throws {
         var text = Self.opening
-        for group in Figures.all {
+        for group in Metrics.all {
             text += "\n## " + (group.path.isEmpty ? "Top level" : "`\(title(group.path))`")
             text += "\n\n| Field | Type | Metric | Description |\n|---|---|---|---|\n"
-            for figure in group.figures { text += line(figure, group.path) }
+            for metric in group.metrics { text += line(metric, group.path) }
         }
-        let page = URL(filePath: #filePath).appending(path: "../../../../Docs/Reference/Figures.md").standardized
+        let page = URL(filePath: #filePath).appending(path: "../../../../Docs/Reference/Metrics.md").standardized
         if ProcessInfo.processInfo.environment["CARILLON_UPDATE_DOCS"] != nil {
             try text.write(to: page, atomically: true, encoding: .utf8)
         }
         #expect(try String(contentsOf: page, encoding: .utf8) == text)
     }
 
-    @Test func noFigureAndNoSeriesIsNamedTwice() {
-        let members = Figures.all.flatMap { group in group.figures.map { title(group.path) + "." + $0.member } }
+    @Test func noMetricAndNoSeriesIsNamedTwice() {
+        let members = Metrics.all.flatMap { group in group.metrics.map { title(group.path) + "." + $0.member } }
         #expect(Set(members).count == members.count)
-        let series = Figures.all.flatMap(\.figures).compactMap(\.metric).map { "\($0.name) \($0.labels)" }
+        let series = Metrics.all.flatMap(\.metrics).compactMap(\.series).map { "\($0.name) \($0.labels)" }
         #expect(Set(series).count == series.count)
     }
 
@@ -67,14 +67,14 @@ import Testing
         await client.close()
         let document = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
         // A node that is alone has no planes.
-        for group in Figures.all where !["mesh.control", "mesh.data"].contains(title(group.path)) {
+        for group in Metrics.all where !["mesh.control", "mesh.data"].contains(title(group.path)) {
             var objects = [document]
             for step in group.path {
                 let found = try objects.map { try #require($0[step.member], "\(title(group.path))") }
                 objects = step.keys == nil ? found : found.flatMap { $0.array ?? [] }
             }
-            for figure in group.figures where figure.kind != .age {
-                #expect(objects.allSatisfy { $0[figure.member] != nil }, "\(title(group.path)).\(figure.member)")
+            for metric in group.metrics where metric.kind != .age {
+                #expect(objects.allSatisfy { $0[metric.member] != nil }, "\(title(group.path)).\(metric.member)")
             }
         }
     }

@@ -1,7 +1,7 @@
 import CLinux
 
 /// What Linux says about a process and the machine.
-enum ProcessFigures {
+enum ProcessMetrics {
     /// CPU time of a process so far, user and system, in microseconds; in steps of 10 ms (proc(5), `stat`).
     static func cpuMicroseconds(_ process: Int32) -> Double {
         let text = read("/proc/\(process)/stat")

@@ -7,9 +7,9 @@ struct ListenerReading {
     let counts: ListenerCounts
 }
 
-extension Figures {
-    static let listeners: FigureSection<ListenerReading> = FigureSection(
-        [FigureStep(each: "listeners", by: [("listener", "name")])],
+extension Metrics {
+    static let listeners: MetricSection<ListenerReading> = MetricSection(
+        [MetricStep(each: "listeners", by: [("listener", "name")])],
         [
             .gauge("connections", "Open HTTP connections.", metric: "carillon_http_connections") { $0.counts.open },
             .counter(
@@ -29,7 +29,7 @@ extension Figures {
             ) { $0.counts.responses.sorted { $0.key < $1.key }.map { (String($0.key), $0.value) } },
         ])
 
-    static let memory: FigureSection<MemoryLoad?> = FigureSection(
+    static let memory: MetricSection<MemoryLoad?> = MetricSection(
         ["memory"],
         [
             .gauge(

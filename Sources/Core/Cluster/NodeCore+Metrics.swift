@@ -98,16 +98,16 @@ extension NodeCore {
     }
 
     /// What is wrong with the cluster's channels, by app.
-    package func channelTroubles(now: Moment) -> [ChannelTroubles] {
-        owner.status.channelTroubles(now: now)
+    package func channelProblems(now: Moment) -> [ChannelProblems] {
+        owner.status.channelProblems(now: now)
     }
 
     /// The disk state reported to peers and when the trouble began, in milliseconds since boot; nil while the disk
     /// counts as well.
-    package var diskTrouble: (state: DiskState, since: Int64)? { run?.health.diskTrouble }
+    package var diskProblem: (state: DiskState, since: Int64)? { run?.health.diskProblem }
 
     /// The fault on the link to a member's data port; nil while messages get through.
-    package func linkTrouble(with node: NodeID) -> LinkTrouble? { run?.links.linkTrouble(with: node) }
+    package func linkProblem(with node: NodeID) -> LinkProblem? { run?.links.linkProblem(with: node) }
 
     // MARK: Members
 

@@ -9,7 +9,7 @@ import Transfer
 import Wire
 
 /// What an owner tells the status of its node.
-@Suite struct OwnerTroubleTests {
+@Suite struct OwnerProblemTests {
     @Test func lateDevicesAreCounted() {
         var driver = CoreDriver()
         for token in ["a", "b", "c"] { driver.register(token) }

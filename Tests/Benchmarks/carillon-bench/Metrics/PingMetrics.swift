@@ -7,7 +7,7 @@ import Wire
 
 /// What one or several nodes have counted so far of the pings among them and of what should not happen meanwhile, read
 /// from their status documents and logs.
-struct PingFigures {
+struct PingMetrics {
     /// Pings by microseconds of their round trip.
     private(set) var counts: [Int64: Int64] = [:]
     /// Pings without an answer.
@@ -41,20 +41,20 @@ struct PingFigures {
         suspicions = count("suspicions", in: mesh)
         elections = count("elections", in: mesh)
         dataBytes = count("received_bytes", in: mesh["data"])
-        leasesEnded = Int64(ProcessFigures.read(node.log).split(separator: "\n").count { $0.contains("lease lost") })
+        leasesEnded = Int64(ProcessMetrics.read(node.log).split(separator: "\n").count { $0.contains("lease lost") })
     }
 
     /// Adds what another node has counted.
-    mutating func add(_ other: PingFigures) { combine(other, 1) }
+    mutating func add(_ other: PingMetrics) { combine(other, 1) }
 
     /// What was counted since.
-    func since(_ before: PingFigures) -> PingFigures {
+    func since(_ before: PingMetrics) -> PingMetrics {
         var difference = self
         difference.combine(before, -1)
         return difference
     }
 
-    private mutating func combine(_ other: PingFigures, _ sign: Int64) {
+    private mutating func combine(_ other: PingMetrics, _ sign: Int64) {
         for (upTo, times) in other.counts { counts[upTo, default: 0] += sign * times }
         unanswered += sign * other.unanswered
         failovers += sign * other.failovers

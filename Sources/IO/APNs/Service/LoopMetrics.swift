@@ -3,7 +3,7 @@ internal import Delivery
 internal import Telemetry
 
 /// What a loop counts for one app.
-struct AppFigures: Sendable {
+struct AppMetrics: Sendable {
     private struct Refusal: Hashable {
         var status: UInt16
         var reason: String
@@ -27,7 +27,7 @@ struct AppFigures: Sendable {
         refused[refusal, default: 0] += 1
     }
 
-    mutating func merge(_ other: AppFigures) {
+    mutating func merge(_ other: AppMetrics) {
         requests += other.requests
         accepted += other.accepted
         unprocessed += other.unprocessed
@@ -45,14 +45,14 @@ struct AppFigures: Sendable {
     }
 }
 
-/// A loop's figures as it last published them.
-struct LoopFigures: Sendable {
+/// A loop's metrics as it last published them.
+struct LoopMetrics: Sendable {
     struct App: Sendable {
         var index: UInt16
-        var figures: AppFigures
+        var metrics: AppMetrics
         var pool: PoolCounters
         var connections: [APNsStatistics.Connection]
-        var trouble: PoolTrouble?
+        var problem: PoolProblem?
         var lastReplaced: APNsStatistics.Replacement?
         var broadcasts = RefusalRecord()
         var pushes = RefusalRecord()

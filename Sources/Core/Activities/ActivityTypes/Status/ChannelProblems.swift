@@ -1,7 +1,7 @@
 package import Wire
 
 /// The lost and recently replaced channels of one app.
-package struct ChannelTroubles: Hashable, Sendable {
+package struct ChannelProblems: Hashable, Sendable {
     /// Index of the app.
     package var app: UInt16
     /// Names whose channel APNs has lost and that have no other yet.

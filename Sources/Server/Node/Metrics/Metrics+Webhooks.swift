@@ -4,9 +4,9 @@ struct WebhookReading {
     let counters: WebhookCounters
 }
 
-extension Figures {
-    static let webhooks: FigureSection<WebhookReading> = FigureSection(
-        [FigureStep(each: "webhooks", by: [("webhook", "name")])],
+extension Metrics {
+    static let webhooks: MetricSection<WebhookReading> = MetricSection(
+        [MetricStep(each: "webhooks", by: [("webhook", "name")])],
         [
             .counter(
                 "sent", "Webhook messages that the receiver accepted.", metric: "carillon_webhook_sent_total"

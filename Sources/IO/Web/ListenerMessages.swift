@@ -5,9 +5,9 @@ public import Loops
 public import Wire
 
 /// What the web loop asks of the node's core.
-public enum DoorRequest: Sendable {
+public enum ListenerRequest: Sendable {
     /// A request of a caller; every answer to it carries its number.
-    case message(ProducerMessage, DoorCaller)
+    case message(ProducerMessage, HTTPCaller)
     /// Asks whether the core loop is running and accepts callers.
     case pulse(number: Int64)
     /// The node's whole status, for the probes.
@@ -21,7 +21,7 @@ public enum DoorRequest: Sendable {
 }
 
 /// The caller of an HTTP request.
-public struct DoorCaller: Sendable, Hashable {
+public struct HTTPCaller: Sendable, Hashable {
     /// The owner of the caller's token.
     public let owner: AccessTokens.Owner
     /// The caller's address, without a port.
@@ -42,9 +42,9 @@ public enum ListenerResponse: Sendable {
 }
 
 /// What the web loop needs of the node besides its core.
-public struct DoorNode: Sendable {
+public struct ListenerNode: Sendable {
     /// Where requests to the core go.
-    public let asked: Mailbox<DoorRequest>
+    public let asked: Mailbox<ListenerRequest>
     /// Returns the limit that the named caller would reach with these connections and bytes, or nil.
     public let limitReached: @Sendable (_ name: String, _ connections: Int, _ bytes: Int) -> Fault?
     /// Counts a batch that was refused because the named caller has too many lines under way.
@@ -53,8 +53,8 @@ public struct DoorNode: Sendable {
     public let workRefused: @Sendable (_ name: String) -> Void
     /// Returns the linter for a target's payloads, or a fault if the token's owner may not use the target.
     public let linter: @Sendable (_ owner: AccessTokens.Owner, _ target: Target) -> Result<PayloadLinter, Fault>
-    /// The status document as figures for Prometheus.
-    public let figures: @Sendable (JSONValue) -> String
+    /// The status document as metrics for Prometheus.
+    public let metrics: @Sendable (JSONValue) -> String
     /// Reports a caller that failed authentication or speaks ZeroMQ.
     public let refused: @Sendable (_ fault: Fault, _ address: String) -> Void
     /// Reports a problem to the operator.
@@ -62,10 +62,10 @@ public struct DoorNode: Sendable {
 
     /// Creates the value from its mailbox and callbacks.
     public init(
-        asked: Mailbox<DoorRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> Fault?,
+        asked: Mailbox<ListenerRequest>, limitReached: @escaping @Sendable (String, Int, Int) -> Fault?,
         batchRefused: @escaping @Sendable (String) -> Void, workRefused: @escaping @Sendable (String) -> Void,
         linter: @escaping @Sendable (AccessTokens.Owner, Target) -> Result<PayloadLinter, Fault>,
-        figures: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,
+        metrics: @escaping @Sendable (JSONValue) -> String, refused: @escaping @Sendable (Fault, String) -> Void,
         warn: @escaping @Sendable (Fault) -> Void
     ) {
         self.asked = asked
@@ -73,7 +73,7 @@ public struct DoorNode: Sendable {
         self.batchRefused = batchRefused
         self.workRefused = workRefused
         self.linter = linter
-        self.figures = figures
+        self.metrics = metrics
         self.refused = refused
         self.warn = warn
     }

@@ -1,13 +1,13 @@
 internal import Codes
 internal import LiveActivity
 
-/// A group of figures with the way to read each from a `Source`. It writes them into the status document.
-struct FigureSection<Source>: Sendable {
-    let group: FigureGroup
-    private let rows: [FigureRow<Source>]
+/// A group of metrics with the way to read each from a `Source`. It writes them into the status document.
+struct MetricSection<Source>: Sendable {
+    let group: MetricGroup
+    private let rows: [MetricRow<Source>]
 
-    init(_ path: [FigureStep], _ rows: [FigureRow<Source>]) {
-        group = FigureGroup(path: path, figures: rows.map(\.figure))
+    init(_ path: [MetricStep], _ rows: [MetricRow<Source>]) {
+        group = MetricGroup(path: path, metrics: rows.map(\.metric))
         self.rows = rows
     }
 
@@ -40,16 +40,16 @@ struct FigureSection<Source>: Sendable {
     }
 }
 
-/// A figure and the way to read it: one row of the table in `Figures`.
-struct FigureRow<Source>: Sendable {
-    let figure: Figure
+/// A metric and the way to read it: one row of the table in `Metrics`.
+struct MetricRow<Source>: Sendable {
+    let metric: Metric
     let write: @Sendable (Source, inout JSONWriter) -> Void
 
     private init(
-        _ member: String, _ kind: Figure.Kind, _ help: String, _ metric: Series?,
+        _ member: String, _ kind: Metric.Kind, _ help: String, _ metric: Series?,
         write: @escaping @Sendable (Source, inout JSONWriter) -> Void
     ) {
-        figure = Figure(member: member, kind: kind, help: help, metric: metric)
+        self.metric = Metric(member: member, kind: kind, help: help, series: metric)
         self.write = write
     }
 
@@ -101,18 +101,18 @@ struct FigureRow<Source>: Sendable {
         }
     }
 
-    static func troubles(
-        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> [Trouble]
+    static func conditions(
+        _ member: String, _ help: String, metric: Series? = nil, read: @escaping @Sendable (Source) -> [HealthCondition]
     ) -> Self {
-        Self(member, .troubles, help, metric) { source, json in
+        Self(member, .conditions, help, metric) { source, json in
             json.name(member)
             json.beginArray()
-            for trouble in read(source) {
+            for condition in read(source) {
                 json.beginObject()
-                json.member("code", trouble.code.id)
-                json.member("about", trouble.about)
-                json.member("text", trouble.text)
-                json.member("unhealthy", trouble.code.isUnhealthy)
+                json.member("code", condition.code.id)
+                json.member("about", condition.about)
+                json.member("text", condition.text)
+                json.member("unhealthy", condition.code.isUnhealthy)
                 json.endObject()
             }
             json.endArray()

@@ -6,7 +6,7 @@ struct LatencyTable {
     struct Row {
         let name: String
         var seconds = 0.0
-        var pings = PingFigures()
+        var pings = PingMetrics()
         var megabytesPerSecond = 0.0
         var acksPerSecond = 0.0
         var ackMilliseconds = 0.0
@@ -16,7 +16,7 @@ struct LatencyTable {
         init(_ name: String) { self.name = name }
     }
 
-    private var table = FigureTable(
+    private var table = MetricTable(
         "latency",
         [
             "while", "seconds", "pings", "unanswered", "p50 ms", "p99 ms", "max ms", "above 50 ms", "MB/s", "acks/s",
@@ -46,7 +46,7 @@ struct LatencyTable {
     /// Writes it to standard output.
     func show(json: Bool) {
         var table = table
-        table.notes = notes + ["three nodes and the producer on this machine, CURVE", ProcessFigures.machine]
+        table.notes = notes + ["three nodes and the producer on this machine, CURVE", ProcessMetrics.machine]
         table.show(json: json)
     }
 }

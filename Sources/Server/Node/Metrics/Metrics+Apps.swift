@@ -2,15 +2,15 @@ internal import APNs
 internal import Gateway
 internal import Telemetry
 
-/// The figures of each app's way to APNs, and of each producer.
-extension Figures {
-    private static let eachApp = FigureStep(each: "apps", by: [("app", "app")])
+/// The metrics of each app's way to APNs, and of each producer.
+extension Metrics {
+    private static let eachApp = MetricStep(each: "apps", by: [("app", "app")])
 
     private static func responses(_ labels: MetricLabel...) -> Series {
         Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
-    static let apps = FigureSection<(name: String, environment: String, channels: Int, apns: APNsStatistics.App)>(
+    static let apps = MetricSection<(name: String, environment: String, channels: Int, apns: APNsStatistics.App)>(
         [eachApp],
         [
             .gauge("channels", "Channels of the app.") { $0.channels },
@@ -46,7 +46,7 @@ extension Figures {
             .age(
                 "failing_ms", "How long all APNs requests have been failing; 0 if healthy.",
                 metric: "carillon_apns_failing_seconds"
-            ) { $0.apns.trouble?.milliseconds ?? 0 },
+            ) { $0.apns.problem?.milliseconds ?? 0 },
             .counters(
                 "replaced", by: "reason", "Connections replaced because they served no requests.",
                 metric: "carillon_apns_connections_replaced_total"
@@ -57,16 +57,16 @@ extension Figures {
         app.replaced.map { ($0.reason, $0.count) } + [("management", app.managementReplaced.count)]
     }
 
-    static let appRefusals = FigureSection<APNsStatistics.ResponseCount>(
-        [eachApp, FigureStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
+    static let appRefusals = MetricSection<APNsStatistics.ResponseCount>(
+        [eachApp, MetricStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
             .counter("count", "Requests that APNs rejected with this status and reason.", metric: responses()) {
                 $0.count
             }
         ])
 
-    static let producers = FigureSection<ProducerBook.Report>(
-        [FigureStep(each: "producers", by: [("producer", "name")])],
+    static let producers = MetricSection<ProducerBook.Report>(
+        [MetricStep(each: "producers", by: [("producer", "name")])],
         [
             .gauge(
                 "connections", "Open connections by producer.", metric: "carillon_producer_connections"

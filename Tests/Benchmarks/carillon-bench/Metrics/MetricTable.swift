@@ -1,7 +1,7 @@
 import Codes
 
-/// Figures with names: printed as a table, or as JSON with `-o json`.
-struct FigureTable {
+/// Metrics with names: printed as a table, or as JSON with `-o json`.
+struct MetricTable {
     /// A cell.
     enum Value {
         case text(String)

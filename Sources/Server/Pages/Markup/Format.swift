@@ -1,5 +1,5 @@
 /// Numbers and times as people read them.
-enum Figure {
+enum Format {
     /// `1,234,567`.
     static func count(_ value: Int64) -> String {
         let digits = Array(String(value.magnitude))

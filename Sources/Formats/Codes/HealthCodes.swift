@@ -1,7 +1,7 @@
 /// The troubles that `carillon status` can report. A trouble with exit status 5 makes the cluster unhealthy, because
 /// devices miss their newest state or the next loss would be one too many; the others are warnings.
 extension Code {
-    private static func trouble(
+    private static func condition(
         _ number: Int, _ slug: String, _ meaning: String, _ action: String, isWarning: Bool = false
     ) -> Code {
         Code("CRL-T\(number)", slug, meaning, action, exit: isWarning ? .success : .unhealthy)
@@ -13,38 +13,38 @@ extension Code {
     // MARK: Nodes
 
     /// Neither the status command nor the other nodes hear the node.
-    public static let nodeSilent = trouble(
+    public static let nodeSilent = condition(
         100, "node-silent", "A node is not responding.",
         "Start it with its existing data directory. If that is lost and all other nodes are up, start it with an empty "
             + "one, or run carillon node remove NAME. If a two-node cluster lost a disk, run carillon cluster "
             + "recover --name NAME. If the node's key was revoked, create a new key first.")
     /// The node is draining.
-    public static let nodeStopping = trouble(
+    public static let nodeStopping = condition(
         101, "node-stopping", "A node is shutting down.", "Wait for it to restart.")
     /// The node left for good and was started again.
-    public static let nodeRemoved = trouble(
+    public static let nodeRemoved = condition(
         102, "node-removed", "A node was started after its removal from the cluster and cannot rejoin.",
         "Empty its data directory so that it joins as a new node, or disable its service.")
     /// The member is dead and missing from the configuration.
-    public static let nodeForgotten = trouble(
+    public static let nodeForgotten = condition(
         103, "node-forgotten", "A member is not responding and is not listed in cluster.toml.",
         "If it is permanently gone, run carillon node remove NAME.", isWarning: true)
     /// The node's lease lapses again and again.
-    public static let nodeFlapping = trouble(
+    public static let nodeFlapping = condition(
         104, "node-flapping", "A node is flapping and is temporarily not assigned any shards.",
         "Check its host, disk and network for long stalls.", isWarning: true)
     /// The node is alive, but the status command has an outdated configuration file.
-    public static let nodeUnlisted = trouble(
+    public static let nodeUnlisted = condition(
         105, "node-unlisted", "A cluster member is not listed in your cluster.toml.",
         "Update cluster.toml on this host.", isWarning: true)
 
     /// Other nodes still reach both of the two.
-    public static let linkMissing = trouble(
+    public static let linkMissing = condition(
         106, "link-missing", "Two running nodes cannot reach each other. Another node relays their requests.",
         "Check their keys and the network in both directions. If a third node fails, both may become unavailable.")
 
     /// The node answers the status command, but the other nodes do not hear it.
-    public static let nodeUnheard = trouble(
+    public static let nodeUnheard = condition(
         107, "node-unheard", "A node is running, but its peers cannot reach it.",
         "Check that every node can reach the control and data ports of all others. Keep the node's data directory: it "
             + "is intact.")
@@ -54,34 +54,34 @@ extension Code {
         + "only small messages get through, check the MTU, especially on tunnels and VPNs."
 
     /// The control ports of both nodes still answer.
-    public static let linkSick = trouble(
+    public static let linkSick = condition(
         108, "link-sick",
         "The data connection between two running nodes is down or drops large messages.",
         linkAdvice)
     /// The node reports this about itself.
-    public static let nodeStranded = trouble(
+    public static let nodeStranded = condition(
         109, "node-stranded",
         "A node cannot replicate because its data connections are down. Its shards move to other nodes if possible.",
         linkAdvice)
     /// Other nodes hear the node, or it refused to answer the status command.
-    public static let nodeUnasked = trouble(
+    public static let nodeUnasked = condition(
         118, "node-unasked", "A node appears to be running, but did not respond to the status request.",
         "Check this host's keys and its route to the node's producers port with carillon doctor. If the node has just "
             + "failed, its peers report that within seconds.")
     /// The node was never started, or has left for good.
-    public static let nodeAbsent = trouble(
+    public static let nodeAbsent = condition(
         119, "node-absent", "A node in cluster.toml is not a member of the cluster.",
         "If it is new, start it. If it was removed, delete its section and its entry in [cluster] voters from every "
             + "cluster.toml.")
 
     /// A disk was cloned, or a supervisor has started a second container.
-    public static let nodeDoubled = trouble(
+    public static let nodeDoubled = condition(
         117, "node-doubled", "Two processes are running with the same node name.",
         "Stop the waiting process. To use it instead, stop the active process, then restart the waiting one with an "
             + "empty data directory.")
 
     /// The nodes stand far apart, or the way between them is congested.
-    public static let linkSlow = trouble(
+    public static let linkSlow = condition(
         126, "link-slow", "Latency between two nodes is so high that leases may expire before they are renewed.",
         "Check for network congestion. If the latency is expected, multiply all durations in [coordinator] and "
             + "[membership] by the reported factor and restart the nodes; failover slows by that factor. Above 600 "
@@ -90,168 +90,168 @@ extension Code {
     // MARK: The cluster
 
     /// The stored vote or log is corrupt, for example through bit rot.
-    public static let voteDamaged = trouble(
+    public static let voteDamaged = condition(
         127, "vote-damaged", "A voter cannot vote because its stored vote or Raft log is corrupt.",
         "Keep all other voters running. If this persists for a minute, restart the node with an empty data directory. "
             + "If it is the only voter, run carillon cluster recover --name NAME.")
     /// The coordinator runs a newer release, or did so before a rollback.
-    public static let nodeLeftBehind = trouble(
+    public static let nodeLeftBehind = condition(
         129, "node-left-behind", "A node cannot read the coordinator's log, so it cannot vote or serve shards.",
         "Upgrade this node. If no node has ever run a newer version, a voter may be compromised: see Docs/Security.md.")
     /// The nodes with old data were started before the node with newer data.
-    public static let historiesDiffer = trouble(
+    public static let historiesDiffer = condition(
         128, "histories-differ",
         "Some nodes resumed from outdated data directories. A node with newer data cannot join them.",
         "Decide which data to keep before you restart any node: see 'Diverged histories' in Docs/Backup.md. Phones may "
             + "show outdated content, so republish the latest states.")
 
     /// The usual cause is an unreachable name server.
-    public static let namesUnknown = trouble(
+    public static let namesUnknown = condition(
         149, "names-unknown", "A node cannot resolve the host names of its peers, which may still be running.",
         "Check DNS on its host and the addresses in cluster.toml. Container names resolve only while the containers "
             + "run. No data is lost, and the node retries automatically.")
     /// The volumes of an earlier cluster may not be mounted.
-    public static let clusterRefounded = trouble(
+    public static let clusterRefounded = condition(
         125, "cluster-refounded", "Existing nodes bootstrapped a new cluster from empty data directories.",
         "Ignore this for a new deployment. Otherwise stop all nodes, mount their original volumes and start them again "
             + "to get the previous cluster back.", isWarning: true)
     /// Not all voters have met.
-    public static let clusterUnmade = trouble(
+    public static let clusterUnmade = condition(
         110, "cluster-unmade", "A node has not joined a cluster yet.",
         "Start all listed nodes and check that they can reach each other's control ports.")
     /// Nodes of two clusters use the same cluster name.
-    public static let clustersDiffer = trouble(
+    public static let clustersDiffer = condition(
         111, "clusters-differ", "The nodes belong to different clusters.",
         "Keep the data directories of the cluster that holds your data. Restart only the other cluster's nodes with "
             + "empty directories.")
     /// No coordinator has been elected.
-    public static let coordinatorMissing = trouble(
+    public static let coordinatorMissing = condition(
         112, "coordinator-missing", "The cluster has no coordinator. Shards cannot move and leases expire.",
         "Start the voters. If half or more have lost their disks, run carillon cluster recover --name NAME.")
     /// The nodes disagree about the result of the last election.
-    public static let coordinatorsDiffer = trouble(
+    public static let coordinatorsDiffer = condition(
         113, "coordinators-differ", "The nodes report different coordinators.",
         "If this persists for more than a few seconds, check the network between the nodes.")
     /// Too few voters are alive, or a new voter is still catching up.
-    public static let votersMissing = trouble(
+    public static let votersMissing = condition(
         114, "voters-missing", "Too few voters are available. Another failure may leave the cluster without a quorum.",
         "Wait for new voters to catch up. Three voters must be listed in [cluster] voters when the coordinator starts.")
     /// This is only a warning, because a single voter may be intended.
-    public static let voterAlone = trouble(
+    public static let voterAlone = condition(
         115, "voter-alone", "The cluster has only one voter and loses its coordinator if that node fails.",
         "List three nodes in [cluster] voters.", isWarning: true)
     /// Nodes without a zone are not counted.
-    public static let zoneShared: Code = trouble(
+    public static let zoneShared: Code = condition(
         194, "zone-shared", "The voters or a shard's replicas lose their quorum if one zone fails.",
         "Spread the nodes, and the voters among them, over at least three zones.", isWarning: true)
     /// A node may send only while it holds a lease.
-    public static let leaseMissing = trouble(
+    public static let leaseMissing = condition(
         116, "lease-missing", "A node has no lease and cannot send to APNs.",
         "Check its clock and its connection to the coordinator.")
 
     // MARK: Shards
 
     /// A take-over is under way.
-    public static let shardsUnserved = trouble(
+    public static let shardsUnserved = condition(
         120, "shards-unserved", "Some shards are not being served yet.",
         "Wait for the failover to finish. If this persists, run carillon shards --stuck.")
     /// Too few nodes with copies of the shards are alive.
-    public static let shardsStuck = trouble(
+    public static let shardsStuck = condition(
         121, "shards-stuck", "Some shards are unavailable because too few of their replicas are online.",
         "Start the missing nodes. If their data is permanently lost, run carillon shard recover --all --accept-loss.")
     /// This follows `cluster recover`, or the replacement of two disks at once.
-    public static let shardsLost = trouble(
+    public static let shardsLost = condition(
         197, "shards-lost", "Some shards are unavailable because their replicas were on removed or replaced nodes.",
         "These replicas will not return. To resume with the remaining data, run carillon shard recover --all "
             + "--accept-loss.")
     /// All nodes with copies are alive, but the copies cannot be fetched.
-    public static let shardsUnread = trouble(
+    public static let shardsUnread = condition(
         123, "shards-unread", "Some shards are unavailable because running nodes cannot fetch each other's replicas.",
         "No data is lost. Run carillon shards --stuck to find the nodes, then check their data ports ([node.NAME] "
             + "data) in both directions and the MTU.")
     /// This is only a warning, because one or two replicas may be intended.
-    public static let copiesFew = trouble(
+    public static let copiesFew = condition(
         124, "copies-few", "The replication factor is too low to tolerate a node failure.",
         "Set [cluster] replicas = 3 and restart the nodes one at a time.", isWarning: true)
     /// The next loss may be one too many.
-    public static let copiesMissing = trouble(
+    public static let copiesMissing = condition(
         122, "copies-missing", "Some shards are under-replicated and may not survive another failure.",
         "Wait for the replicas to catch up before you replace another disk.")
 
     /// A node runs an older release than the one that wrote the rows, as after a rollback.
-    public static let nodeOutdated = trouble(
+    public static let nodeOutdated = condition(
         175, "node-outdated", "A node cannot store or read rows written by a newer version of Carillon.",
         "Upgrade this node. If no node has ever run a newer version, a node may be compromised: see Docs/Security.md.")
 
     // MARK: The way to devices
 
-    /// States are late, and no more specific trouble explains it.
-    public static let statesLate = trouble(
+    /// States are late, and no more specific health condition explains it.
+    public static let statesLate = condition(
         130, "states-late", "Updates have been pending for more than 15 s.",
         "Run carillon why NAME for the cause, carillon status --node NODE for a node's queues, or carillon doctor to "
             + "test the APNs credentials.")
     /// Only a few activities are late, while the others are served.
-    public static let destinationsLate = trouble(
+    public static let destinationsLate = condition(
         131, "destinations-late", "Updates for a few devices have been pending for more than 15 s.",
         "They are retried automatically. If this persists, run carillon why NAME.", isWarning: true)
     /// This may affect one node or all of them.
-    public static let apnsCutOff = trouble(
+    public static let apnsCutOff = condition(
         132, "apns-cut-off", "A node cannot connect to APNs.",
         "Run carillon doctor on that node's host to test each step of the connection.")
     /// The failure affects a whole app, not single destinations.
-    public static let apnsServesNothing = trouble(
+    public static let apnsServesNothing = condition(
         133, "apns-serves-nothing", "All APNs requests of an app have been failing for more than 15 s.",
         "Run carillon doctor to check key_file, key_id, team_id, bundle_id and environment in [app.NAME]. If they are "
             + "correct, check Apple's system status. Docs/APNs.md 3.4 explains each reason.")
     /// More is published than may be sent.
-    public static let budgetShort = trouble(
+    public static let budgetShort = condition(
         134, "budget-short",
         "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
         "Publish less often, or raise the rates in [budget.app] if APNs allows it.")
     /// APNs did not serve the requests on this connection, but served others.
-    public static let connectionReplaced = trouble(
+    public static let connectionReplaced = condition(
         135, "connection-replaced", "A degraded APNs connection was replaced in the last 5 minutes.",
         "For InvalidProviderToken, check key_file, key_id and team_id in [app.NAME] with carillon doctor. If it recurs "
             + "for another reason, check the network and Apple's system status.", isWarning: true)
 
     /// The usual cause is a wrong environment or bundle ID, which does not heal by itself.
-    public static let tokensRefused = trouble(
+    public static let tokensRefused = condition(
         136, "tokens-refused", "APNs rejects most of an app's push tokens on a node. Those devices receive no updates.",
         "Check that bundle_id and environment in [app.NAME] match the build that registers the tokens. They are "
             + "retried when you correct the settings.")
 
     /// Tokens of the app's own environment are not affected.
-    public static let otherEnvironmentFailing: Code = trouble(
+    public static let otherEnvironmentFailing: Code = condition(
         176, "other-environment-failing", "Pushes to tokens of an app's other APNs environment are failing.",
         "If the key is valid in one environment only, set other_environment_key_id and other_environment_key_file in "
             + "[app.NAME]. Otherwise check the connection to that environment's host.", isWarning: true)
 
     /// The refusals are doubted, because thousands of people do not delete an app within a minute.
-    public static let tokensDied = trouble(
+    public static let tokensDied = condition(
         139, "tokens-died", "APNs suddenly rejected most of an app's previously valid push tokens.",
         "Check Apple's system status. The tokens are kept for 30 minutes and are restored if APNs accepts a sample. "
             + "Push-to-start tokens are retried with the next start.",
         isWarning: true)
 
     /// APNs objects to the requests themselves, so another connection would not help.
-    public static let eventsRefused = trouble(
+    public static let eventsRefused = condition(
         137, "events-refused", "APNs rejects all events of an app because of their content or rate.",
         "Look up the reason in Docs/APNs.md 3.4 and check an event with carillon lint --kind KIND FILE. For "
             + "TooManyRequests, publish less often or lower the budgets.")
     /// One refusal does not show whether the app's other events would be refused too.
-    public static let eventRefused = trouble(
+    public static let eventRefused = condition(
         138, "event-refused", "APNs rejected an app's most recent event.",
         "Look up the reason in Docs/APNs.md 3.4 and check the event with carillon lint --kind KIND FILE.",
         isWarning: true)
 
     /// This can happen after an iOS upgrade: APNs accepts starts for tokens that no longer work.
-    public static let startsSilent = trouble(
+    public static let startsSilent = condition(
         170, "starts-silent", "APNs accepts an app's starts, but phones are not registering update tokens.",
         "Send a start to a test phone. If no activity appears, its push-to-start token is stale: users must open the "
             + "app so that it can register a new one.", isWarning: true)
 
     /// These names have nothing left to send, so they do not count as late.
-    public static let statesMissed = trouble(
+    public static let statesMissed = condition(
         173, "states-missed",
         "The latest update of a channel or activity was rejected or expired in the last 15 minutes.",
         "Run carillon why NAME for the reason.", isWarning: true)
@@ -259,19 +259,19 @@ extension Code {
     // MARK: Channels
 
     /// Events for these names are still accepted, and wait for a new channel.
-    public static let channelsMissing = trouble(
+    public static let channelsMissing = condition(
         160, "channels-missing", "Some channels no longer exist at APNs and have not been recreated yet.",
         "Run carillon channel list --app APP. If this persists, check the node's log and run carillon doctor to test "
             + "channel management.")
     /// Only the app can give devices the new channel ID.
-    public static let channelsReplaced = trouble(
+    public static let channelsReplaced = condition(
         161, "channels-replaced",
         "Channels that no longer existed at APNs were recreated with new IDs in the last hour.",
         "Get the new ID with carillon channel show NAME --app APP and have the app subscribe to it. Devices subscribed "
             + "to the old ID receive no updates.",
         isWarning: true)
     /// Existing channels keep working.
-    public static let channelsUnmanaged = trouble(
+    public static let channelsUnmanaged = condition(
         162, "channels-unmanaged", "Requests to create or delete an app's channels are failing.",
         "Run carillon doctor to check the Broadcast capability and the management host (port 2195 or 2196). "
             + "Docs/APNs.md 3.4 explains each reason.",
@@ -280,54 +280,54 @@ extension Code {
     // MARK: Machines
 
     /// The disk is full, read-only or broken.
-    public static let diskFailing = trouble(
+    public static let diskFailing = condition(
         140, "disk-failing", "A node cannot write to its disk, or cannot compact its growing database.",
         "Free disk space or replace the disk. A running node recovers automatically; restart it if it has exited.")
     /// A sweep reads old batches again, so it meets damage before the next start does.
-    public static let databaseDamaged = trouble(
+    public static let databaseDamaged = condition(
         174, "database-damaged", "A node's database is corrupt. The node is serving from memory and cannot restart.",
         "If the cluster is otherwise healthy, restart the node with an empty data directory on a working disk. Keep a "
             + "single-node cluster running until you can restore a backup (Docs/Backup.md): its only intact data is "
             + "in memory.")
     /// A throttled volume is a typical cause.
-    public static let diskSlow = trouble(
+    public static let diskSlow = condition(
         171, "disk-slow", "Slow disk writes on a node are delaying acknowledgements and elections.",
         "Check for other workloads on the disk, and check the volume's limits (IOPS, burst credits).", isWarning: true)
     /// Checksums reveal such rows when the node starts.
-    public static let rowsSpoilt = trouble(
+    public static let rowsSpoilt = condition(
         172, "rows-spoilt", "A node skipped corrupt rows at startup.",
         "Replace the disk. The rows are restored from other replicas. In a single-node cluster, republish the latest "
             + "states and register the tokens again.", isWarning: true)
     /// The directory or file disappeared while the node was running.
-    public static let directoryGone = trouble(
+    public static let directoryGone = condition(
         148, "directory-gone", "A running node's data directory, or a file in it, was unmounted, moved or deleted.",
         "Remount it before you restart the node, or the node starts empty. If the data is lost, restart the nodes one "
             + "at a time, each once the cluster is healthy. If only node.sqlite-wal is missing, stop the node with "
             + "SIGTERM to save its contents, then start it again.")
     /// The clock is too far from the cluster's median for a lease.
-    public static let clockWrong = trouble(
+    public static let clockWrong = condition(
         141, "clock-wrong", "A node cannot get a lease because its clock differs from its peers' by more than 2 s.",
         "Synchronize the clock with NTP.")
     /// The settings allow more connections than the process may have.
-    public static let descriptorsShort = trouble(
+    public static let descriptorsShort = condition(
         142, "descriptors-short", "A node's file descriptor limit is too low for its configuration.",
         "Raise the hard limit with LimitNOFILE=, --ulimit nofile= or ulimit -Hn.",
         isWarning: true)
     /// A node without descriptors keeps its connections, but cannot accept or open another.
-    public static let descriptorsRunOut = trouble(
+    public static let descriptorsRunOut = condition(
         186, "descriptors-run-out",
         "A node is using at least 90% of its file descriptors. At the limit, new connections fail.",
         "Look for unexpected connections with ss -tn, or raise the limit: immediately with prlimit --pid PID "
             + "--nofile=N, and permanently with LimitNOFILE= or --ulimit nofile=.", isWarning: true)
 
     /// The directory is gone, or its permissions are wrong.
-    public static let keysUnreadable = trouble(
+    public static let keysUnreadable = condition(
         143, "keys-unreadable", "A node cannot read its key directory, so new and revoked keys do not take effect.",
         "Restore the directory and its permissions. To revoke a key, delete its file, not the directory.",
         isWarning: true)
 
     /// The files for HTTPS were replaced by ones that do not work.
-    public static let tlsUnusable = trouble(
+    public static let tlsUnusable = condition(
         185, "tls-unusable",
         "A node cannot load its new HTTPS certificate or key and is still using the previous pair.",
         "Install a valid certificate and key before the next restart. The node reloads them automatically.",
@@ -339,33 +339,33 @@ extension Code {
         + "them automatically."
 
     /// Whatever renews the certificate should have done so by now.
-    public static let certificateEnds = trouble(
+    public static let certificateEnds = condition(
         195, "certificate-ends",
         "The HTTPS certificate has less than 30 days and less than a sixth of its lifetime left.",
         certificateAdvice, isWarning: true)
     /// The node runs and starts all the same, because its other ports and its copies do not need the certificate.
-    public static let certificateExpired = trouble(
+    public static let certificateExpired = condition(
         196, "certificate-expired", "The HTTPS certificate has expired, so clients reject it.",
         certificateAdvice)
 
     /// The node dropped an outdated data directory, or its log gave way to another recovered log.
-    public static let dataGivenUp = trouble(
+    public static let dataGivenUp = condition(
         144, "data-given-up", "A node discarded its local data in favor of its peers' data.",
         "Ignore this if it was intended. If all nodes were restored from backups, or the discarded data was newer, see "
             + "Docs/Backup.md.", isWarning: true)
     /// The option `--restored` is meant for a single start.
-    public static let restoredStart = trouble(
+    public static let restoredStart = condition(
         145, "restored-start", "A node was started with --restored and does not send previously stored events.",
         "Remove --restored before the next restart, or the events pending at that time are skipped too.",
         isWarning: true)
 
     /// Nodes that hold copies of the same data fill up together.
-    public static let diskFilling = trouble(
+    public static let diskFilling = condition(
         146, "disk-filling", "A node's disk is nearly full. Once it is full, the node rejects events.",
         "Free space on the data volume. Check the other nodes too: replicas grow at the same rate.",
         isWarning: true)
     /// Callers that use the token will be refused once it expires.
-    public static let tokenEnds = trouble(
+    public static let tokenEnds = condition(
         147, "token-ends", "An HTTP token expires within a month.",
         "Create a new token with carillon keys new --role ROLE --http NAME and deploy it before the old one expires.",
         isWarning: true
@@ -374,35 +374,35 @@ extension Code {
     // MARK: Bounds
 
     /// Existing names and tokens are still served.
-    public static let limitReached = trouble(
+    public static let limitReached = condition(
         180, "limit-reached", "A node has reached its limit of channels, activities or tokens and rejects new ones.",
         "Raise the setting in [limits] and restart the nodes one at a time, or delete unused entries.")
     /// Nothing is refused yet.
-    public static let limitNear = trouble(
+    public static let limitNear = condition(
         181, "limit-near", "A node has used more than 90% of its limit of channels, activities or tokens.",
         "Raise the setting in [limits] before the limit is reached.", isWarning: true)
     /// Updates, ends and replacement tokens go on.
-    public static let memoryFull: Code = trouble(
+    public static let memoryFull: Code = condition(
         187, "memory-full", "A node is short of memory, so the cluster refuses new devices, tokens and keys.",
         "Give the nodes more memory, one at a time, or remove devices and activities.")
     /// Nothing is refused yet.
-    public static let memoryShort: Code = trouble(
+    public static let memoryShort: Code = condition(
         188, "memory-short", "A node needs more than 80% of its memory, including its reserve for a failover.",
         "Give the nodes more memory before the cluster refuses new data.", isWarning: true)
     /// Only a warning, because anyone who can reach the listener can cause it.
-    public static let phonesRefused: Code = trouble(
+    public static let phonesRefused: Code = condition(
         189, "phones-refused", "The phone listener has turned phones away in the last minute.",
         "Raise the limit that the text names, or spread the phones over more nodes.", isWarning: true)
     /// Nodes whose clocks are all equally wrong cannot notice that by comparing them.
-    public static let clockUnlikeAPNs = trouble(
+    public static let clockUnlikeAPNs = condition(
         182, "clock-unlike-apns", "A node's clock differs from the time in the latest APNs response.",
         "Synchronize the clock with NTP. Timestamps, expiration and provider tokens depend on it.", isWarning: true)
     /// All clocks were ahead, or a node has lied.
-    public static let stampsAhead = trouble(
+    public static let stampsAhead = condition(
         183, "stamps-ahead", "A node loaded channels or activities with timestamps more than an hour in the future.",
         "Delivery continues. If no clock was wrong, a node may be compromised: see Docs/Security.md.", isWarning: true)
     /// The cause is an attack, or two clients with the same routing identity.
-    public static let memoryFlooded = trouble(
+    public static let memoryFlooded = condition(
         184, "memory-flooded", "Clients sent large amounts of unreadable data, which libzmq may never free.",
         "Find the responsible client among those listed and revoke its key. Restart the node to free the memory.",
         isWarning: true)
@@ -410,38 +410,38 @@ extension Code {
     // MARK: The configuration
 
     /// The node could not restart with this file.
-    public static let fileRefused = trouble(
+    public static let fileRefused = condition(
         150, "file-refused", "A node rejected its configuration file and is still using the previous configuration.",
         "Fix the errors that carillon reload --check reports, then run carillon reload.", isWarning: true)
     /// Only some settings, such as rights, schemas and keys, take effect without a restart.
-    public static let restartNeeded = trouble(
+    public static let restartNeeded = condition(
         151, "restart-needed", "Some changed settings take effect only after a restart.",
         "Restart the nodes one at a time. carillon status shows which are safe to stop.", isWarning: true)
 
     /// Some nodes would refuse what others take.
-    public static let configurationsDiffer = trouble(
+    public static let configurationsDiffer = condition(
         152, "configurations-differ", "Apps, permissions or cluster-wide settings differ between nodes.",
         "Deploy the same cluster.toml to all nodes, run carillon reload, and restart any node that requires it.")
 
     /// This is normal while the nodes are reloaded or restarted one after the other.
-    public static let configurationsChange = trouble(
+    public static let configurationsChange = condition(
         153, "configurations-change", "A change to cluster.toml has not reached all nodes yet.",
         "Deploy the same file to the listed nodes, then run carillon reload or restart them. The cluster becomes "
             + "unhealthy if they still differ after 10 minutes.", isWarning: true)
 
     /// This is only a warning, because the app may have been removed on purpose.
-    public static let appMissing = trouble(
+    public static let appMissing = condition(
         190, "app-missing", "A node stores activities, tokens or channels of an app that is not in its configuration.",
         "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, delete its "
             + "data: see 'Remove an app' in Docs/Operating.md.", isWarning: true)
     /// This becomes `app-missing` an hour after the last of the events was due.
-    public static let appUnserved = trouble(
+    public static let appUnserved = condition(
         191, "app-unserved",
         "A node cannot send recently acknowledged events because their app is not in its configuration.",
         "Restore [app.NAME] under the same name and run carillon reload. If you meant to remove the app, this becomes "
             + "a warning an hour after its last event was due.")
     /// An acknowledged event is about to be lost, which is meant only if its producer was removed on purpose.
-    public static let eventsWithheld = trouble(
+    public static let eventsWithheld = condition(
         192, "events-withheld",
         "A node is holding events because its configuration does not authorize their producer.",
         "Grant the permission in [producer.NAME] on that node and run carillon reload. Held events, including ends, "
@@ -452,10 +452,10 @@ extension Code {
     private static let newerAdvice = "Run this command with the node's version of carillon for details."
 
     /// This stands for any code that a newer node calls unhealthy.
-    public static let troubleUnknown = trouble(
+    public static let troubleUnknown = condition(
         198, "trouble-unknown", "A node reports a health condition that this version does not recognize.", newerAdvice)
     /// This stands for any code that a newer node calls a warning.
-    public static let warningUnknown = trouble(
+    public static let warningUnknown = condition(
         199, "warning-unknown", "A node reports a warning that this version does not recognize.", newerAdvice,
         isWarning: true)
 

@@ -8,7 +8,7 @@ internal import Wire
 
 /// The parts between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, and the
 /// producers' port.
-struct ProducerDoor {
+struct ProducerTransport {
     /// ZAP domain of producers and admins; nodes of a cluster have another.
     static let domain = "producers"
 
@@ -96,7 +96,7 @@ struct ProducerDoor {
         // The connections of all peers count against this one name.
         var limits = ProducerLimits.operators
         (limits.connections, limits.connectionsPerMinute) = (2 * MeshPort.peersMax, 4 * MeshPort.peersMax)
-        members.withLock { [limits] in $0.use([keys.sharedNodeKey: DoorLimits(limits)]) }
+        members.withLock { [limits] in $0.use([keys.sharedNodeKey: ListenerLimits(limits)]) }
         return security
     }
 

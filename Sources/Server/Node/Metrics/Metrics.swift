@@ -3,19 +3,19 @@ internal import Storage
 internal import Telemetry
 
 /// The table of figures. Each is named here once, and from here come its member of the status document, its metric
-/// (`NodeMetrics`) and its line in Docs/Reference/Figures.md. Users rely on the names: rows are only ever added.
+/// (`NodeMetrics`) and its line in Docs/Reference/Metrics.md. Users rely on the names: rows are only ever added.
 ///
 /// Names of metrics end in their unit, and those of counters in `_total`.
-enum Figures {
+enum Metrics {
     /// Every section, in the order of the documentation.
-    static let all: [FigureGroup] = [
+    static let all: [MetricGroup] = [
         top.group, ingest.group, route.group, replicate.group, admit.group, dispatch.group, settle.group,
         startsByType.group, apps.group, appRefusals.group, producers.group, cluster.group, lease.group, shards.group,
         replicas.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
         process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group,
     ]
 
-    static let top = FigureSection<Readings>(
+    static let top = MetricSection<Readings>(
         [],
         [
             .age(
@@ -38,7 +38,7 @@ enum Figures {
             ) { $0.owner.lastExportAt / 1000 },
         ])
 
-    static let store = FigureSection<Readings>(
+    static let store = MetricSection<Readings>(
         ["store"],
         [
             .counter("commits", "Committed transactions.", metric: "carillon_store_commits_total") { $0.store.commits },
@@ -65,7 +65,7 @@ enum Figures {
             .gauge("worst_commit_us", "Duration of the slowest commit.") { $0.store.worstCommitMicroseconds },
         ])
 
-    static let process = FigureSection<ProcessUsage>(
+    static let process = MetricSection<ProcessUsage>(
         ["process"],
         [
             .counter("cpu_us", "CPU time of all threads.") { $0.cpuMicroseconds },
@@ -80,7 +80,7 @@ enum Figures {
             ) { $0.descriptors.limit },
         ])
 
-    static let configuration = FigureSection<Int64>(
+    static let configuration = MetricSection<Int64>(
         ["configuration"],
         [
             .gauge(

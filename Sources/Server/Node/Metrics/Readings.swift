@@ -12,7 +12,7 @@ internal import Storage
 internal import Telemetry
 import Transfer
 
-/// What the parts of a node have counted at one moment. The rows of `Figures` read from this copy, because the core
+/// What the parts of a node have counted at one moment. The rows of `Metrics` read from this copy, because the core
 /// may be touched only on its thread and each of the other parts would take a lock for every figure.
 struct Readings {
     /// How much the owner's part of the core holds.

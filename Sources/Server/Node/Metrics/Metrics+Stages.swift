@@ -5,8 +5,8 @@ internal import Gateway
 internal import Messaging
 internal import Telemetry
 
-/// The figures of the six stages on the way of an event.
-extension Figures {
+/// The metrics of the six stages on the way of an event.
+extension Metrics {
     private static func ingested(_ result: String) -> Series {
         Series("carillon_events_ingested_total", help: "Events received, by result.", [MetricLabel("result", result)])
     }
@@ -20,7 +20,7 @@ extension Figures {
         Series("carillon_stage_queue_depth", help: "Queue depth by stage.", [.stage(stage)])
     }
 
-    static let ingest = FigureSection<Readings>(
+    static let ingest = MetricSection<Readings>(
         ["stages", "ingest"],
         [
             .counter("messages", "Messages received from clients.") { $0.gateway.messages },
@@ -49,7 +49,7 @@ extension Figures {
             .counter("sends_failed", "Responses that ZeroMQ failed to send.") { $0.port.sendsFailed },
         ])
 
-    static let route = FigureSection<Readings>(
+    static let route = MetricSection<Readings>(
         ["stages", "route"],
         [
             .counter(
@@ -70,7 +70,7 @@ extension Figures {
             .gauge("under_way", "Requests in progress.") { $0.requests },
         ])
 
-    static let replicate = FigureSection<Readings>(
+    static let replicate = MetricSection<Readings>(
         ["stages", "replicate"],
         [
             .counter("accepted", "Events accepted.", metric: ingested("accepted")) { $0.owner.accepted },
@@ -90,7 +90,7 @@ extension Figures {
             ) { $0.ackNanoseconds.counts },
         ])
 
-    static let admit = FigureSection<Readings>(
+    static let admit = MetricSection<Readings>(
         ["stages", "admit"],
         [
             .gauge("waiting", "Channels and activities waiting for pacing or a rate limit.", metric: queue(.admit)) {
@@ -111,7 +111,7 @@ extension Figures {
             ) { $0.admission.deferredByApp },
         ])
 
-    static let dispatch = FigureSection<Readings>(
+    static let dispatch = MetricSection<Readings>(
         ["stages", "dispatch"],
         [
             .counter("offered", "Pushes queued, one per destination.") { $0.owner.offered },
@@ -119,7 +119,7 @@ extension Figures {
             .counter("queue_full", "Times an APNs sender thread's queue was full.") { $0.loop.dispatchFull },
         ])
 
-    static let settle = FigureSection<Readings>(
+    static let settle = MetricSection<Readings>(
         ["stages", "settle"],
         [
             .counter("reports", "Push outcomes reported by the senders.") { $0.owner.reports },
@@ -162,8 +162,8 @@ extension Figures {
             .counter("fallbacks", "Ordinary notifications sent to devices without a card.") { $0.owner.fallbacks },
         ])
 
-    static let startsByType = FigureSection<(kind: StartTally.Kind, counts: StartTally.Counts)>(
-        ["stages", "settle", FigureStep(each: "starts_by_type", by: [("app", "app"), ("type", "type")])],
+    static let startsByType = MetricSection<(kind: StartTally.Kind, counts: StartTally.Counts)>(
+        ["stages", "settle", MetricStep(each: "starts_by_type", by: [("app", "app"), ("type", "type")])],
         [
             .counter(
                 "sent", "Starts sent that expect an update token.", metric: "carillon_starts_awaited_total"

@@ -14,9 +14,9 @@ struct BudgetReading {
 }
 
 /// The metrics of each app's budget.
-extension Figures {
-    static let budgets: FigureSection<BudgetReading> = FigureSection(
-        [FigureStep(each: "budgets", by: [("app", "app")])],
+extension Metrics {
+    static let budgets: MetricSection<BudgetReading> = MetricSection(
+        [MetricStep(each: "budgets", by: [("app", "app")])],
         [
             .gauge("per_second", "Configured rate limit of the node.") { whole($0.perSecond) },
             .gauge(

@@ -1,0 +1,35 @@
+internal import Codes
+
+/// Picks the health conditions that are worth logging. It ignores those that end within seconds, as at a start or a
+/// take-over.
+struct ConditionWatch {
+    private struct Subject: Hashable {
+        let code: Code
+        let about: String
+
+        init(_ condition: HealthCondition) { (code, about) = (condition.code, condition.about) }
+    }
+
+    private static let everyMilliseconds: Int64 = 5_000
+
+    private var lookAt = Int64.min
+    private var seen: Set<Subject> = []
+    private var told: [Subject: HealthCondition] = [:]
+
+    func isDue(now: Int64) -> Bool { now >= lookAt }
+
+    /// Takes the current health conditions. One has begun if the previous look saw it too, and has ended if it was
+    /// reported and is now gone.
+    mutating func look(_ conditions: [HealthCondition], now: Int64) -> (
+        begun: [HealthCondition], ended: [HealthCondition]
+    ) {
+        lookAt = now + Self.everyMilliseconds
+        let current = Set(conditions.map(Subject.init))
+        let begun = conditions.filter { seen.contains(Subject($0)) && told[Subject($0)] == nil }
+        let ended = told.filter { !current.contains($0.key) }
+        for condition in begun { told[Subject(condition)] = condition }
+        for subject in ended.keys { told[subject] = nil }
+        seen = current
+        return (begun, ended.values.sorted { ($0.code.id, $0.about) < ($1.code.id, $1.about) })
+    }
+}
