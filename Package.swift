@@ -44,7 +44,7 @@ let core: [Target] = folder(
 // No pkgConfig: a `link` line in each module map is enough and prints no warnings.
 let bindings: [Target] =
     ["CCurl", "CLinux", "CMicroHTTP", "CNGHTTP2", "COpenSSL", "CSQLite", "CZeroMQ", "CZlib"].map {
-        .systemLibrary(name: $0, path: "Sources/Bindings/\($0)")
+        .systemLibrary(name: targetName($0), path: "Sources/Bindings/\($0)")
     } + [.target(name: "CToml", path: "Sources/Bindings/CToml", linkerSettings: [.linkedLibrary("tomlplusplus")])]
 
 let io: [Target] = folder(
@@ -121,7 +121,7 @@ var suites: [Target] =
         tests("Wire", ["Wire"], copies: ["Golden", "Regressions"]),
     ]
 var tools: [Target] = [
-    .target(name: "CoreFixtures", dependencies: uses(["Owner"]), path: "Tests/CoreFixtures", swiftSettings: strict)
+    .target(name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/CoreFixtures", swiftSettings: strict)
 ]
 
 // MARK: Switches for development (Docs/Contributing.md)
@@ -179,11 +179,18 @@ let package: Package = Package(
 
 // MARK: Helpers
 
-func uses(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: $0) } }
+/// SwiftPM refuses an app in which two packages have a target of one name, so the folder `Storage` is imported as
+/// `CarillonStorage`. Modules that released programs can import keep their names, and so does each C module.
+func targetName(_ folder: String) -> String {
+    let kept: [String] = ["Codes", "LiveActivity", "Wire", "Loops", "Messaging", "CToml"]
+    return kept.contains(folder) || folder.lowercased().hasPrefix("carillon") ? folder : "Carillon" + folder
+}
+
+func uses(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: targetName($0)) } }
 
 func module(_ name: String, _ dependencies: [String] = [], embeds: [String] = []) -> Target {
     .target(
-        name: name, dependencies: uses(dependencies), path: name,
+        name: targetName(name), dependencies: uses(dependencies), path: name,
         resources: embeds.map { .embedInCode("Assets/\($0)") }, swiftSettings: strict)
 }
 

@@ -28,6 +28,9 @@ check_benchmarks
 stage "iOS kit: types"
 python3 Tests/Kit/check.py
 
+stage "an app that depends on the package"
+python3 Tests/Kit/dependent.py
+
 stage "release build"
 build_release
 

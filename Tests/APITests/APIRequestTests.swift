@@ -1,10 +1,10 @@
+import CarillonRandomness
 import Codes
 import LiveActivity
-import Randomness
 import Testing
 import Wire
 
-@testable import API
+@testable import CarillonAPI
 
 @Suite struct APIRequestTests {
     private func order(

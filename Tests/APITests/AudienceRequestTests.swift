@@ -2,7 +2,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import API
+@testable import CarillonAPI
 
 /// How a query or a batch line names the audience of a start.
 @Suite struct AudienceRequestTests {

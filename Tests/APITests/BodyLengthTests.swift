@@ -1,4 +1,4 @@
-import API
+import CarillonAPI
 import Testing
 
 @Suite struct BodyLengthTests {

@@ -1,4 +1,4 @@
-import API
+import CarillonAPI
 import Codes
 import LiveActivity
 import Testing

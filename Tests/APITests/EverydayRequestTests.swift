@@ -2,7 +2,7 @@ import Codes
 import Testing
 import Wire
 
-@testable import API
+@testable import CarillonAPI
 
 /// Requests as proxies, log shippers and code written for APNs send them.
 @Suite struct EverydayRequestTests {

@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import API
+@testable import CarillonAPI
 
 @Suite struct ProbeTests {
     private func health(_ conditions: JSONValue) throws -> (status: Int, document: JSONValue) {

@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import API
+@testable import CarillonAPI
 
 @Suite struct ResponseTests {
     private func call(_ method: String, _ target: String) throws -> APIRequest {

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import API
+@testable import CarillonAPI
 
 @Suite struct TokenTests {
     private let file = TokenFile(hash: (0..<32).map { UInt8($0 * 8) }, expiresAtMilliseconds: 1000)

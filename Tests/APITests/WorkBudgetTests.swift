@@ -1,4 +1,4 @@
-import API
+import CarillonAPI
 import Codes
 import Testing
 import Wire

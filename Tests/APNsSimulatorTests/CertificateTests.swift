@@ -1,11 +1,11 @@
-import HTTP2
-import HTTP2Server
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonRandomness
+import CarillonSimulatedAPNs
 import LiveActivity
-import Randomness
-import SimulatedAPNs
 import Testing
 
-@testable import APNsSimulator
+@testable import CarillonAPNsSimulator
 
 /// Clients that show a certificate instead of a token; what is wrong with one is in the table of provocations.
 @Suite struct CertificateTests {

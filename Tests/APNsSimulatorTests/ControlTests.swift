@@ -1,10 +1,10 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
+import CarillonHTTP2
+import CarillonSimulatedAPNs
 import Codes
-import HTTP2
 import LiveActivity
 import Loops
-import SimulatedAPNs
 import Testing
 
 /// The control socket: every command, bad input, waiting.

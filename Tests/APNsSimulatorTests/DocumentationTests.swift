@@ -1,7 +1,7 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
-@testable import APNsSimulator
+@testable import CarillonAPNsSimulator
 
 /// Docs/Simulator.md says what the simulator does. `CARILLON_UPDATE_DOCS=1 swift test --filter DocumentationTests`
 /// regenerates the tables of its error reference.

@@ -1,7 +1,7 @@
-import APNsSimulator
-import HTTP2
+import CarillonAPNsSimulator
+import CarillonHTTP2
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// Runs two simulators side by side, to check that neither accepts what belongs to the other's environment.

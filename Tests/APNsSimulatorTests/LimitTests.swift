@@ -1,7 +1,7 @@
-import APNsSimulator
-import HTTP2
+import CarillonAPNsSimulator
+import CarillonHTTP2
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// What errors and silence do to a connection, and which fields answers carry, over TLS.

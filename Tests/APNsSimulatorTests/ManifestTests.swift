@@ -1,6 +1,6 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// The example payloads of Docs/APNs.md: APNs answers and devices do what the manifest says of each.

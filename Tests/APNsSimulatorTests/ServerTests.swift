@@ -1,10 +1,10 @@
-import APNsSimulator
 import CLinux
 import COpenSSL
+import CarillonAPNsSimulator
+import CarillonHTTP2
+import CarillonSimulatedAPNs
 import Codes
-import HTTP2
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// The simulator by real HTTP/2 requests over TLS.

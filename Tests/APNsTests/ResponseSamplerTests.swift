@@ -1,7 +1,7 @@
-import Delivery
+import CarillonDelivery
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// A large fan-out keeps few responses, and its rejections are not crowded out.
 @Suite struct ResponseSamplerTests {

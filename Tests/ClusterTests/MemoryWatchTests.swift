@@ -1,8 +1,8 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 /// Admission follows the fullest node.
 @Suite struct MemoryWatchTests {

@@ -2,7 +2,7 @@ import Codes
 import Testing
 import Wire
 
-@testable import DeviceCSV
+@testable import CarillonDeviceCSV
 @testable import carillon
 
 /// Device tokens in CSV, as spreadsheets and other providers save them. `@` stands for a token.

@@ -1,5 +1,5 @@
+import CarillonTerminal
 import Foundation
-import Terminal
 import Testing
 
 @testable import carillon

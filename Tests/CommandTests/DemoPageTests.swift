@@ -1,4 +1,4 @@
-import Configuration
+import CarillonConfiguration
 import Testing
 
 @testable import carillon

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 @testable import carillon
 
 @Suite struct GrammarTests {

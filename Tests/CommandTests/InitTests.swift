@@ -1,6 +1,6 @@
+import CarillonConfiguration
+import CarillonTerminal
 import Codes
-import Configuration
-import Terminal
 import Testing
 
 @testable import carillon

@@ -1,7 +1,7 @@
+import CarillonOverview
+import CarillonTerminal
 import Codes
 import LiveActivity
-import Overview
-import Terminal
 import Testing
 
 @testable import carillon

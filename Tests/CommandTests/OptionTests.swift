@@ -1,6 +1,6 @@
+import CarillonTerminal
 import Codes
 import LiveActivity
-import Terminal
 import Testing
 
 @testable import carillon

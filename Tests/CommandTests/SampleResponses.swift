@@ -1,6 +1,6 @@
+import CarillonOverview
 import Codes
 import LiveActivity
-import Overview
 
 @testable import carillon
 

@@ -1,4 +1,4 @@
-import Configuration
+import CarillonConfiguration
 import Testing
 
 /// Which host gets the tokens of an app's other environment.

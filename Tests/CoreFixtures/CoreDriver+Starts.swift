@@ -1,5 +1,5 @@
-package import ActivityTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonDelivery
 import LiveActivity
 package import Wire
 

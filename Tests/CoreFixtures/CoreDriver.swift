@@ -1,10 +1,10 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonOwner
+package import CarillonPrimitives
 import Codes
-package import CoreTypes
-package import Delivery
 package import LiveActivity
-package import Owner
-package import Primitives
 package import Wire
 
 /// An owner of every shard with a disk in memory, for tests of single rules: every `send` is one turn; `commit` makes

@@ -1,4 +1,4 @@
-import Randomness
+import CarillonRandomness
 
 /// The seeded generator, with the draws that these tests need.
 package struct Dice: RandomNumberGenerator {

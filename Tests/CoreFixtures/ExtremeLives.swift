@@ -1,5 +1,5 @@
-package import ActivityTypes
-import Delivery
+package import CarillonActivityTypes
+import CarillonDelivery
 import LiveActivity
 package import Wire
 

@@ -1,10 +1,10 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonOwner
+package import CarillonPrimitives
 import Codes
-package import CoreTypes
-package import Delivery
 import LiveActivity
-package import Owner
-package import Primitives
 package import Wire
 
 /// An owner of some shards whose batches are committed shard by shard, when the test says so.

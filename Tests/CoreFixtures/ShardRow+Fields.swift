@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// Tests speak of a row's kind, key and value, and do not mind that these are copies.

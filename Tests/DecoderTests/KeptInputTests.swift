@@ -1,5 +1,5 @@
+import CarillonRandomness
 import Foundation
-import Randomness
 import Testing
 
 /// Every input that the fuzzer has kept goes through its decoder for ever, with some changes besides.

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// Who may change, list and start devices and topics.
 @Suite struct DeviceRightsTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct DocumentShelfTests {
     /// However many ask how the node is, it costs a part of its time.

@@ -2,7 +2,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// Which events are accepted, and with which warnings.
 @Suite struct EventReviewTests {

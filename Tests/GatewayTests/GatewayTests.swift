@@ -3,7 +3,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// What callers hear, whatever listener they came through.
 @Suite struct GatewayTests {

@@ -1,16 +1,16 @@
-import CoreTypes
-import Events
-import Keys
+import CarillonCoreTypes
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonReplication
 import LiveActivity
-import Primitives
-import Replication
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
-@testable import Gateway
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonGateway
+@testable import CarillonOwner
 
 /// The core of a cluster of one with its gateway. What is written is durable at once.
 final class LoneNode {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// Which moved events are asked about, and when.
 @Suite struct MovedEventsTests {

@@ -2,7 +2,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// Starts with topics, several recipients and translated alerts: permissions, lint and size.
 @Suite struct StartAudienceTests {

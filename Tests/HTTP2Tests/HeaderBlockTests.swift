@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 @Suite struct HeaderBlockTests {
     @Test func fieldsAreFoundByName() {

@@ -1,9 +1,9 @@
+import CarillonHTTP2Server
+import CarillonRandomness
 import Codes
-import HTTP2Server
-import Randomness
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 /// The client's own header encoder against nghttp2's decoder on the other end of a real connection.
 @Suite struct HeaderEncodingTests {

@@ -1,11 +1,11 @@
 import CLinux
+import CarillonRandomness
 import Codes
 import Loops
-import Randomness
 import Testing
 
-@testable import HTTP2
-@testable import HTTP2Server
+@testable import CarillonHTTP2
+@testable import CarillonHTTP2Server
 
 extension SplitMix64 {
     /// Returns bytes for fuzzing, one from each number.

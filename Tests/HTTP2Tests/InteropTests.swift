@@ -1,10 +1,10 @@
 import CLinux
+import CarillonHTTP2Server
 import Codes
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 /// Against the programs of the nghttp2 project, where they are installed (packages nghttp2-server and nghttp2-client).
 @Suite struct InteropTests {

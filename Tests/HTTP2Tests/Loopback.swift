@@ -1,10 +1,10 @@
 import CLinux
+import CarillonHTTP2Server
 import Codes
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 /// One authority and one server certificate for all tests, made once.
 enum TestIdentity {

@@ -3,8 +3,8 @@ import Codes
 import Loops
 import Testing
 
-@testable import HTTP2
-@testable import HTTP2Server
+@testable import CarillonHTTP2
+@testable import CarillonHTTP2Server
 
 /// Servers that do what ours never does.
 @Suite struct OddServerTests {

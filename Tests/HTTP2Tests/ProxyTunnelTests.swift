@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 /// Responses to CONNECT that tinyproxy does not send.
 struct ProxyTunnelTests {

@@ -1,8 +1,8 @@
+import CarillonHTTP2Server
 import Codes
-import HTTP2Server
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 @Suite struct RequestTests {
     @Test func requestAndResponseArriveWhole() throws {

@@ -1,9 +1,9 @@
 import CLinux
+import CarillonHTTP2Server
 import Codes
-import HTTP2Server
 import Testing
 
-@testable import HTTP2
+@testable import CarillonHTTP2
 
 @Suite struct TLSTests {
     private func fault(

@@ -1,4 +1,4 @@
-import Randomness
+import CarillonRandomness
 
 extension SplitMix64 {
     /// Returns a number in `0..<bound` as an `Int`, which these tests use as an index.

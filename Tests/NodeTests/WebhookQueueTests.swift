@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// The retry schedule of webhooks, in virtual time.
 @Suite struct WebhookQueueTests {

@@ -1,11 +1,11 @@
-import API
+import CarillonAPI
+import CarillonOverview
 import Codes
 import LiveActivity
-import Overview
 import Testing
 import Wire
 
-@testable import Pages
+@testable import CarillonPages
 
 /// `why`, traces, timelines and charts claim only what the nodes have reported.
 @Suite struct DiagnosisTests {

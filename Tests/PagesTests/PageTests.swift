@@ -1,11 +1,11 @@
-import API
+import CarillonAPI
+import CarillonOverview
 import Codes
 import LiveActivity
-import Overview
 import Testing
 import Wire
 
-@testable import Pages
+@testable import CarillonPages
 
 @Suite struct PageTests {
     private static let names: [JSONValue] = [

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 @Suite struct LeaseChecksTests {
     private func leader(heardFrom followers: [Int]) -> LeaseChecks {

@@ -1,7 +1,7 @@
-import CoreTypes
+import CarillonCoreTypes
 import Testing
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// I3 on disks: entries and their neighbours.
 @Suite struct LogChecksTests {

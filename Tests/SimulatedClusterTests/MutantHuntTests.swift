@@ -1,7 +1,7 @@
-import CoreTypes
+import CarillonCoreTypes
 import Testing
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// The list of hunts. `carillon simulate --mutants` follows it as a whole.
 @Suite struct MutantHuntTests {

@@ -1,10 +1,10 @@
-import CoreTypes
+import CarillonCoreTypes
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// The parts of a world, one by one.
 @Suite struct PartsTests {

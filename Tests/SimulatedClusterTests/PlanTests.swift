@@ -1,6 +1,6 @@
 import Testing
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// Which seeds have which plan.
 @Suite struct PlanTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 @Suite struct ReceiptChecksTests {
     private let mark = EventMark(producer: 1, instance: 1, number: 3)

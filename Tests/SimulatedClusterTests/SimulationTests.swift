@@ -1,6 +1,6 @@
 import Testing
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// Whole clusters in virtual time. `carillon simulate` runs many more of them.
 @Suite struct SimulationTests {

@@ -2,7 +2,7 @@ import LiveActivity
 import Testing
 import Wire
 
-@testable import SimulatedCluster
+@testable import CarillonSimulatedCluster
 
 /// Each story exercises its feature, and its invariant fails on what a faulty cluster would do.
 @Suite struct StoryTests {

@@ -1,8 +1,8 @@
+import CarillonRandomness
 import Codes
-import Randomness
 import Testing
 
-@testable import Storage
+@testable import CarillonStorage
 
 @Suite struct BatchLogTests {
     private func database() throws -> Database {

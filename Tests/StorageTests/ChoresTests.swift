@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Storage
+@testable import CarillonStorage
 
 @Suite struct ChoresTests {
     @Test func aFailureStaysUntilTheSameChoreGoesWell() {

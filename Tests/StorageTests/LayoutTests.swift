@@ -1,6 +1,6 @@
 import CLinux
+import CarillonStorage
 import Codes
-import Storage
 import Testing
 
 /// Directories that another version of the program has left behind.

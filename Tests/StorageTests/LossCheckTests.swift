@@ -1,6 +1,6 @@
 import CLinux
+import CarillonStorage
 import Codes
-import Storage
 import Testing
 
 /// Damage to the write-ahead log is never silent, whatever has happened to `node.count`.

@@ -1,8 +1,8 @@
 import CLinux
 import CSQLite
+import CarillonStorage
 import Codes
 import Loops
-import Storage
 import Testing
 
 /// What is left after a kill at any moment, a full disk, a damaged or foreign file, a second process.

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Storage
+@testable import CarillonStorage
 
 /// Replacing the database with a fresh copy while commits go on.
 @Suite struct RewriteTests {

@@ -2,7 +2,7 @@ import Codes
 import Loops
 import Testing
 
-@testable import Storage
+@testable import CarillonStorage
 
 /// How the store treats the room on its volume.
 @Suite struct RoomTests {

@@ -1,7 +1,7 @@
 import CLinux
+import CarillonStorage
 import Codes
 import Loops
-import Storage
 
 /// A directory of its own for one test, removed with everything in it.
 final class Scratch: Sendable {

@@ -1,9 +1,9 @@
 import CLinux
 import CSQLite
+import CarillonRandomness
+import CarillonStorage
 import Codes
 import Loops
-import Randomness
-import Storage
 import Testing
 
 @Suite struct StoreTests {

@@ -1,5 +1,5 @@
+import CarillonTerminal
 import Codes
-import Terminal
 
 /// A small grammar with one of everything.
 let sample = Grammar(

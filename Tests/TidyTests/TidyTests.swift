@@ -1,4 +1,4 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
 /// The rules of this repository, as tests.

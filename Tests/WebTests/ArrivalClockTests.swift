@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 @Suite struct ArrivalClockTests {
     /// The age at the start of each turn of what is read in it.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 @Suite struct ConnectionRoomTests {
     private let room = ConnectionRoom(connectionsMax: 4, perAddressMax: 3, protectsIdle: true)

@@ -1,7 +1,7 @@
 import CLinux
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 @Suite struct HTTPConnectionTests {
     @Test func theKernelGivesUpOnAClientThatAcknowledgesNothing() {

@@ -1,9 +1,9 @@
-import API
+import CarillonAPI
 import Codes
 import Testing
 import Wire
 
-@testable import Web
+@testable import CarillonWeb
 
 /// HTTP requests during a handoff and a graceful stop.
 @Suite struct HandoffTests {

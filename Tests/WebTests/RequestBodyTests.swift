@@ -1,8 +1,8 @@
-import API
+import CarillonAPI
 import Codes
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 /// Compressed bodies, and bodies saved on Windows.
 @Suite struct RequestBodyTests {

@@ -1,10 +1,10 @@
-import API
+import CarillonAPI
 import Codes
 import Loops
 import Testing
 import Wire
 
-@testable import Web
+@testable import CarillonWeb
 
 /// What the sites answer over a socket when something is amiss, and what they answer without the core.
 @Suite struct SiteTests {

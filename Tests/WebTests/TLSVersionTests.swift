@@ -1,11 +1,11 @@
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
 import Foundation
-import HTTP2
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 /// HTTPS as a real client negotiates it.
 struct TLSVersionTests {

@@ -1,9 +1,9 @@
-import API
 import CLinux
+import CarillonAPI
 import Codes
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 @Suite struct TokenDirectoryTests {
     private func makeDirectory() throws -> String {

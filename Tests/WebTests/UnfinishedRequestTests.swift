@@ -2,7 +2,7 @@ import CLinux
 import Loops
 import Testing
 
-@testable import Web
+@testable import CarillonWeb
 
 /// A caller with a token gains nothing by keeping a request unfinished.
 @Suite struct UnfinishedRequestTests {

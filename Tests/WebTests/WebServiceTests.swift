@@ -1,14 +1,14 @@
-import API
 import CLinux
+import CarillonAPI
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import HTTP2
-import HTTP2Server
 import LiveActivity
 import Loops
 import Testing
 import Wire
 
-@testable import Web
+@testable import CarillonWeb
 
 /// HTTP in front of a core that the test plays.
 @Suite struct WebServiceTests {

@@ -1,5 +1,5 @@
-import Delivery
-import Primitives
+import CarillonDelivery
+import CarillonPrimitives
 
 /// Keeps the node's time steady when the machine's wall clock jumps.
 ///

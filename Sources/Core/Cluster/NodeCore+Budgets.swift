@@ -1,6 +1,6 @@
-package import Coordination
-package import Delivery
-package import Primitives
+package import CarillonCoordination
+package import CarillonDelivery
+package import CarillonPrimitives
 
 /// Cluster ceilings. Demand goes out with lease requests, and shares come back in `NodeEffect.lease`.
 extension NodeCore {

@@ -1,12 +1,12 @@
-package import ActivityTypes
-package import Consensus
-package import Coordination
-package import CoreTypes
-package import Membership
-import Owner
-package import Primitives
-package import Replication
-package import Transfer
+package import CarillonActivityTypes
+package import CarillonConsensus
+package import CarillonCoordination
+package import CarillonCoreTypes
+package import CarillonMembership
+import CarillonOwner
+package import CarillonPrimitives
+package import CarillonReplication
+package import CarillonTransfer
 package import Wire
 
 /// Read-only views of the core, for operators and the shell.

@@ -1,12 +1,12 @@
-package import ActivityTypes
-import Consensus
-import Coordination
-import CoreTypes
-package import Delivery
-import Owner
-package import Primitives
-import Replication
-import Transfer
+package import CarillonActivityTypes
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonOwner
+package import CarillonPrimitives
+import CarillonReplication
+import CarillonTransfer
 package import Wire
 
 /// Exposes internal state, so that the simulation can check a node without relying on its messages. Nothing else uses

@@ -1,11 +1,11 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoordination
+package import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonOwner
+package import CarillonPrimitives
+import CarillonReplication
 package import Codes
-import Coordination
-package import CoreTypes
-import Delivery
-package import Owner
-package import Primitives
-import Replication
 package import Wire
 
 /// The core of a node: it joins membership, consensus, placement, replication and the keys that the node owns. It is

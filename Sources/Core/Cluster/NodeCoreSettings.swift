@@ -1,10 +1,10 @@
-package import ActivityTypes
-package import Consensus
-package import Coordination
-package import CoreTypes
-package import Delivery
-package import Membership
-package import Replication
+package import CarillonActivityTypes
+package import CarillonConsensus
+package import CarillonCoordination
+package import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonMembership
+package import CarillonReplication
 import Wire
 
 /// The settings of a node's core, fixed at startup.

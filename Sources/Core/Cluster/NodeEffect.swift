@@ -1,6 +1,6 @@
-package import ActivityTypes
-package import CoreTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonDelivery
 package import LiveActivity
 package import Wire
 

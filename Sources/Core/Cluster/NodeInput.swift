@@ -1,5 +1,5 @@
-package import ActivityTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonDelivery
 package import Wire
 
 /// What happens to a node's core.

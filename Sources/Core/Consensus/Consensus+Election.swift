@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Leader election, with trial votes (Raft's pre-vote).

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// The leader's side: appends, replicates and commits entries.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Saves the ballot and the log, and tracks how much of them is durable.

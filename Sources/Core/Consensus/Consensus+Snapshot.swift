@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Snapshots: compacts the log, and sends the state to members that need entries which were compacted away.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// Changes of the members, one step at a time.

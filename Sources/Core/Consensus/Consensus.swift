@@ -1,6 +1,6 @@
+import CarillonCoreTypes
+import CarillonRandomness
 package import Codes
-import CoreTypes
-import Randomness
 package import Wire
 
 /// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of

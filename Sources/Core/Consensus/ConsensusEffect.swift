@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What consensus wants done, in this order.

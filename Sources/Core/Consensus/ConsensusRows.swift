@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// The stored forms of consensus. Each row ends with a checksum over its key and everything before.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 
 /// The settings of consensus. Durations are in milliseconds on the node's boot clock.
 package struct ConsensusSettings: Hashable, Sendable {

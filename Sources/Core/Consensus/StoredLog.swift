@@ -1,5 +1,5 @@
+package import CarillonCoreTypes
 import Codes
-package import CoreTypes
 package import Wire
 
 /// Collects the stored rows of consensus at start-up, in any order, for `Consensus.init`.

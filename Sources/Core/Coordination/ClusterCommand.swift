@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// A change of the cluster state: what the entries of the coordinator's log hold.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What the commands of the coordinator's log have built: members, placement, catalogue. The same on every node that

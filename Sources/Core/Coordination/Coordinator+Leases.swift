@@ -1,5 +1,5 @@
-import CoreTypes
-package import Primitives
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// Grants and refuses leases.

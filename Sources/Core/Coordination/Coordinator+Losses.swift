@@ -1,5 +1,5 @@
-package import CoreTypes
-package import Primitives
+package import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// An operator's acceptance that the missing copies of one shard are lost.

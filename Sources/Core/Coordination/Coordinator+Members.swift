@@ -1,6 +1,6 @@
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Codes
-import CoreTypes
-package import Primitives
 package import Wire
 
 /// Enrols and removes members, and chooses the voters.

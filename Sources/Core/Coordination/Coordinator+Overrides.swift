@@ -1,6 +1,6 @@
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Codes
-import CoreTypes
-package import Primitives
 package import Wire
 
 /// Validates admins' changes of the placement, and reports on the moves that follow.

@@ -1,5 +1,5 @@
-import CoreTypes
-package import Primitives
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The consensus leader's duties: enrols members, grants leases and decides the placement.

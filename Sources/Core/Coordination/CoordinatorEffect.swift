@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What the coordinator wants done. Any effect may be dropped, because the coordinator repeats its decisions.

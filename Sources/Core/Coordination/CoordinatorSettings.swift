@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 
 /// The coordinator's settings; durations are in milliseconds.
 package struct CoordinatorSettings: Hashable, Sendable {

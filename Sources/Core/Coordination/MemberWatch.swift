@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// The coordinator's history of each member's liveness and leases, used to detect flapping and mass failures.

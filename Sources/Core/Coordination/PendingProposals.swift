@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Remembers recent proposals, so that they are not repeated while they wait to be applied.

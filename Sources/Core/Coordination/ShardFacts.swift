@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// What owners have reported about the current epochs of their shards.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// A snapshot of the members' condition, on which the coordinator bases its decisions.

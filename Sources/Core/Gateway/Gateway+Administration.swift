@@ -1,9 +1,9 @@
-import Cluster
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import Coordination
-import CoreTypes
-import Delivery
-import Primitives
 import Wire
 
 /// Routes placement requests to the coordinator, and reloads to the node that they name.

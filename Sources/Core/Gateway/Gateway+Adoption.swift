@@ -1,9 +1,9 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Delivery
-import Primitives
 import Wire
 
 extension Gateway {

@@ -1,7 +1,7 @@
-package import Cluster
+package import CarillonCluster
+package import CarillonPrimitives
 import Codes
 import LiveActivity
-package import Primitives
 package import Wire
 
 /// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,

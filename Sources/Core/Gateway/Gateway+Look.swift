@@ -1,6 +1,6 @@
-import Cluster
+import CarillonCluster
+import CarillonPrimitives
 import Codes
-import Primitives
 import Wire
 
 /// Routes queries for documents to the node that they are about, or to the owner of the name that they are about.

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Cluster
-import Primitives
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonPrimitives
 import Wire
 
 /// Gets the final receipts of events whose names have moved. The former owner says either the outcome or `moved`, and

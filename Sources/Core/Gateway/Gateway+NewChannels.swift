@@ -1,6 +1,6 @@
-import Cluster
+import CarillonCluster
+import CarillonPrimitives
 import Codes
-import Primitives
 import Wire
 
 /// Creates channels on their first event, for producers with `makes_channels` in [producer.NAME].

@@ -1,7 +1,7 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Codes
-import CoreTypes
-package import Primitives
 import Wire
 
 /// Returns answers to callers and receipts to producers.

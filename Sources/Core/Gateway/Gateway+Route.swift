@@ -1,10 +1,10 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Delivery
 import LiveActivity
-import Primitives
 import Wire
 
 /// Route: key → shard → owner. What this node owns goes to its own core, everything else to the node that owns it; the

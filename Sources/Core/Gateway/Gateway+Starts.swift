@@ -1,10 +1,10 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Delivery
 import LiveActivity
-import Primitives
 import Wire
 
 /// Checks whom a start may reach, and converts its audience for the owner.

@@ -1,5 +1,5 @@
-package import Cluster
-import Coordination
+package import CarillonCluster
+import CarillonCoordination
 import Wire
 
 /// What callers meet while their node stops.

@@ -1,7 +1,7 @@
-package import Cluster
+package import CarillonCluster
+package import CarillonPrimitives
 import Codes
 import LiveActivity
-package import Primitives
 import Wire
 
 /// Sits between callers and the cluster: it manages sessions, rights, credit and limits, routes requests to the owner

@@ -1,4 +1,4 @@
-package import Cluster
+package import CarillonCluster
 package import Codes
 package import Wire
 

@@ -1,6 +1,6 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonCoreTypes
 package import Codes
-package import CoreTypes
 package import LiveActivity
 package import Wire
 

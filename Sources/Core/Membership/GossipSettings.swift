@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 
 /// Settings for probes, suspicion and gossip. The initializer clamps values that are out of range.
 package struct GossipSettings: Hashable, Sendable {

@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 package import Wire
 
 // Detects duplicates: two processes that run from one data directory or from copies of it. The process that is already

@@ -1,4 +1,4 @@
-package import Primitives
+package import CarillonPrimitives
 import Wire
 
 /// Builds outgoing gossip and applies incoming gossip.

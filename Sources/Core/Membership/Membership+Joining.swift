@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// A member's index in the table, and whether its row is new.

@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Detects failures by direct and indirect probes, and measures round trips and clock offsets with them.

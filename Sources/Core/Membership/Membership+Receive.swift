@@ -1,4 +1,4 @@
-package import Primitives
+package import CarillonPrimitives
 package import Wire
 
 /// Validates and answers incoming membership messages.

@@ -1,4 +1,4 @@
-package import Primitives
+package import CarillonPrimitives
 package import Wire
 
 /// Handles strangers: nodes that the coordinator's log has not enrolled. A stranger enters the table only by announcing

@@ -1,5 +1,5 @@
-package import Primitives
-import Randomness
+package import CarillonPrimitives
+import CarillonRandomness
 import Wire
 
 /// Runs the periodic work: probes, gossip, table exchanges and joins through seeds.

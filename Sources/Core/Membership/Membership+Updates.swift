@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// A statement that an incarnation of a node is suspect, dead or has left.

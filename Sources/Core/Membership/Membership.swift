@@ -1,5 +1,5 @@
-package import Primitives
-import Randomness
+package import CarillonPrimitives
+import CarillonRandomness
 package import Wire
 
 /// Tracks which nodes are alive, using SWIM (Das, Gupta, Motivala 2002) with suspicion, and Lifeguard (arXiv

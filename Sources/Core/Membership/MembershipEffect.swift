@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What membership wants done, in this order.

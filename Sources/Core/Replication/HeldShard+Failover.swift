@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Which tables a new owner may rely on, and when it may open its epoch.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// When an owner may drop a shard's tombstones.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.

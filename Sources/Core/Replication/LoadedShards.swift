@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 import Wire
 
 /// The shards of a node while its stored rows are read, before it is known which node it is.

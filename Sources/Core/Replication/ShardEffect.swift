@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What the shards of a node want done, in this order.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 import Wire
 
 /// The state of replication between this node and one peer, for all shards.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Receives transfers of rows, as a member that is catching up or as a new owner that fetches what it lacks.

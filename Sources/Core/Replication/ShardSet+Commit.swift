@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// When a change counts as committed: once enough of its shard's replicas have it on disk. `ShardEntry.replicasNeeded`

@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// How a new owner reads, merges and opens its epoch.

@@ -1,5 +1,5 @@
-package import CoreTypes
-import Primitives
+package import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Applies changes of the placement: this node becomes, or stops being, a shard's owner, replica or learner.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// Read-only queries about the shards of a node.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Renewal: the owner of a shard goes from one epoch into the next without restarting the shard.

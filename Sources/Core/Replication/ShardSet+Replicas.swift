@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 package import Wire
 
 /// Dispatches replication messages, and applies and acknowledges copies on a replica.

@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Periodic work on shards: retries, reports to the coordinator, dropping tombstones and comparing digests.

@@ -1,5 +1,5 @@
-package import CoreTypes
-import Primitives
+package import CarillonCoreTypes
+import CarillonPrimitives
 import Wire
 
 /// Applies the owner's changes and streams copies of them to the other members.

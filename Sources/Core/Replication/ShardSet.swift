@@ -1,5 +1,5 @@
-package import CoreTypes
-import Primitives
+package import CarillonCoreTypes
+import CarillonPrimitives
 package import Wire
 
 /// The shards of one node: their tables, and what the node is for each.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 import Wire
 
 /// Limits and times of the shards of a node.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 import Wire
 
 /// The rows of one shard, with the version up to which they are complete.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// The disk format of a shard's rows and state. Each value ends with a checksum over the key and the preceding bytes.

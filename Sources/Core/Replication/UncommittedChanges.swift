@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// A shard's changes that are not committed yet, each with the batch that it was written in.
 ///

@@ -1,9 +1,9 @@
+public import CarillonDelivery
+import CarillonPrimitives
+internal import CarillonTelemetry
 public import Codes
-public import Delivery
 public import LiveActivity
 internal import Loops
-import Primitives
-internal import Telemetry
 
 /// The APNs side of a node: takes versions of records for destinations, brings them to APNs in order, and reports
 /// what became of them.

@@ -1,4 +1,4 @@
-public import API
+public import CarillonAPI
 public import Codes
 public import LiveActivity
 public import Loops

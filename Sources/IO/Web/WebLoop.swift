@@ -1,6 +1,6 @@
-internal import API
+internal import CarillonAPI
+internal import CarillonHTTP2
 internal import Codes
-internal import HTTP2
 internal import Loops
 internal import Wire
 

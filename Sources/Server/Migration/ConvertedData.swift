@@ -1,8 +1,8 @@
-import ActivityTypes
-package import Cluster
+import CarillonActivityTypes
+package import CarillonCluster
+package import CarillonCoreTypes
+package import CarillonStorage
 package import Codes
-package import CoreTypes
-package import Storage
 import Wire
 
 /// The data of a stopped 0.1 cluster, as the rows of a new cluster's first node.

@@ -1,6 +1,6 @@
+import CarillonCoreTypes
+import CarillonStorage
 import Codes
-import CoreTypes
-import Storage
 import Wire
 
 /// The newest data among the directories of a 0.1 cluster.

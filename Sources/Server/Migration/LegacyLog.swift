@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// The members and channels that result from replaying a 0.1 coordinator's log.

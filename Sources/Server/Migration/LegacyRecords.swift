@@ -1,6 +1,6 @@
-import ActivityTypes
-import Cards
-import CoreTypes
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
 import LiveActivity
 import Wire
 

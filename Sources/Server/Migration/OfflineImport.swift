@@ -1,9 +1,9 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonPrimitives
 import Codes
-import CoreTypes
 import LiveActivity
-import Primitives
 import Wire
 
 /// Founds a one-node cluster in memory and imports records into it. It has no network and sends nothing.

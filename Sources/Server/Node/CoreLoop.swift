@@ -1,16 +1,16 @@
-internal import APNs
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonStorage
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Delivery
-internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
-import Primitives
-internal import Storage
-internal import Telemetry
 internal import Wire
 
 /// The thread that owns the ZeroMQ ports and `NodeCore`. It handles messages, store commits and lane reports in

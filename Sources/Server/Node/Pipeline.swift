@@ -1,13 +1,13 @@
-internal import APNs
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonCoreTypes
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
 internal import Codes
-internal import CoreTypes
-internal import Gateway
 internal import Loops
 internal import Messaging
-import Owner
-import Primitives
 internal import Wire
 
 /// The core thread's loop, which takes events through the pipeline. Its parts do the I/O for the pure targets that

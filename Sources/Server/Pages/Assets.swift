@@ -1,4 +1,4 @@
-public import API
+public import CarillonAPI
 
 /// The console's static files, which are embedded in the executable.
 public enum Asset {

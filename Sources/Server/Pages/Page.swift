@@ -1,4 +1,4 @@
-public import API
+public import CarillonAPI
 internal import Codes
 internal import LiveActivity
 internal import Wire

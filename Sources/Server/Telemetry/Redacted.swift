@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// A secret or a token as it may appear in a log: `~` and eight hexadecimal digits of a hash.
 ///

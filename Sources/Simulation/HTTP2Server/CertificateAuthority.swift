@@ -1,7 +1,7 @@
 internal import CLinux
 internal import COpenSSL
+public import CarillonHTTP2
 public import Codes
-public import HTTP2
 
 /// A certificate and its private key in PEM form.
 public struct IssuedCredentials: Sendable, Hashable {

@@ -1,7 +1,7 @@
 internal import CLinux
 internal import COpenSSL
+import CarillonHTTP2
 internal import Codes
-import HTTP2
 
 /// What will stand in a certificate.
 struct CertificateDraft {

@@ -1,5 +1,5 @@
 internal import CNGHTTP2
-import HTTP2
+import CarillonHTTP2
 
 /// A session with our callbacks and limits; the caller sets the user data.
 func makeServerSession(_ options: ServerOptions) -> OpaquePointer {

@@ -1,7 +1,7 @@
 internal import CLinux
 internal import CNGHTTP2
+public import CarillonHTTP2
 public import Codes
-public import HTTP2
 
 /// One HTTP/2 connection over TLS, as a server.
 ///

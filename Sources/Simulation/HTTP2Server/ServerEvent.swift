@@ -1,5 +1,5 @@
+public import CarillonHTTP2
 public import Codes
-public import HTTP2
 
 /// A request with everything in it.
 public struct ServerRequest: Sendable, Hashable {

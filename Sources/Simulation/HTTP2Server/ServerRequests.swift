@@ -1,5 +1,5 @@
 internal import CNGHTTP2
-import HTTP2
+import CarillonHTTP2
 
 /// What the callbacks do: they collect requests in the slots and report them.
 extension ServerConnection {

@@ -1,4 +1,4 @@
-import HTTP2
+import CarillonHTTP2
 
 /// One request on the server from its first header field to the close of its stream.
 struct ServerSlot {

@@ -1,6 +1,6 @@
 internal import COpenSSL
+public import CarillonHTTP2
 public import Codes
-public import HTTP2
 
 /// The identity that a server presents.
 public struct TLSServerSettings: Sendable, Hashable {

@@ -1,7 +1,7 @@
-public import APNsSimulator
 internal import CLinux
+public import CarillonAPNsSimulator
+internal import CarillonConfiguration
 public import Codes
-internal import Configuration
 internal import Loops
 internal import Messaging
 

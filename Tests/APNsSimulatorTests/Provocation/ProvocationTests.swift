@@ -1,9 +1,9 @@
-import HTTP2
+import CarillonHTTP2
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
-@testable import APNsSimulator
+@testable import CarillonAPNsSimulator
 
 /// Every row of the table in Docs/Simulator.md, with every kind of request that it names, by real requests over TLS.
 @Suite struct ProvocationTests {

@@ -1,11 +1,11 @@
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonSimulatedAPNs
 import Codes
-import HTTP2
-import HTTP2Server
 import LiveActivity
 import Loops
-import SimulatedAPNs
 
-@testable import APNsSimulator
+@testable import CarillonAPNsSimulator
 
 /// Does what a provocation says, with one kind of request, on a simulator of its own.
 final class Provoker {

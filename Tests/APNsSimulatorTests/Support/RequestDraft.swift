@@ -1,5 +1,5 @@
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 
 /// A request before it is sent: the parts that tests change.
 struct RequestDraft {

@@ -1,6 +1,6 @@
 import CLinux
+import CarillonHTTP2
 import Codes
-import HTTP2
 import Loops
 
 /// A blocking HTTP/2 client for tests.

@@ -1,10 +1,10 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonSimulatedAPNs
 import Codes
-import HTTP2
-import HTTP2Server
 import LiveActivity
-import SimulatedAPNs
 
 /// A running simulator in a directory of its own, with a signer for its key; everything is gone when it is released.
 final class TestSimulator {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ClockSkewTests {
     @Test func readsTheDateOfTheStandard() {

@@ -3,7 +3,7 @@ import COpenSSL
 import Codes
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ProviderKeyTests {
     private let directory = TemporaryDirectory()

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// Boot time starts at an odd place and the wall clock at a real date, so that mixing them up shows.
 private let boot: Int64 = 777_000

@@ -1,9 +1,9 @@
+import CarillonPrimitives
 import Codes
 import Loops
-import Primitives
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ProviderTokenSourceTests {
     private func source(_ faults: Lock<[Fault]> = Lock([])) throws -> ProviderTokenSource {

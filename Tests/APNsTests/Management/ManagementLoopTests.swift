@@ -1,11 +1,11 @@
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import HTTP2
-import HTTP2Server
 import LiveActivity
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 private let channel = "dHN0LXNyY2gtY2hubA=="
 private let channelID = Array(channel.utf8)

@@ -2,7 +2,7 @@ import Codes
 import LiveActivity
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ManagementWatchTests {
     @Test func whatFailsIsKnownUntilItSucceedsOrNobodyWantsIt() {

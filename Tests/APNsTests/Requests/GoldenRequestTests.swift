@@ -1,11 +1,11 @@
 import COpenSSL
-import Delivery
-import HTTP2
-import HTTP2Server
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
 import LiveActivity
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// Every operation byte for byte as it leaves: the fixtures in Golden were written by hand from Docs/APNs.md 3.1 to
 /// 3.5.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct RequestIdentifiersTests {
     private func text(_ halves: (UInt64, UInt64)) -> String {

@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ResponseBodyTests {
     @Test func readsReasonAndTimestamp() {

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct APNsSettingsTests {
     private var good: APNsSettings {

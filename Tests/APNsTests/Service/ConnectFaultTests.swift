@@ -1,10 +1,10 @@
+import CarillonDelivery
+import CarillonHTTP2
 import Codes
-import Delivery
-import HTTP2
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// The statistics say why there is no connection.
 @Suite struct ConnectFaultTests {

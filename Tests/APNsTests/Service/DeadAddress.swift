@@ -1,8 +1,8 @@
 import CLinux
-import HTTP2
+import CarillonHTTP2
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// An address of this machine at which packets vanish: the kernel drops what does not fit into a full queue of
 /// connections that nobody takes.

@@ -2,7 +2,7 @@ import Codes
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct DeadAddressTests {
     /// An attempt to connect may take longer here than the test waits: nothing is served by giving up.

@@ -1,10 +1,10 @@
-import Delivery
-import HTTP2
-import HTTP2Server
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// What the server did with each request, by `apns-id`.
 private struct Ledger {

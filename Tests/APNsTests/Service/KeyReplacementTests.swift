@@ -1,12 +1,12 @@
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import Delivery
-import HTTP2
-import HTTP2Server
 import LiveActivity
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// A provider key is replaced while the service sends.
 @Suite struct KeyReplacementTests {

@@ -1,12 +1,12 @@
 import CLinux
-import Delivery
-import HTTP2
-import HTTP2Server
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonPrimitives
 import Loops
-import Primitives
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct LeaseTests {
     private func leased(until deadline: Int64, _ seen: Lock<Int>) throws -> ServiceBench {

@@ -2,7 +2,7 @@ import Codes
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ReporterTests {
     private final class Bench: Sendable {

@@ -1,9 +1,9 @@
+import CarillonHTTP2
 import Codes
-import HTTP2
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct ResolverTests {
     private let first = APNsEndpoint(host: "first.test", port: 443)

@@ -1,11 +1,11 @@
 import CLinux
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import HTTP2
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// A small server over real TLS and HTTP/2 that does what a test tells it to. The script runs on the server's thread,
 /// once per turn and connection with new requests.

@@ -1,12 +1,12 @@
 import CLinux
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import Delivery
-import HTTP2
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 @Suite struct SendingTests {
     /// For tests that hold answers back on one connection, however slow the machine is.

@@ -1,13 +1,13 @@
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonPrimitives
 import Codes
-import Delivery
-import HTTP2
-import HTTP2Server
 import LiveActivity
 import Loops
-import Primitives
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// A whole `APNsService` in front of a scripted server.
 struct ServiceBench {

@@ -1,11 +1,11 @@
+import CarillonHTTP2
+import CarillonHTTP2Server
+import CarillonPrimitives
 import Codes
-import HTTP2
-import HTTP2Server
 import Loops
-import Primitives
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// The ways in which a connection can be useless although it is open and answers every PING.
 private enum Illness: String, CaseIterable {

@@ -1,11 +1,11 @@
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import Delivery
-import HTTP2
-import HTTP2Server
 import Loops
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// The network drops packets without reporting an error.
 @Suite struct SilentWayTests {

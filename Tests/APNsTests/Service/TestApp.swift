@@ -1,8 +1,8 @@
-import HTTP2
-import HTTP2Server
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Testing
 
-@testable import APNs
+@testable import CarillonAPNs
 
 /// Keys, certificates and settings for one test.
 struct TestApp {

@@ -1,15 +1,15 @@
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Primitives
-import Rows
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Devices
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonDevices
+@testable import CarillonOwner
 
 /// Partial updates, batches, limits and listings of devices.
 @Suite struct DeviceProfileTests {

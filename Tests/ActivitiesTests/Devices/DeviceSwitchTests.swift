@@ -1,9 +1,9 @@
-import CoreTypes
+import CarillonCoreTypes
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Devices
+@testable import CarillonActivityTypes
+@testable import CarillonDevices
 
 /// The two authorization switches in a profile's row.
 @Suite struct DeviceSwitchTests {

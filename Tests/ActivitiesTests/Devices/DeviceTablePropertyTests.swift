@@ -1,12 +1,12 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Devices
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonDevices
+@testable import CarillonOwner
 
 /// Compares the tables of the registry's owner and of a reader with a simple model, under random changes.
 @Suite struct DeviceTablePropertyTests {

@@ -1,13 +1,13 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Transfer
+@testable import CarillonActivityTypes
+@testable import CarillonTransfer
 
 /// What an erasure removes from the rows, and what it leaves to others.
 @Suite final class ErasureTests {

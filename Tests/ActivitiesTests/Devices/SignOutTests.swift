@@ -1,14 +1,14 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Owner
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// Sign-outs and account switches reach update tokens on a node that does not own the registry.
 @Suite struct SignOutTests {

@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Devices
-@testable import Owner
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonDevices
+@testable import CarillonOwner
+@testable import CarillonRows
 
 /// A node takes shards over before it knows an app that has rows in them.
 @Suite struct AddedAppTests {

@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// How old things are, whatever is done to the wall clock.
 @Suite struct AgeTests {

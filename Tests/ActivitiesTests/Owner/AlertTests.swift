@@ -1,15 +1,15 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
-import Owner
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
+@testable import CarillonActivityTypes
+@testable import CarillonCards
 
 /// Alerts, priorities and other things that a phone must get with default options.
 @Suite struct AlertTests {

@@ -1,6 +1,6 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire

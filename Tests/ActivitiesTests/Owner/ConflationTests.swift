@@ -1,11 +1,11 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
-import Owner
 import Testing
-import Transfer
 import Wire
 
 /// The two waiting places of a key, times, and the end.

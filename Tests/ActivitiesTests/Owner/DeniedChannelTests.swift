@@ -1,11 +1,11 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// What an owner sends to a channel that APNs has denied for a while.
 @Suite struct DeniedChannelTests {

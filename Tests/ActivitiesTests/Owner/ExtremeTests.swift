@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import LiveActivity
-import Owner
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonRows
 
 /// No number ends a node: not one that a producer may send, and not one that lies on a disk already.
 @Suite struct ExtremeTests {

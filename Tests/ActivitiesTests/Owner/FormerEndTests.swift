@@ -1,7 +1,7 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire

@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Events
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonEvents
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// One activity whose shard is handed over again and again while real lanes send its alerts. Each step does one thing,
 /// so a crash can fall between any two. Every owner has a new core and new lanes.

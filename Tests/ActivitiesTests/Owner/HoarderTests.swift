@@ -1,17 +1,17 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonDevices
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
-import Devices
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Events
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonEvents
+@testable import CarillonOwner
 
 /// What one producer can pile up, and that it goes without a long turn.
 @Suite struct HoarderTests {

@@ -1,8 +1,8 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Testing
 import Wire
 

@@ -1,8 +1,8 @@
-import CoreFixtures
-import Primitives
+import CarillonCoreFixtures
+import CarillonPrimitives
 import Testing
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 @Suite struct LargeMapTests {
     private final class CountedKey: Hashable {

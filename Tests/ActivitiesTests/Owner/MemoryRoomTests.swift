@@ -1,11 +1,11 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Testing
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// What an owner refuses while a node of the cluster is out of memory, and what goes on.
 @Suite struct MemoryRoomTests {

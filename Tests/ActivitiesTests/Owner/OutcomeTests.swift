@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Events
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonEvents
+@testable import CarillonOwner
 
 /// Receipts and `status` tell what has really become of an event.
 @Suite struct OutcomeTests {

@@ -1,11 +1,11 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Owner
-import Primitives
 import Testing
-import Transfer
 import Wire
 
 /// What an owner tells the status of its node.

@@ -1,13 +1,13 @@
-import CoreFixtures
-import Delivery
-import Events
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
 import Testing
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Keys
-@testable import Owner
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
+@testable import CarillonRows
 
 /// A shard is handed over while an alert has reached only some tokens. A restart stands for the next owner.
 @Suite struct PassedOnAlertTests {

@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
-import Owner
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
 /// `why` follows a user to tokens that were registered without the user.

@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 
 /// A name has one place beside its newest record, and what is in it must not be lost to later events.

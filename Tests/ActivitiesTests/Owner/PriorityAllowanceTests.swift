@@ -1,12 +1,12 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import LiveActivity
-import Owner
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// The hourly allowance of priority 10.
 @Suite struct PriorityAllowanceTests {

@@ -1,7 +1,7 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Testing
 
 /// A shard is handed over while APNs puts an update off. A restart of the driver stands for the next owner.

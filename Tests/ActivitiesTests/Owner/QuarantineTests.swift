@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import LiveActivity
-import Owner
 import Testing
-import Transfer
 import Wire
 
 /// Tokens that APNs does not take here, and tokens that replace each other.

@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 import Wire
 

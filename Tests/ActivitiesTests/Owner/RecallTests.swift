@@ -1,11 +1,11 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
 import LiveActivity
 import Testing
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonOwner
 
 /// A token leaves while APNs is putting off what was sent to it.
 @Suite struct RecallTests {

@@ -1,11 +1,11 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import Codes
-import CoreFixtures
-import CoreTypes
-import Delivery
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 import Wire
 

@@ -1,11 +1,11 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Owner
-import Primitives
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
 /// Tokens of devices: one owner, read everywhere; and what else belongs to no single name.

@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Testing
 import Wire
 

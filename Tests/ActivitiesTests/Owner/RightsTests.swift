@@ -1,16 +1,16 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
-import Keys
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Events
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonEvents
+@testable import CarillonOwner
 
 /// What becomes of the data of a producer that is no longer configured, and what a producer may take from others.
 @Suite struct RightsTests {

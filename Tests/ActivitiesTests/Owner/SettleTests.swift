@@ -1,16 +1,16 @@
-import CoreFixtures
-import Delivery
-import Keys
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Events
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonEvents
+@testable import CarillonOwner
 
 /// From reports of lanes to outcomes, receipts and rows.
 @Suite struct SettleTests {

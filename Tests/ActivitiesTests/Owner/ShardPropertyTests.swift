@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Events
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonEvents
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// Shards that come and go in any order, with everything else going on: nothing is said or written for a shard that is
 /// not here, and nothing stays behind.

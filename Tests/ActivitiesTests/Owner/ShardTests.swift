@@ -1,13 +1,13 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import CoreTypes
-import Delivery
 import LiveActivity
-import Owner
-import Primitives
 import Testing
-import Transfer
 import Wire
 
 /// Shards come and go, and each is committed by itself.

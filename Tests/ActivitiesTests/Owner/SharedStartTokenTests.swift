@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Owner
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
 /// A phone may have one push-to-start token for each attributes type, or the same for all.

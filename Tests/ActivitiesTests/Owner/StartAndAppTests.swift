@@ -1,15 +1,15 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
-import Events
 import LiveActivity
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// Starts that meet what the app does itself: it begins activities, and reports their end.
 @Suite struct StartAndAppTests {

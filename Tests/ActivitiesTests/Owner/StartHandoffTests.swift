@@ -1,12 +1,12 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonOwner
 
 /// A shard is handed over while APNs puts a start off. A restart of the driver stands for the next owner.
 @Suite struct StartHandoffTests {

@@ -1,8 +1,8 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 @Suite struct StartTallyTests {
     private func moment(_ hours: Double) -> Moment {

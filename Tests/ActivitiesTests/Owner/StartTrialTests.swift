@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
-import Owner
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
 /// Push-to-start tokens that APNs has refused through no fault of theirs: a start is asked for now or never.

@@ -1,10 +1,10 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 import Wire
 

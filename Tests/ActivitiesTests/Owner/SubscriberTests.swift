@@ -1,15 +1,15 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Events
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// Each subscriber gets the protected event first, and is not held up by other subscribers.
 @Suite struct SubscriberTests {

@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
-import Events
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Primitives
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// One name between a producer and real lanes, with tokens that come and go and an APNs that is slow, refuses and loses
 /// answers. It sees what the simulated cluster does not: every tally, and every single request.

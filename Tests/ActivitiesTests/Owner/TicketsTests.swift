@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ActivityTypes
-@testable import Keys
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
 
 @Suite struct TicketsTests {
     @Test func aKeyOutlivesTheWrapOfTheSerial() {

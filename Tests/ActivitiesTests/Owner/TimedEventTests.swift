@@ -1,15 +1,15 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
+import CarillonPrimitives
 import Codes
-import CoreFixtures
-import Delivery
-import Events
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// Events that are not to be sent before a time, and the state that stands until then.
 @Suite struct TimedEventTests {

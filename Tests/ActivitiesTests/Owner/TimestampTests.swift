@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 
 /// Rules S1 to S3 of `aps.timestamp`.

@@ -1,14 +1,14 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Keys
-import Rows
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonKeys
+import CarillonRows
+import CarillonTransfer
 import Testing
-import Transfer
 
-@testable import ActivityTypes
-@testable import Events
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonEvents
+@testable import CarillonOwner
 
 /// Tokens that are registered with an environment, for an app in production.
 @Suite struct TokenEnvironmentTests {

@@ -1,15 +1,15 @@
-import CoreFixtures
-import Delivery
-import Primitives
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Events
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonEvents
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 @Suite struct TokenTableTests {
     @Test func aLargeAudienceIsGoneAtOnceAndMayComeBackBeforeItIsFreed() {

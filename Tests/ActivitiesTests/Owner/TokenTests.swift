@@ -1,11 +1,11 @@
-import ActivityTypes
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import LiveActivity
-import Owner
 import Testing
-import Transfer
 import Wire
 
 /// Tokens that come and go.

@@ -1,13 +1,13 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
-import Owner
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// Tokens that APNs refused through no fault of theirs are served again.
 @Suite struct TokenTrialTests {

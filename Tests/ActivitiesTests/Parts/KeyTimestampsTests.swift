@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import Keys
+@testable import CarillonKeys
 
 @Suite struct KeyTimestampsTests {
     /// Events are published, replaced unsent and sent, and starts leave, while the clock moves both ways.

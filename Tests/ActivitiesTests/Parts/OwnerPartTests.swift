@@ -1,17 +1,17 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Primitives
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Devices
-@testable import Events
-@testable import Keys
-@testable import Operations
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonDevices
+@testable import CarillonEvents
+@testable import CarillonKeys
+@testable import CarillonOperations
+@testable import CarillonRows
 
 /// The parts of an owner, each with only the parts that it depends on.
 @Suite struct OwnerPartTests {

@@ -1,12 +1,12 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Devices
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonDevices
+@testable import CarillonRows
 
 /// The stored form of records: what is written comes back, whatever else is read gives nil.
 @Suite struct EventRecordCodecTests {

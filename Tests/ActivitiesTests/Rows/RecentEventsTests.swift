@@ -1,10 +1,10 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonRows
 
 @Suite struct RecentEventsTests {
     private func filled(_ count: Int) -> RecentEvents {

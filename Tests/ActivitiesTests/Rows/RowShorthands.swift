@@ -1,8 +1,8 @@
 import Wire
 
-@testable import ActivityTypes
-@testable import CoreTypes
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCoreTypes
+@testable import CarillonRows
 
 /// Encodes and decodes values without their keys.
 extension EventRecord {

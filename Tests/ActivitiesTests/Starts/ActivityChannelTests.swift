@@ -1,11 +1,11 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// The channel that is created for a topic start.
 @Suite struct ActivityChannelTests {

@@ -1,16 +1,16 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRandomness
+import CarillonTransfer
 import LiveActivity
-import Primitives
-import Randomness
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonOwner
 
 /// Starts as desired state: who is started, when, and with which state.
 @Suite struct AudienceTests {

@@ -1,12 +1,12 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
 import LiveActivity
-import Owner
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// Ordinary notifications for updates and ends.
 @Suite struct EventFallbackTests {

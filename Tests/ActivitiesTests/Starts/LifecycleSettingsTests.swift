@@ -1,15 +1,15 @@
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Events
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonRows
 import LiveActivity
-import Rows
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// Default dates, automatic ends and the expiration of starts.
 @Suite struct LifecycleSettingsTests {

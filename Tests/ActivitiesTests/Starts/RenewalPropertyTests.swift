@@ -1,11 +1,11 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRandomness
 import LiveActivity
-import Primitives
-import Randomness
 import Testing
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// A day of virtual time with crashes, handoffs, lost responses and dismissals at random points.
 @Suite struct RenewalPropertyTests {

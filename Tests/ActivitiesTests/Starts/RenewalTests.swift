@@ -1,13 +1,13 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonOwner
 
 /// Renewal past eight hours, starts that never arrived, and the device's two switches.
 @Suite struct RenewalTests {

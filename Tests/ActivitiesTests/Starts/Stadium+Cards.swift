@@ -1,9 +1,9 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
 import LiveActivity
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// A stadium whose app identifies and renews its cards.
 extension Stadium {

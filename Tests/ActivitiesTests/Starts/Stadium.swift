@@ -1,10 +1,10 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
 import LiveActivity
-import Owner
 import Wire
 
-@testable import ActivityTypes
+@testable import CarillonActivityTypes
 
 /// An owner with fans, a coordinator that creates channels, and lanes that hold pushes until the test responds.
 struct Stadium {

@@ -1,14 +1,14 @@
-import CoreFixtures
-import Events
-import Primitives
+import CarillonCoreFixtures
+import CarillonEvents
+import CarillonPrimitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Devices
-@testable import Keys
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonDevices
+@testable import CarillonKeys
+@testable import CarillonOwner
 
 /// The work for devices that follow many running topics, counted in topics looked at.
 @Suite struct TopicCostTests {

@@ -1,15 +1,15 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Devices
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonDevices
+@testable import CarillonOwner
 
 /// Exports one owner and imports the lines into another. Fans have hexadecimal names, which are also their tokens.
 @Suite struct TransferTests {

@@ -1,13 +1,13 @@
+import CarillonCoreFixtures
+import CarillonPrimitives
 import Codes
-import CoreFixtures
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Channels
-@testable import Cluster
+@testable import CarillonActivityTypes
+@testable import CarillonChannels
+@testable import CarillonCluster
 
 /// The catalogue by itself: a coordinator begins with the rows of the one before and ends with nothing.
 @Suite struct CatalogueTests {

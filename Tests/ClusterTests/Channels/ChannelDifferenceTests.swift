@@ -1,18 +1,18 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonTransfer
 import Codes
-import CoreFixtures
-import Delivery
-import Events
-import Keys
 import LiveActivity
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonOwner
 
 /// Channels that APNs has and no name, and channels of names that APNs has not.
 @Suite struct ChannelDifferenceTests {

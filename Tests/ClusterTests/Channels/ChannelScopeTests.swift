@@ -1,11 +1,11 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// Channel IDs after an app's environment or bundle ID changes.
 @Suite struct ChannelScopeTests {

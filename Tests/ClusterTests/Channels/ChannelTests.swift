@@ -1,13 +1,13 @@
+import CarillonCoreFixtures
+import CarillonPrimitives
 import Codes
-import CoreFixtures
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// One channel per name: intents, lost answers, restarts, deletes.
 @Suite struct ChannelTests {

@@ -1,11 +1,11 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Owner
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonOwner
+@testable import CarillonRows
 
 /// The cluster has a channel of an app that this node does not know.
 @Suite struct UnknownAppTests {

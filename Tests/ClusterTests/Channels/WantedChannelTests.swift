@@ -1,12 +1,12 @@
-import Delivery
+import CarillonDelivery
+import CarillonRows
 import LiveActivity
-import Rows
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonOwner
 
 /// Owners ask the coordinator to create and delete channels.
 @Suite struct WantedChannelTests {

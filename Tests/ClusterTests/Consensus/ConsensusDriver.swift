@@ -1,7 +1,7 @@
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
 
 /// One node that is spoken to message by message.
 struct ConsensusDriver {

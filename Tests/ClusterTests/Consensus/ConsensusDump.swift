@@ -1,6 +1,6 @@
 import Wire
 
-@testable import Consensus
+@testable import CarillonConsensus
 
 /// The state of consensus as one comparable value.
 struct ConsensusDump: Hashable, Sendable {

@@ -1,8 +1,8 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
 
 /// A node of the world with its disk and what it has applied.
 struct ConsensusNode {

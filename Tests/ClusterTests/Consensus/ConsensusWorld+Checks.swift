@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
-@testable import Membership
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
+@testable import CarillonMembership
 
 /// What must hold at every moment.
 extension ConsensusWorld {

@@ -1,5 +1,5 @@
-import Consensus
-import CoreFixtures
+import CarillonConsensus
+import CarillonCoreFixtures
 import Wire
 
 /// Callers, and whatever goes wrong.

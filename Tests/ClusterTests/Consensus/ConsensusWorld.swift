@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
-@testable import Membership
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
+@testable import CarillonMembership
 
 /// Some nodes with their disks on a network, in virtual milliseconds: everything that can be late, lost, doubled or
 /// out of order is, by a seed, until the world heals; then all must agree. Which faults there are is drawn too.

@@ -2,7 +2,7 @@ import Glibc
 import Testing
 import Wire
 
-@testable import CoreTypes
+@testable import CarillonCoreTypes
 
 /// The promises of consensus in a seeded world. `CARILLON_SEED=n swift test --filter ConsensusWorldTests` replays one
 /// seed, `CARILLON_SEEDS=n` runs more of them.

@@ -1,8 +1,8 @@
 import Testing
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
 
 /// Figure 8 of the Raft paper: an entry of an earlier term that a majority has is not safe yet.
 @Suite struct EarlierTermTests {

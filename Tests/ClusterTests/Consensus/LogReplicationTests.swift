@@ -1,8 +1,8 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import Consensus
+@testable import CarillonConsensus
 
 @Suite struct LogReplicationTests {
     @Test func theLeaderCountsItsOwnCopyOnlyWhenDurable() {

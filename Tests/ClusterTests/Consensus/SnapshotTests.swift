@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Consensus
+@testable import CarillonConsensus
 
 @Suite struct SnapshotTests {
     private let voters = VoterSet(voters: Array(ConsensusDriver.names.prefix(3)), learners: [ConsensusDriver.names[3]])

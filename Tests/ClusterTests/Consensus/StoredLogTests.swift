@@ -1,8 +1,8 @@
 import Testing
 import Wire
 
-@testable import Consensus
-@testable import CoreTypes
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
 
 @Suite struct StoredLogTests {
     private let voters = VoterSet(voters: Array(ConsensusDriver.names.prefix(3)), learners: [ConsensusDriver.names[3]])

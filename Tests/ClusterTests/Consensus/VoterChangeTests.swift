@@ -1,4 +1,4 @@
-import Consensus
+import CarillonConsensus
 import Testing
 import Wire
 

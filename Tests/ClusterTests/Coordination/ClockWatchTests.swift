@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Coordination
+@testable import CarillonCoordination
 
 /// Which clock is right, by what requests for leases show.
 @Suite struct ClockWatchTests {

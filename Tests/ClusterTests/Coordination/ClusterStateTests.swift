@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Commands of the log: the same everywhere, total, idempotent.
 @Suite struct ClusterStateTests {

@@ -1,8 +1,8 @@
-import CoreTypes
+import CarillonCoreTypes
 import Testing
 import Wire
 
-@testable import Coordination
+@testable import CarillonCoordination
 
 /// An owner fails while the confirmation of its new replica set is still uncommitted.
 @Suite struct ConfirmationRaceTests {

@@ -1,10 +1,10 @@
+import CarillonPrimitives
 import Codes
-import Primitives
 import Testing
 import Wire
 
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// One coordinator alone, for rules that need all shards, minutes of time or a proposal that gets lost. In every step
 /// it hears a lease request of each living member and the reports of owners, and what it proposes is applied at once.

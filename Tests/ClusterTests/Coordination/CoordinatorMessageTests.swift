@@ -1,8 +1,8 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 import Wire
 
-@testable import Coordination
+@testable import CarillonCoordination
 
 /// What the coordinator says to messages that come at the wrong time, from the wrong node or about the wrong run.
 @Suite struct CoordinatorMessageTests {

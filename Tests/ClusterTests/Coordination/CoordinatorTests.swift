@@ -1,6 +1,6 @@
-import Coordination
-import CoreTypes
-import Delivery
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
 import Testing
 import Wire
 

@@ -1,13 +1,13 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonReplication
 import Codes
-import CoreTypes
-import Delivery
-import Replication
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// Drains, weights and pauses, on five nodes with three voters.
 @Suite final class DrainCommandTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Coordination
+@testable import CarillonCoordination
 
 /// The members' side of leases: counted from the sending, renewed, followed to the coordinator.
 @Suite struct LeaseClientTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Coordination
+@testable import CarillonCoordination
 
 /// How the coordinator keeps track of members that come and go.
 @Suite struct MemberWatchTests {

@@ -1,9 +1,9 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonReplication
 import Codes
-import Coordination
-import CoreTypes
-import Replication
 import Testing
 import Wire
 

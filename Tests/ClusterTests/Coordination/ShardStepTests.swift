@@ -1,8 +1,8 @@
 import Testing
 import Wire
 
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Single steps of a shard.
 @Suite struct ShardStepTests {

@@ -1,9 +1,9 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 import Wire
 
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Shards whose copies are gone for ever, and the operator's word that sets them free.
 @Suite struct StuckShardTests {

@@ -1,9 +1,9 @@
-import Coordination
+import CarillonCoordination
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Consensus
+@testable import CarillonCluster
+@testable import CarillonConsensus
 
 /// A cluster of one that others join: who votes from then on. The driver expects one change at a time.
 @Suite struct VoterGrowthTests {

@@ -1,10 +1,10 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
-@testable import Delivery
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonDelivery
 
 /// Nodes share a `cluster_per_second` of 100, with a burst of 10.
 @Suite struct CeilingTests {

@@ -1,8 +1,8 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// What a node does when somebody sets its wall clock.
 @Suite struct ClockTests {

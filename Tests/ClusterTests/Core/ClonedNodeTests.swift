@@ -1,5 +1,5 @@
-import Cluster
-import Membership
+import CarillonCluster
+import CarillonMembership
 import Testing
 import Wire
 

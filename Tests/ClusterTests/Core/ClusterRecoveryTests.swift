@@ -1,13 +1,13 @@
+import CarillonDelivery
 import Codes
-import Delivery
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Most voters' disks are lost for ever, and the cluster goes on from the disk of one that is left.
 @Suite struct ClusterRecoveryTests {

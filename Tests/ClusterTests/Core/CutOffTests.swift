@@ -1,12 +1,12 @@
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import Coordination
-import CoreTypes
-import Delivery
-import Primitives
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 /// Nodes that do not reach APNs while others do.
 @Suite struct CutOffTests {

@@ -1,13 +1,13 @@
+import CarillonCoreFixtures
+import CarillonDelivery
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import CoreTypes
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoreTypes
 
 /// Data directories that come back from a backup, and rows that a disk has spoilt.
 @Suite struct DirectoryTests {

@@ -1,7 +1,7 @@
 import Testing
 
-@testable import Cluster
-@testable import CoreTypes
+@testable import CarillonCluster
+@testable import CarillonCoreTypes
 
 /// What the core gives to a store that may hang and fail, and what is on disk at each moment.
 @Suite struct DiskTests {

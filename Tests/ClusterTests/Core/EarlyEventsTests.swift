@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
 
 @Suite struct EarlyEventsTests {
     @Test func nothingOvertakesAnEventThatWaitsOnEitherOfItsKeys() {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Cluster
-import CoreFixtures
-import Delivery
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreFixtures
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire

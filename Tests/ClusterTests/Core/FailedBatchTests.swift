@@ -1,10 +1,10 @@
-import ActivityTypes
-import Cluster
-import CoreFixtures
-import Delivery
-import Owner
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
+import CarillonTransfer
 import Testing
-import Transfer
 import Wire
 
 /// A batch that the disk has refused is written again, and nothing of it counts until then.

@@ -1,12 +1,12 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonOwner
 import Codes
-import CoreFixtures
-import Delivery
-import Owner
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
 
 /// A node that has many rows to read serves the shards that callers ask for first.
 @Suite struct FailoverOrderTests {

@@ -1,10 +1,10 @@
-import Delivery
+import CarillonDelivery
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Who may make a cluster, and what becomes of one whose only voter has lost its disk.
 @Suite struct FoundingTests {

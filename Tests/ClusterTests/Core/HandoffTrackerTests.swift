@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Cluster
+@testable import CarillonCluster
 
 /// How many names of a node that hands over are without service at once.
 @Suite struct HandoffTrackerTests {

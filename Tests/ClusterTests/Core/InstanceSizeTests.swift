@@ -1,8 +1,8 @@
 import Testing
 
-@testable import ActivityTypes
-@testable import Keys
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonKeys
+@testable import CarillonReplication
 
 /// A node holds these objects once for each name or token. The allocator rounds their sizes up to its size classes, so
 /// one byte more than these limits costs 16 to 64.

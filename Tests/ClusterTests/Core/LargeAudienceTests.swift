@@ -1,14 +1,14 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonTransfer
 import LiveActivity
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import CoreTypes
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoreTypes
+@testable import CarillonOwner
 
 /// The take-over of a shard whose tokens are too many for one turn.
 @Suite struct LargeAudienceTests {

@@ -1,9 +1,9 @@
+import CarillonCoreFixtures
 import Codes
-import CoreFixtures
 import Testing
 
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// A node that leaves for good is no voter and no member any more when it ends.
 @Suite struct LeavingTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 @Suite struct LinkWatchTests {
     private static let peer = NodeID(high: 0, low: 7)

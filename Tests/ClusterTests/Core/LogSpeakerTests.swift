@@ -1,10 +1,9 @@
-import CoreTypes
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// The log belongs to the voters: no other node's key leads the cluster, nor ends it.
 @Suite struct LogSpeakerTests {

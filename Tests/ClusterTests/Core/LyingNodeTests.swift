@@ -1,16 +1,16 @@
-import Delivery
+import CarillonDelivery
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import CoreTypes
-@testable import Membership
-@testable import Owner
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonMembership
+@testable import CarillonOwner
+@testable import CarillonReplication
 
 /// An attacker with one node's key can send any message. No message may end a process, or stop the cluster for longer
 /// than the attack lasts.

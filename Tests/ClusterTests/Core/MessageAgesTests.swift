@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 @Suite struct MessageAgesTests {
     private var ages = MessageAges(startedAt: 1_000)

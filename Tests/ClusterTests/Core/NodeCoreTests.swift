@@ -1,18 +1,18 @@
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonTransfer
 import Codes
-import Delivery
 import LiveActivity
-import Primitives
 import Testing
-import Transfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import CoreTypes
-@testable import Owner
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonOwner
+@testable import CarillonReplication
 
 @Suite struct NodeCoreTests {
     private func event(_ origin: UInt64, _ key: Key, _ id: String, _ event: EventKind = .update) -> NodeInput {

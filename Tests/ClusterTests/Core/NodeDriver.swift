@@ -1,13 +1,13 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreFixtures
-import Delivery
 import LiveActivity
-import Primitives
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import CoreTypes
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoreTypes
 
 /// A cluster of one with a disk in memory, for what the catalogue of channels, the owner and the disk do together.
 /// Every input is one turn; `commit` makes what was written durable. Only effects that callers and APNs see are

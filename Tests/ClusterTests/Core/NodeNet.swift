@@ -1,16 +1,16 @@
-import Delivery
+import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
-@testable import Membership
-@testable import Owner
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonMembership
+@testable import CarillonOwner
+@testable import CarillonReplication
 
 /// A few nodes on an instant, faultless network, in virtual time: for what the parts do together when nothing fails.
 struct NodeNet {

@@ -1,13 +1,13 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Membership
-import Owner
-import Primitives
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 /// Tests the parts of `NodeCore` without a running node, and its lifecycle.
 @Suite struct NodePartsTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Cluster
+@testable import CarillonCluster
 
 /// Whose messages a node believes, and where it dials the others.
 @Suite struct PeerRulesTests {

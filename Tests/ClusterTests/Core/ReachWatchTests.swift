@@ -1,7 +1,7 @@
-import Delivery
+import CarillonDelivery
 import Testing
 
-@testable import Cluster
+@testable import CarillonCluster
 
 @Suite struct ReachWatchTests {
     private var watch = ReachWatch(lost: 2_000, found: 5_000)

@@ -1,16 +1,16 @@
-import Coordination
-import CoreFixtures
-import CoreTypes
-import Delivery
-import Primitives
-import Replication
+import CarillonCoordination
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonReplication
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Devices
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonDevices
+@testable import CarillonOwner
 
 /// A change of the registry's owner keeps the table in memory, and corrects what differs from the replica.
 @Suite struct RegistryFailoverTests {

@@ -1,12 +1,12 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonDelivery
 import Codes
-import Delivery
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Nodes whose disks take no writes.
 @Suite struct SickDiskTests {

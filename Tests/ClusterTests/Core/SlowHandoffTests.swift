@@ -1,10 +1,10 @@
-import CoreFixtures
-import Delivery
+import CarillonCoreFixtures
+import CarillonDelivery
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
 
 /// The node n1 drains while APNs takes seconds to answer for one of its names.
 @Suite struct SlowHandoffTests {

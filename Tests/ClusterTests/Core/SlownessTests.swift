@@ -1,5 +1,5 @@
-import Cluster
-import Consensus
+import CarillonCluster
+import CarillonConsensus
 import Testing
 import Wire
 

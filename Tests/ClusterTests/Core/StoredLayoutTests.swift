@@ -1,17 +1,17 @@
+import CarillonCoreFixtures
+import CarillonPrimitives
 import Codes
-import CoreFixtures
-import Primitives
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Cluster
-@testable import Consensus
-@testable import CoreTypes
-@testable import Devices
-@testable import Replication
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoreTypes
+@testable import CarillonDevices
+@testable import CarillonReplication
+@testable import CarillonRows
 
 /// Rows that another version of the program has written.
 @Suite struct StoredLayoutTests {

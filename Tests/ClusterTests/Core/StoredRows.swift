@@ -1,17 +1,17 @@
-import Delivery
+import CarillonDelivery
 import Foundation
 import LiveActivity
 import Wire
 
-@testable import ActivityTypes
-@testable import Cards
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import CoreTypes
-@testable import Devices
-@testable import Replication
-@testable import Rows
+@testable import CarillonActivityTypes
+@testable import CarillonCards
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonDevices
+@testable import CarillonReplication
+@testable import CarillonRows
 
 /// One row of each kind that a node stores, with a value in every field, and the same rows as earlier layouts had them:
 /// `Golden/rows-N.txt`, a row in a line: name, kind, key and value.

@@ -1,10 +1,10 @@
-import Delivery
+import CarillonDelivery
 import Testing
 import Wire
 
-@testable import Cluster
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// Nodes that everybody hears and whose copies nobody takes, because data ports are not reached.
 @Suite struct StrandedTests {

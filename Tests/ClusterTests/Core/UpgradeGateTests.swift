@@ -1,11 +1,11 @@
-import CoreTypes
-import Delivery
+import CarillonCoreTypes
+import CarillonDelivery
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
 
 /// Features of mesh 2.2 wait until every member speaks it, and then stay on.
 @Suite struct UpgradeGateTests {

@@ -1,4 +1,4 @@
-import Membership
+import CarillonMembership
 import Testing
 import Wire
 

@@ -1,6 +1,6 @@
-import CoreFixtures
-import Membership
-import Primitives
+import CarillonCoreFixtures
+import CarillonMembership
+import CarillonPrimitives
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
-import CoreFixtures
-import CoreTypes
-import Membership
-import Primitives
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Memberships of many nodes in virtual time, from one seed: links that lose and delay, nodes that crash, restart and

@@ -1,7 +1,7 @@
-import CoreFixtures
-import CoreTypes
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonMembership
 import Glibc
-import Membership
 import Testing
 import Wire
 

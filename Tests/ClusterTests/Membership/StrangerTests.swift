@@ -1,6 +1,6 @@
-import Cluster
-import Delivery
-import Membership
+import CarillonCluster
+import CarillonDelivery
+import CarillonMembership
 import Testing
 import Wire
 

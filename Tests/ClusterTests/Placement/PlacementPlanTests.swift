@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import Coordination
-@testable import CoreTypes
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
 
 /// What the plan promises: distinct nodes and zones, even loads, no more moves than needed, the same result everywhere.
 @Suite struct PlacementPlanTests {

@@ -1,5 +1,5 @@
-@testable import CoreTypes
-@testable import Replication
+@testable import CarillonCoreTypes
+@testable import CarillonReplication
 
 extension ShardSet {
     /// As if the disk had lost all that was promised, although the node is still the same: no table counts, and this

@@ -1,6 +1,6 @@
-import CoreFixtures
-import CoreTypes
-import Replication
+import CarillonCoreFixtures
+import CarillonCoreTypes
+import CarillonReplication
 import Testing
 import Wire
 

@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import CoreTypes
-@testable import Replication
+@testable import CarillonCoreTypes
+@testable import CarillonReplication
 
 /// Single rules of replication, with the messages carried by hand.
 @Suite struct ShardSetTests {

@@ -1,9 +1,9 @@
-import CoreFixtures
+import CarillonCoreFixtures
 import Testing
 import Wire
 
-@testable import CoreTypes
-@testable import Replication
+@testable import CarillonCoreTypes
+@testable import CarillonReplication
 
 /// What keeps tables alike and small, and what an operator may force.
 extension ShardSetTests {

@@ -2,7 +2,7 @@ import Codes
 import Loops
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// Which proxy a host gets, and which client a forwarded request has. Nothing here opens a connection.
 struct NetworkSettingsTests {

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// A valid file of three nodes to which tests add lines; the last section is [node.n3].
 private let three = """

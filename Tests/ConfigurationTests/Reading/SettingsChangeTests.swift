@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// What a running node takes of a file that was read again.
 @Suite struct SettingsChangeTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// What nodes compare of their settings.
 @Suite struct SettingsMarksTests {

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// A small valid file to which tests add lines.
 let base = """

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// Secrets in the wrong place, files from other editors, and files from earlier releases.
 struct SuppliedSettingsTests {

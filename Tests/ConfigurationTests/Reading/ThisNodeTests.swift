@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 /// One file serves any number of nodes.
 @Suite struct ThisNodeTests {

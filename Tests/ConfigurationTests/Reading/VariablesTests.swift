@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 @Suite struct VariablesTests {
     @Test func variablesWinOverTheFile() throws {

@@ -2,7 +2,7 @@ import CLinux
 import Codes
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 @Suite struct ReferenceTests {
     private let root: String = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()

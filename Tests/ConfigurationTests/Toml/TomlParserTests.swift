@@ -1,8 +1,8 @@
+import CarillonRandomness
 import Codes
-import Randomness
 import Testing
 
-@testable import Configuration
+@testable import CarillonConfiguration
 
 @Suite struct TomlParserTests {
     private func parse(_ text: String) -> Result<TomlNode, Fault> {

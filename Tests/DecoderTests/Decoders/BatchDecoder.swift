@@ -1,4 +1,4 @@
-@testable import Storage
+@testable import CarillonStorage
 
 /// The batches in which the store keeps its changes. The decoder `rows` covers what their values mean.
 extension Decoder {

@@ -1,8 +1,8 @@
 import CLinux
 import Codes
 
-@testable import HTTP2
-@testable import HTTP2Server
+@testable import CarillonHTTP2
+@testable import CarillonHTTP2Server
 
 /// Frames behind a handshake that went well, over a socket of this machine: the sessions have no other way in.
 extension Decoder {

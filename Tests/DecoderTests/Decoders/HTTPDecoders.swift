@@ -1,7 +1,7 @@
-import API
+import CarillonAPI
+import CarillonOverview
+import CarillonPages
 import LiveActivity
-import Overview
-import Pages
 import Wire
 
 /// What the HTTP door makes of a request. The decoder `producer` covers what a node does with the result.

@@ -1,4 +1,4 @@
-import Cluster
+import CarillonCluster
 import Wire
 
 /// What one node says to another: read, written again as the same bytes, and given to nodes of a cluster of three.

@@ -1,17 +1,17 @@
-import Primitives
-import Rows
+import CarillonPrimitives
+import CarillonRows
 @_spi(Reflection) import Swift
-import Transfer
+import CarillonTransfer
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import CoreTypes
-@testable import Membership
-@testable import Owner
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonMembership
+@testable import CarillonOwner
+@testable import CarillonReplication
 
 extension NodeCore {
     /// A second one that stands where this one does between two turns. This one must have no names yet.

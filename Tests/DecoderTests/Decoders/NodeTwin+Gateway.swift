@@ -1,5 +1,5 @@
-import Delivery
-import Gateway
+import CarillonDelivery
+import CarillonGateway
 import LiveActivity
 import Wire
 

@@ -1,9 +1,9 @@
-import ActivityTypes
-import Cluster
-import Delivery
-import Gateway
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonDelivery
+import CarillonGateway
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Wire
 
 /// A node in the middle of its life that can be had again and again: what one input does to it, the next does not see.

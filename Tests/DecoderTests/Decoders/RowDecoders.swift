@@ -1,13 +1,13 @@
-import Delivery
+import CarillonDelivery
 import Wire
 
-@testable import ActivityTypes
-@testable import Channels
-@testable import Cluster
-@testable import Consensus
-@testable import Coordination
-@testable import CoreTypes
-@testable import Replication
+@testable import CarillonActivityTypes
+@testable import CarillonChannels
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonCoreTypes
+@testable import CarillonReplication
 
 /// What lies on disks and comes as copies from other nodes.
 extension Decoder {

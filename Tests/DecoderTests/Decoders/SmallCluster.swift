@@ -1,13 +1,13 @@
-import CoreTypes
-import Primitives
-import Replication
+import CarillonCoreTypes
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
-@testable import ActivityTypes
-@testable import Cluster
-@testable import Coordination
-@testable import Membership
-@testable import Owner
+@testable import CarillonActivityTypes
+@testable import CarillonCluster
+@testable import CarillonCoordination
+@testable import CarillonMembership
+@testable import CarillonOwner
 
 /// One or three nodes on a faultless network in virtual time, until they serve: what decoded messages meet.
 final class SmallCluster {

@@ -1,10 +1,10 @@
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import SimulatedAPNs
 
-@testable import APNs
-@testable import APNsSimulator
-@testable import Configuration
+@testable import CarillonAPNs
+@testable import CarillonAPNsSimulator
+@testable import CarillonConfiguration
 @testable import Messaging
 
 /// Texts that people write or APNs answers with.

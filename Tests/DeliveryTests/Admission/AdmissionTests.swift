@@ -1,8 +1,8 @@
-import Primitives
-import Randomness
+import CarillonPrimitives
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct AdmissionTests {
     let activity = Account(app: 0, scope: .activity)

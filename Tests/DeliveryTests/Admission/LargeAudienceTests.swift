@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// Audiences above the app's burst, with a budget of 100 requests at once and 100 a second.
 @Suite struct LargeAudienceTests {

@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct TokenBucketTests {
     @Test func givesItsBurstAndThenExactlyItsRate() {

@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 import Testing
 
 @Suite struct FairQueueTests {

@@ -1,5 +1,5 @@
-import Primitives
-import Randomness
+import CarillonPrimitives
+import CarillonRandomness
 import Testing
 
 @Suite struct HashIndexTests {

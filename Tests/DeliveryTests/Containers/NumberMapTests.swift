@@ -1,5 +1,5 @@
-import Delivery
-import Randomness
+import CarillonDelivery
+import CarillonRandomness
 import Testing
 
 @Suite struct NumberMapTests {

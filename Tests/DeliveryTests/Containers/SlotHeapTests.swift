@@ -1,8 +1,8 @@
-import Primitives
-import Randomness
+import CarillonPrimitives
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct SlotHeapTests {
     /// Against a sorted array, with two heaps over one table.

@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A large audience (ticket 1) and small updates (ticket 2) share an outlet.
 @Suite struct BulkLaneTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A state that replaces an unsent one of priority 10 in a lane inherits that priority.
 @Suite struct LanePriorityTests {

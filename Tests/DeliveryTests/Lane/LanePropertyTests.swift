@@ -1,9 +1,9 @@
+import CarillonPrimitives
+import CarillonRandomness
 import LiveActivity
-import Primitives
-import Randomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A core and an APNs around one table: offers at random, answers at random, and checks every promise at every step.
 struct LaneWorld {

@@ -1,8 +1,8 @@
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// What APNs refuses without saying why, and what an operator hears of it.
 @Suite struct LaneRefusalTests {

@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// App 0 wants more lanes than the table's 100.
 @Suite struct LaneShareTests {

@@ -1,8 +1,8 @@
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// One table with a log of what it said.
 struct LaneBench {

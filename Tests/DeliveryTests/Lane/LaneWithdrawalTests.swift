@@ -1,8 +1,8 @@
+import CarillonRandomness
 import LiveActivity
-import Randomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct LaneWithdrawalTests {
     @Test func whatWaitsIsForgottenWithoutAReport() throws {

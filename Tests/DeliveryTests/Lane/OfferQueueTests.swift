@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 import Testing
 
 /// What waits between the core and the lanes.

@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// What may pass a large audience on the way to APNs.
 @Suite struct OvertakingTests {

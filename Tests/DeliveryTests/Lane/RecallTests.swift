@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// The core takes an item back from its lane.
 @Suite struct RecallTests {

@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// What a server says of when to come back.
 @Suite struct RetryAfterTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A request that is open each time a connection falls silent may be the cause, so it is sent apart from others.
 @Suite struct StuckLaneTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// Bad tokens go their own way.
 @Suite struct TokenTrustTests {

@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A race among addresses with a name each, and what it wants done.
 private struct Course {

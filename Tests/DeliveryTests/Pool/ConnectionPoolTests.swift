@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// One pool with a log of what it said.
 struct PoolBench {

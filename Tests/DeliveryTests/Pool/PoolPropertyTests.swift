@@ -1,8 +1,8 @@
-import Primitives
-import Randomness
+import CarillonPrimitives
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A shell and a peer around one pool: requests that must each end once, and connections that misbehave.
 struct PoolWorld {

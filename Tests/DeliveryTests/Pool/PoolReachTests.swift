@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// Whether APNs is out of reach.
 @Suite struct PoolReachTests {

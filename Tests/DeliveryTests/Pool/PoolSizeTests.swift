@@ -1,7 +1,7 @@
-import Primitives
+import CarillonPrimitives
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A pool follows its backlog.
 @Suite struct PoolSizeTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// Firewalls forget connections on which nothing was said for a while, and tell nobody.
 @Suite struct QuietConnectionTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct SickConnectionTests {
     private static let illnesses: [(String, SendingWorld.Reply)] = [

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// Every row of Docs/APNs.md 3.4.
 @Suite struct ResponseClassifierTests {
@@ -76,8 +76,8 @@ import Testing
     static let credentials = Reaction.configuration(.credentials)
     static let later = Reaction.later(milliseconds: nil)
 
-    static func operations(_ places: String) -> [Delivery.Operation] {
-        var all: [Delivery.Operation] = []
+    static func operations(_ places: String) -> [CarillonDelivery.Operation] {
+        var all: [CarillonDelivery.Operation] = []
         if places.contains("D") { all += [.device, .start] }
         if places.contains("B") { all += [.broadcast] }
         if places.contains("C") { all += [.createChannel, .readChannel, .deleteChannel, .listChannels] }
@@ -113,7 +113,7 @@ import Testing
         for (status, operation) in [
             (200, .device), (200, .start), (200, .broadcast), (201, .createChannel), (200, .readChannel),
             (204, .deleteChannel), (200, .listChannels),
-        ] as [(UInt16, Delivery.Operation)] {
+        ] as [(UInt16, CarillonDelivery.Operation)] {
             let got = verdict(status, nil, operation)
             #expect(got.reaction == .accepted && got.burden == .none && !got.closesConnection && !got.retryable)
             #expect(got.provesCredentials)
@@ -123,7 +123,7 @@ import Testing
     @Test func aChannelThatIsGone() {
         #expect(verdict(404, "BadPath", .deleteChannel).isAccepted)
         #expect(!verdict(404, nil, .deleteChannel).isAccepted)
-        for operation: Delivery.Operation in [.createChannel, .readChannel, .listChannels] {
+        for operation: CarillonDelivery.Operation in [.createChannel, .readChannel, .listChannels] {
             #expect(verdict(404, "BadPath", operation).reaction == .fix)
         }
         #expect(verdict(400, "ChannelNotRegistered", .deleteChannel).isAccepted)

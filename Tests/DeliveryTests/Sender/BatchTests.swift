@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct BatchTests {
     private let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000, seed: 1)

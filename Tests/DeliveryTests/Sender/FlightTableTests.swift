@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct FlightTableTests {
     private func flight(_ started: Int64, _ send: UInt64 = 1) -> FlightTable.Flight {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// The route to an app's other APNs environment.
 @Suite struct OtherEnvironmentTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 @Suite struct SenderTests {
     private let sender = Sender(lanes: LaneSettings(), timeoutMilliseconds: 1_000, seed: 1)

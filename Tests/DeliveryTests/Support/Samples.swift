@@ -1,8 +1,8 @@
+import CarillonPrimitives
+import CarillonRandomness
 import LiveActivity
-import Primitives
-import Randomness
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A moment `boot` milliseconds after boot; the wall clock stands at 1790000000 s then.
 func moment(_ boot: Int64, wallOffset: Int64 = 1_790_000_000_000) -> Moment {
@@ -29,7 +29,7 @@ func item(
         layout: PayloadLayout(stampOffset: 1, stampLength: 0, stampInsertion: .alone))
 }
 
-func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: Delivery.Operation = .broadcast) -> Verdict {
+func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: CarillonDelivery.Operation = .broadcast) -> Verdict {
     ResponseClassifier.classify(operation, APNsResponse(status: status, reason: reason.map { Reason($0) }))
 }
 

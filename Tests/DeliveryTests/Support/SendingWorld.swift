@@ -1,6 +1,6 @@
-import Primitives
+import CarillonPrimitives
 
-@testable import Delivery
+@testable import CarillonDelivery
 
 /// A sender with one app and a scripted peer, in virtual time.
 struct SendingWorld {

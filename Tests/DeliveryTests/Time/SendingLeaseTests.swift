@@ -1,5 +1,5 @@
-import Delivery
-import Primitives
+import CarillonDelivery
+import CarillonPrimitives
 import Testing
 
 @Suite struct SendingLeaseTests {

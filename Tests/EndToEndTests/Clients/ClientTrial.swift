@@ -1,7 +1,7 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import LiveActivity
-import LocalCluster
-import SimulatedAPNs
 
 /// A simulator without a node, and what clients of others need to reach it.
 final class ClientTrial {

@@ -1,6 +1,6 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 extension EndToEnd {

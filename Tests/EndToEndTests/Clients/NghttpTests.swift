@@ -1,4 +1,4 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import LiveActivity
 import Testing
 

@@ -1,7 +1,7 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import LiveActivity
-import LocalCluster
-import SimulatedAPNs
 import Testing
 
 extension EndToEnd {

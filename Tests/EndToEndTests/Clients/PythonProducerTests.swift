@@ -1,12 +1,12 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
 import Messaging
-import SimulatedAPNs
 import Testing
 
 extension EndToEnd {

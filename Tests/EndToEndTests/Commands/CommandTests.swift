@@ -1,7 +1,7 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Testing
 
 extension EndToEnd {

@@ -1,8 +1,8 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
-import SimulatedAPNs
 import Testing
 
 extension EndToEnd {

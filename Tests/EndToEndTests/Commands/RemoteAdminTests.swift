@@ -1,6 +1,6 @@
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Testing
 
 extension EndToEnd {

@@ -1,5 +1,5 @@
 import CLinux
-import LocalCluster
+import CarillonLocalCluster
 import Loops
 import Testing
 

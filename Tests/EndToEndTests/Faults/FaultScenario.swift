@@ -1,5 +1,5 @@
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 import Testing
 

@@ -1,7 +1,7 @@
-import APNsSimulator
+import CarillonAPNsSimulator
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 extension EndToEnd {

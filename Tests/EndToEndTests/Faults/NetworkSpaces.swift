@@ -1,6 +1,6 @@
 import CLinux
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 
 /// Hosts as network namespaces on one bridge, made by Tests/Scripts/spaces.sh, with cuts between them.

@@ -1,8 +1,8 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import LiveActivity
-import LocalCluster
-import SimulatedAPNs
 import Testing
 import Wire
 

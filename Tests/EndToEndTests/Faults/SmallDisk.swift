@@ -1,6 +1,6 @@
 import CLinux
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 
 /// A small file system in memory where a node keeps its data, so that a test can fill it. Needs root.

@@ -1,4 +1,4 @@
-import Randomness
+import CarillonRandomness
 
 /// When a kill strikes: always right after something was seen, never after a time.
 enum KillMoment: CaseIterable, Sendable {

@@ -1,12 +1,12 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonRandomness
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
-import Randomness
-import SimulatedAPNs
 import Testing
 import Wire
 

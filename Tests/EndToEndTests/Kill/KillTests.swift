@@ -1,10 +1,10 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonRandomness
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
-import Randomness
-import SimulatedAPNs
 import Testing
 import Wire
 

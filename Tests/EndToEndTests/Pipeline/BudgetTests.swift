@@ -1,10 +1,10 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
-import SimulatedAPNs
 import Testing
 import Wire
 

@@ -1,11 +1,11 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
-import SimulatedAPNs
 import Testing
 import Wire
 

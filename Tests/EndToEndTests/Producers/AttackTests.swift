@@ -1,7 +1,7 @@
 import CLinux
 import CarillonClient
+import CarillonLocalCluster
 import LiveActivity
-import LocalCluster
 import Loops
 import Messaging
 import Testing

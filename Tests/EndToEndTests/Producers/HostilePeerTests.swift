@@ -1,9 +1,9 @@
 import CarillonClient
+import CarillonLocalCluster
+import CarillonRandomness
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
-import Randomness
 import Testing
 import Wire
 

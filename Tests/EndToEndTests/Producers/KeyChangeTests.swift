@@ -1,8 +1,8 @@
 import CLinux
 import CarillonClient
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Messaging
 import Testing
 import Wire

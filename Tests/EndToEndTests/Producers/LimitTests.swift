@@ -1,7 +1,7 @@
 import CarillonClient
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
 import Messaging
 import Testing

@@ -1,7 +1,7 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Testing
 import Wire
 

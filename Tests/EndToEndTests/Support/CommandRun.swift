@@ -1,7 +1,7 @@
 import CLinux
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Loops
 
 /// A run of the `carillon` command to its end.

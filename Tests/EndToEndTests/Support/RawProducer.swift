@@ -1,6 +1,6 @@
 import CarillonClient
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 import Messaging
 import Wire

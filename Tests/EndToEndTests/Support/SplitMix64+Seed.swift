@@ -1,6 +1,6 @@
 import CLinux
+import CarillonRandomness
 import Loops
-import Randomness
 
 extension SplitMix64 {
     /// `CARILLON_SEED`, or another one each time.

@@ -1,8 +1,8 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Wire
 
 /// A node and a simulator for one test, with the words that tests need to work with them. Call `end` in a `defer`.

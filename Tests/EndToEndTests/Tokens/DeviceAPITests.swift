@@ -1,8 +1,8 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
 import Codes
 import LiveActivity
-import LocalCluster
 import Testing
 import Wire
 

@@ -1,4 +1,4 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
 import LiveActivity
 import Wire

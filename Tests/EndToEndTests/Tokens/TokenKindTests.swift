@@ -1,9 +1,9 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import LocalCluster
-import SimulatedAPNs
 import Testing
 import Wire
 

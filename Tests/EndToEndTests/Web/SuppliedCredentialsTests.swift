@@ -1,6 +1,6 @@
+import CarillonLocalCluster
 import Codes
 import Foundation
-import LocalCluster
 import Loops
 import Testing
 

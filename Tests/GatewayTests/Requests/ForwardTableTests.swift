@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct ForwardTableTests {
     private func member(_ number: UInt64, generation: UInt64 = 1) -> Member {

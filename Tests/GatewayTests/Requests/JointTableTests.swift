@@ -2,7 +2,7 @@ import Codes
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct JointTableTests {
     private let whole = PendingRequest(sequence: 9, kind: .publish, takenAtNanoseconds: 0, caller: .session(4))

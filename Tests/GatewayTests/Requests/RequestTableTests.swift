@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct RequestTableTests {
     private func request(_ sequence: Int64) -> PendingRequest {

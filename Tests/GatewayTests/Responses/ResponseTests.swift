@@ -1,11 +1,11 @@
+import CarillonDelivery
 import Codes
-import Delivery
 import LiveActivity
 import Testing
 import Wire
 
-@testable import ActivityTypes
-@testable import Gateway
+@testable import CarillonActivityTypes
+@testable import CarillonGateway
 
 /// What the core answers, in the words of the producer protocol.
 @Suite struct ResponseTests {

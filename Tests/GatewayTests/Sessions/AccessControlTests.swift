@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct AccessControlTests {
     private func access(insecure: Bool = false) -> AccessControl {

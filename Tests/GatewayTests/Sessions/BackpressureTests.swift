@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct BackpressureTests {
     /// Observes each number in turn; what the credit is after it, and whether it changed.

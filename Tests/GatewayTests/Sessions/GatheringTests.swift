@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 /// A door in virtual time, and producers of both kinds.
 @Suite struct GatheringTests {

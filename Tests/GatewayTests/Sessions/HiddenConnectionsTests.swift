@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct HiddenConnectionsTests {
     /// Opens one silent connection a second, and counts as the port would.

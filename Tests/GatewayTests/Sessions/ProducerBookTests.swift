@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct ProducerBookTests {
     private func book(_ change: (inout ListenerLimits) -> Void = { _ in }) -> ProducerBook {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateway
+@testable import CarillonGateway
 
 @Suite struct RateLimitTests {
     @Test func aRateAllowsItsBurstAndThenItself() {

@@ -1,4 +1,4 @@
-import Gateway
+import CarillonGateway
 import Testing
 
 @Suite struct StandingTests {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Cluster
-import Gateway
-import Primitives
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonGateway
+import CarillonPrimitives
 import Testing
 
 @Suite struct StartGateTests {

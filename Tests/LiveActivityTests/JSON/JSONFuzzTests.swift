@@ -1,6 +1,6 @@
+import CarillonRandomness
 import Foundation
 import LiveActivity
-import Randomness
 import Testing
 
 /// Mutated payloads: nothing traps, and what is accepted is accepted by Foundation too.

@@ -1,5 +1,5 @@
+import CarillonRandomness
 import LiveActivity
-import Randomness
 import Testing
 
 @Suite struct RenderingTests {

@@ -1,6 +1,6 @@
+import CarillonRandomness
 import Codes
 import LiveActivity
-import Randomness
 import Testing
 
 @Suite struct SchemaFindingsTests {

@@ -1,6 +1,6 @@
+import CarillonRandomness
 import Foundation
 import LiveActivity
-import Randomness
 import Testing
 
 /// Whether the schema of a source decides as the real `JSONDecoder` does with the same source compiled.

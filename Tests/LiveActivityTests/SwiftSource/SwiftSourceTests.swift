@@ -1,7 +1,7 @@
+import CarillonRandomness
 import Codes
 import Foundation
 import LiveActivity
-import Randomness
 import Testing
 
 @Suite struct SwiftSourceTests {

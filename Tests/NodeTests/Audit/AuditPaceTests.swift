@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct AuditPaceTests {
     @Test func theSameMistakeHasALineAMinuteAndAnotherOneItsOwn() {

@@ -1,11 +1,11 @@
+import CarillonGateway
 import Codes
 import Foundation
-import Gateway
 import Messaging
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// The tables of roles and connection failures in the manual match the node.
 @Suite struct SecurityPageTests {

@@ -1,9 +1,9 @@
-import APNs
-import Configuration
-import Delivery
+import CarillonAPNs
+import CarillonConfiguration
+import CarillonDelivery
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// Responses that the simulator does not give to a correct request.
 @Suite struct ResponseDiagnoserTests {

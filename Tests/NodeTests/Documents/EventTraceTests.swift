@@ -1,13 +1,13 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Gateway
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonGateway
+import CarillonTelemetry
 import LiveActivity
-import Telemetry
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct EventTraceTests {
     private static func key(_ name: String) -> Key { Key(app: "shop", kind: .activity, name: name)! }

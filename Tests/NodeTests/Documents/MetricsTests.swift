@@ -1,10 +1,10 @@
 import CarillonClient
+import CarillonTelemetry
 import Foundation
 import LiveActivity
-import Telemetry
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// The table of metrics against the documentation and against a node.
 @Suite struct MetricsTests {

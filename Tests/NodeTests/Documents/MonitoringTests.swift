@@ -2,7 +2,7 @@ import Foundation
 import LiveActivity
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// What Deploy/monitoring says of metrics and runbooks is there.
 @Suite struct MonitoringTests {

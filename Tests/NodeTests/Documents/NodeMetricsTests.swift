@@ -1,7 +1,7 @@
 import LiveActivity
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct NodeMetricsTests {
     @Test func theStatusBecomesPrometheusText() throws {

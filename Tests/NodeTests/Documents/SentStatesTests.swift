@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// What phones have shown, as far as there is room for it.
 @Suite struct SentStatesTests {

@@ -1,7 +1,7 @@
 import Codes
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// `status` names the step at which sending to APNs fails.
 @Suite struct APNsDiagnosisTests {

@@ -1,12 +1,12 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonStorage
 import Codes
-import CoreTypes
-import Storage
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// The table of troubles: each is provoked by the values that a node knows.
 @Suite struct NodeHealthTests {

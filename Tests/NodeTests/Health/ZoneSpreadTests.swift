@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// The warning about a quorum that depends on one zone.
 @Suite struct ZoneSpreadTests {

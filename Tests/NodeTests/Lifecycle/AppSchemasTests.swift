@@ -1,10 +1,10 @@
+import CarillonConfiguration
+import CarillonGateway
 import Codes
-import Configuration
-import Gateway
 import LiveActivity
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct AppSchemasTests {
     private static let file =

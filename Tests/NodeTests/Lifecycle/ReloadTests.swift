@@ -1,13 +1,13 @@
-import APNs
+import CarillonAPNs
 import CarillonClient
-import Configuration
+import CarillonConfiguration
 import Foundation
 import LiveActivity
 import Loops
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// A node in this process reads its configuration again.
 @Suite(.serialized) struct ReloadTests {

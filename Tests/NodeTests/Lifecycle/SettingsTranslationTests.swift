@@ -1,15 +1,15 @@
-import APNs
-import ActivityTypes
-import Cluster
-import Configuration
-import Consensus
-import Coordination
-import Delivery
-import Membership
-import Storage
+import CarillonAPNs
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonConfiguration
+import CarillonConsensus
+import CarillonCoordination
+import CarillonDelivery
+import CarillonMembership
+import CarillonStorage
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 /// cluster.toml in the terms of the modules.
 @Suite struct SettingsTranslationTests {

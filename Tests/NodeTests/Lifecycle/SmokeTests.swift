@@ -1,14 +1,14 @@
-import APNsSimulator
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonConfiguration
+import CarillonSimulatedAPNs
 import Codes
-import Configuration
 import LiveActivity
 import Loops
-import SimulatedAPNs
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// The whole way of an event inside one process.
 @Suite(.serialized) struct SmokeTests {

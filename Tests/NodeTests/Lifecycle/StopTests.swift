@@ -1,9 +1,9 @@
-import Delivery
+import CarillonDelivery
 import LiveActivity
 import Loops
 import Testing
 
-@testable import Node
+@testable import CarillonNode
 
 extension CoreLoop {
     /// Keeps the thread until somebody signals; says when it does.

@@ -1,19 +1,19 @@
-import APNs
-import Cluster
+import CarillonAPNs
+import CarillonCluster
+import CarillonConfiguration
+import CarillonDelivery
+import CarillonGateway
+import CarillonPrimitives
+import CarillonStorage
+import CarillonTelemetry
 import Codes
-import Configuration
-import Delivery
-import Gateway
 import LiveActivity
 import Loops
 import Messaging
-import Primitives
-import Storage
-import Telemetry
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// The parts of the core loop, each without a running node.
 @Suite(.timeLimit(.minutes(1))) final class LoopPartsTests {

@@ -1,16 +1,16 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonConfiguration
+import CarillonSimulatedAPNs
 import Codes
-import Configuration
 import LiveActivity
 import Loops
 import Messaging
-import SimulatedAPNs
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// Three nodes with real sockets, certificates, disks and TLS.
 @Suite(.serialized) struct ClusterTests {

@@ -1,7 +1,7 @@
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct MeshPeersTests {
     private func member(_ number: UInt64, _ name: String, port: Int = 1, generation: UInt64 = 1) -> Member {

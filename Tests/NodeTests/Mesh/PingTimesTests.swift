@@ -1,8 +1,8 @@
-import Telemetry
+import CarillonTelemetry
 import Testing
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 @Suite struct PingTimesTests {
     private func node(_ number: UInt64) -> NodeID { NodeID(high: 0, low: number) }

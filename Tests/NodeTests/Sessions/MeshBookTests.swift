@@ -1,9 +1,9 @@
-import Configuration
-import Gateway
+import CarillonConfiguration
+import CarillonGateway
 import Testing
 
+@testable import CarillonNode
 @testable import Messaging
-@testable import Node
 
 @Suite struct MeshBookTests {
     /// The connections of other nodes are told by the mesh: those that say nothing, and those that do.

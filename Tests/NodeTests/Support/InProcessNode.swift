@@ -1,13 +1,13 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonConfiguration
+import CarillonSimulatedAPNs
+import CarillonTelemetry
 import Codes
-import Configuration
 import Messaging
-import SimulatedAPNs
-import Telemetry
 
-@testable import Node
+@testable import CarillonNode
 
 /// A node and the simulator in this process, with real sockets and a real database in a directory of their own.
 final class InProcessNode {

@@ -1,18 +1,18 @@
-import APNs
-import APNsSimulator
 import CLinux
+import CarillonAPNs
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonConfiguration
+import CarillonSimulatedAPNs
+import CarillonStorage
+import CarillonTelemetry
 import Codes
-import Configuration
 import LiveActivity
 import Loops
 import Messaging
-import SimulatedAPNs
-import Storage
-import Telemetry
 import Wire
 
-@testable import Node
+@testable import CarillonNode
 
 /// Three nodes with certificates, real sockets and databases, and the simulator, all in this process.
 final class NodeTrio {

@@ -1,4 +1,4 @@
-import Configuration
+import CarillonConfiguration
 
 /// Settings as a file with a few changes would give them.
 enum TestSettings {

@@ -1,5 +1,5 @@
-import Randomness
-import SimulatedAPNs
+import CarillonRandomness
+import CarillonSimulatedAPNs
 import Testing
 
 @Suite struct ProviderTokenTextTests {

@@ -1,4 +1,4 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
 /// What APNs remembers of a connection: streams, provider tokens, keys, GOAWAY.

@@ -1,4 +1,4 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
 /// Time limits, dates, delays, budgets and local actions on one simulated phone.

@@ -1,4 +1,4 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
 /// Push-to-start: what starts an activity, and what is dropped without a word.

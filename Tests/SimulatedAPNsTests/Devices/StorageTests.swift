@@ -1,4 +1,4 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
 /// What a device gets that was offline: Docs/APNs.md section 6.

@@ -1,5 +1,5 @@
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// When a device shows a message: both readings of Docs/APNs.md 4.3, ends, and what must never happen.

@@ -1,5 +1,5 @@
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 @Suite struct FaultTests {

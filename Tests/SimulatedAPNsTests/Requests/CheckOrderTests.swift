@@ -1,4 +1,4 @@
-import SimulatedAPNs
+import CarillonSimulatedAPNs
 import Testing
 
 /// Of two faults in one request the earlier check speaks.

@@ -1,5 +1,5 @@
-import Randomness
-import SimulatedAPNs
+import CarillonRandomness
+import CarillonSimulatedAPNs
 import Testing
 
 /// Whatever a client sends, the world answers exactly once and stays usable.

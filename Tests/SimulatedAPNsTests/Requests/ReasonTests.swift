@@ -1,5 +1,5 @@
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 /// Every reason that a request can bring about, by the smallest change to a good one.

@@ -1,6 +1,6 @@
+import CarillonSimulatedAPNs
 import Codes
 import LiveActivity
-import SimulatedAPNs
 import Testing
 
 @Suite struct ResponseTests {

@@ -1,5 +1,5 @@
+import CarillonSimulatedAPNs
 import LiveActivity
-import SimulatedAPNs
 
 /// A world with one app, one key and one open connection per listener, and short ways to ask it things.
 struct TestWorld {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Telemetry
+@testable import CarillonTelemetry
 
 @Suite struct LogLineTests {
     private let head = LogLine.Head(

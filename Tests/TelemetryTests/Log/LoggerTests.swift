@@ -2,7 +2,7 @@ import CLinux
 import Loops
 import Testing
 
-@testable import Telemetry
+@testable import CarillonTelemetry
 
 @Suite struct LoggerTests {
     /// A pipe whose reading end the test empties when it wants.

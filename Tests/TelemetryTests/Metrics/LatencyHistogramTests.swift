@@ -1,5 +1,5 @@
-import Randomness
-import Telemetry
+import CarillonRandomness
+import CarillonTelemetry
 import Testing
 
 @Suite struct LatencyHistogramTests {

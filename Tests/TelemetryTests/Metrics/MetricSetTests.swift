@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Telemetry
+@testable import CarillonTelemetry
 
 @Suite struct MetricSetTests {
     @Test func pageFollowsTheTextFormat() {

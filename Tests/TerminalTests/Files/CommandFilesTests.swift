@@ -2,7 +2,7 @@ import CLinux
 import Codes
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct CommandFilesTests {
     /// A directory that is there while `body` runs.

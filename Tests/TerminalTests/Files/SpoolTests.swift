@@ -1,4 +1,4 @@
-import Terminal
+import CarillonTerminal
 import Testing
 
 /// Bytes come back in order, from memory and from the temporary file.

@@ -1,7 +1,7 @@
 import CLinux
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct CompletionTests {
     @Test func theScriptIsAsItWas() {

@@ -2,7 +2,7 @@ import CLinux
 import Codes
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct HelpTests {
     private func help(_ arguments: [String]) -> String {

@@ -1,7 +1,7 @@
-import Randomness
+import CarillonRandomness
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 /// As much of a terminal as `FrameUpdate` uses: lines, a cursor, moving up, erasing.
 private struct FakeTerminal {

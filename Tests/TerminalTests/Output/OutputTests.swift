@@ -3,7 +3,7 @@ import Codes
 import LiveActivity
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct OutputTests {
     @Test(

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct TableTests {
     private var table: Table {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct GrammarProblemsTests {
     private func problems(_ command: Command, globals: [CommandOption] = []) -> [String] {

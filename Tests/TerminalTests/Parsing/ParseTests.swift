@@ -1,8 +1,8 @@
+import CarillonRandomness
 import Codes
-import Randomness
 import Testing
 
-@testable import Terminal
+@testable import CarillonTerminal
 
 @Suite struct ParseTests {
     @Test func theSampleIsSound() {

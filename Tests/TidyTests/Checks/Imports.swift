@@ -52,6 +52,11 @@ struct ImportTable: Sendable {
         return (String(parts[1]), names)
     }
 
+    /// `CarillonStorage` → `Storage`.
+    func folder(of module: String) -> String {
+        layers[module] == nil && module.hasPrefix("Carillon") ? String(module.dropFirst("Carillon".count)) : module
+    }
+
     /// What is wrong with importing `module` in `target`; nil when it is right.
     func problem(importing module: String, in target: String) -> String? {
         if target == "CarillonKit" {
@@ -121,7 +126,7 @@ extension Check {
                     return [Violation(file, "no manifest or target")]
                 }
                 return file.code.enumerated().flatMap { index, line in
-                    imported(line).map { violations(file, index + 1, line, table, target, $0) } ?? []
+                    imported(line).map { violations(file, index + 1, line, table, target, table.folder(of: $0)) } ?? []
                 }
             },
             bad: [

@@ -1,4 +1,4 @@
-import Randomness
+import CarillonRandomness
 import Testing
 import Wire
 

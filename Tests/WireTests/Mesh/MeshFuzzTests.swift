@@ -1,5 +1,5 @@
+import CarillonRandomness
 import Foundation
-import Randomness
 import Testing
 import Wire
 

@@ -1,5 +1,5 @@
+import CarillonRandomness
 import Codes
-import Randomness
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Terminal
 
 /// `carillon budget`: each app's rate limit, its use, the nodes' shares and what waits.
 enum BudgetCommand {

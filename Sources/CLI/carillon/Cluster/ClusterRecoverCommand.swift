@@ -1,11 +1,11 @@
 internal import CarillonClient
+internal import CarillonConfiguration
+internal import CarillonNode
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Messaging
-internal import Node
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon cluster recover`: restores a cluster that has lost most of its voters.

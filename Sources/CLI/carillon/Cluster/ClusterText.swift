@@ -1,8 +1,8 @@
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Terminal
 
 /// Formats the cluster's status as text and as JSON.
 struct ClusterText {

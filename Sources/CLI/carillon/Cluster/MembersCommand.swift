@@ -1,7 +1,7 @@
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon members`: lists the cluster's members as seen by the first node that answers.

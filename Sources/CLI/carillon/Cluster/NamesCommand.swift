@@ -1,8 +1,8 @@
+internal import CarillonOverview
+internal import CarillonPages
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Pages
-internal import Terminal
 internal import Wire
 
 /// `carillon names`: lists channels and activities with the delivery status of their newest states.

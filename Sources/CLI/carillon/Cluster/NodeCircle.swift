@@ -1,10 +1,10 @@
 internal import CarillonClient
+internal import CarillonConfiguration
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// Connections to several nodes, kept open between queries. Calls block, so never use it on a loop's thread.

@@ -1,9 +1,9 @@
 internal import CarillonClient
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon node remove`: removes a dead node from the cluster permanently.

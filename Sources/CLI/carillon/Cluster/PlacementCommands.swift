@@ -1,5 +1,5 @@
+import CarillonTerminal
 import Codes
-import Terminal
 import Wire
 
 /// `carillon node drain`, `node resume`, `node weight` and `rebalance`.

@@ -1,9 +1,9 @@
 import CarillonClient
+import CarillonOverview
+import CarillonTerminal
 import Codes
 import LiveActivity
 import Loops
-import Overview
-import Terminal
 import Wire
 
 /// Sends a placement request, follows the resulting moves and prints the outcome.

@@ -1,5 +1,5 @@
+import CarillonTerminal
 import LiveActivity
-import Terminal
 
 /// Reads and formats the coordinator's placement report.
 struct PlacementView {

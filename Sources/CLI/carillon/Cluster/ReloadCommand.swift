@@ -1,8 +1,8 @@
 internal import CarillonClient
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon reload`: lets nodes read their configuration again.

@@ -1,5 +1,5 @@
+import CarillonOverview
 import LiveActivity
-import Overview
 
 /// The members of a cluster, from one node's status document.
 struct Roster: Sendable {

@@ -1,6 +1,6 @@
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import LiveActivity
-internal import Overview
-internal import Terminal
 
 /// The newest placement, combined with the state that each node reports for its shards.
 struct ShardView {

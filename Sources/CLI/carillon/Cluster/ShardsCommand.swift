@@ -1,7 +1,7 @@
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon shards`: shows the owners and replicas of shards.

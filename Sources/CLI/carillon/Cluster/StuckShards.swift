@@ -1,5 +1,5 @@
+internal import CarillonTerminal
 internal import LiveActivity
-internal import Terminal
 internal import Wire
 
 /// A group of shards that cannot be served because the same replicas are missing, with the replicas that are left.

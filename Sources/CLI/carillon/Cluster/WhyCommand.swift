@@ -1,8 +1,8 @@
+internal import CarillonOverview
+internal import CarillonPages
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Overview
-internal import Pages
-internal import Terminal
 internal import Wire
 
 /// `carillon why`: why a phone shows something wrong.

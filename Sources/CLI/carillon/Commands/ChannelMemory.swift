@@ -1,8 +1,8 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
+internal import CarillonSimulatedAPNs
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
-internal import Terminal
 
 /// Saves the channels of a simulator that stops with its node, so that they survive a restart as they would at Apple.
 /// Each line holds channel ID, bundle ID and storage policy.

@@ -1,5 +1,5 @@
+internal import CarillonTerminal
 internal import Codes
-internal import Terminal
 internal import Wire
 
 /// Options that name a channel or an activity, and what they name.

@@ -1,8 +1,8 @@
+internal import CarillonConfiguration
+internal import CarillonNode
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
-internal import Node
-internal import Terminal
 
 /// `carillon config …`: what is wrong with the configuration, and what its keys mean.
 enum ConfigCommands {

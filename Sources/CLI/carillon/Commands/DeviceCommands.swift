@@ -1,7 +1,7 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Terminal
 internal import Wire
 
 /// `carillon device add`, `list` and `remove`, and `carillon topic show`.

@@ -1,10 +1,10 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonNode
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import Messaging
-internal import Node
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon doctor`: checks everything that a push depends on.

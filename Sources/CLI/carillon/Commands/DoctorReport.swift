@@ -1,6 +1,6 @@
+internal import CarillonNode
+internal import CarillonTerminal
 internal import LiveActivity
-internal import Node
-internal import Terminal
 
 /// Prints the results of `carillon doctor`: as lines while the checks run, or as one JSON object at the end.
 struct DoctorReport {

@@ -1,7 +1,7 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Terminal
 internal import Wire
 
 /// `carillon activity forget` and `carillon channel forget`: delete the stored state of an unused name.

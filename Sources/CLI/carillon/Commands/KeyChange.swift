@@ -1,5 +1,5 @@
+internal import CarillonOverview
 internal import LiveActivity
-internal import Overview
 
 /// The progress of a key rotation, computed from the nodes' answers.
 struct KeyChange {

@@ -1,11 +1,11 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonTerminal
+internal import CarillonWeb
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
 internal import Messaging
-internal import Terminal
-internal import Web
 
 /// `carillon keys new` and `carillon keys list`: CURVE certificates as czmq and pyzmq read them.
 enum KeysCommands {

@@ -1,10 +1,10 @@
+internal import CarillonConfiguration
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
 internal import Messaging
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon keys rotate`: replaces a key pair without locking its owner out.

@@ -1,7 +1,7 @@
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Terminal
 
 /// `carillon lint`: what APNs will refuse and the device will drop, before it is sent.
 enum LintCommand {

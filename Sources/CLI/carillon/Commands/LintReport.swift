@@ -1,6 +1,6 @@
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Terminal
 
 /// What the linter found in all payloads of a call, for people and programs.
 struct LintReport {

@@ -1,9 +1,9 @@
 internal import CarillonClient
+internal import CarillonNode
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Node
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon metrics`: a node's figures as Prometheus text, with the names that its probes leave out.

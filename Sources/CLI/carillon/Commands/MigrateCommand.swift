@@ -1,7 +1,7 @@
+internal import CarillonNode
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Node
-internal import Terminal
 
 /// `carillon migrate`: converts the data directories of a stopped 0.1 cluster.
 enum MigrateCommand {

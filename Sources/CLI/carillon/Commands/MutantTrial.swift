@@ -1,10 +1,10 @@
 internal import CLinux
+internal import CarillonCoreTypes
+internal import CarillonSimulatedCluster
+internal import CarillonTerminal
 internal import Codes
-internal import CoreTypes
 internal import LiveActivity
 internal import Loops
-internal import SimulatedCluster
-internal import Terminal
 
 /// Switches on each mutant (a deliberate bug in the cluster) and reports which invariant caught it. Each seed runs in
 /// its own process, because some mutants make the core trap, which does not count as being caught.

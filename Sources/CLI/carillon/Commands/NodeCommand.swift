@@ -1,11 +1,11 @@
-internal import APNsSimulator
 internal import CLinux
+internal import CarillonAPNsSimulator
+internal import CarillonConfiguration
+internal import CarillonNode
+internal import CarillonTelemetry
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import Loops
-internal import Node
-internal import Telemetry
-internal import Terminal
 
 /// `carillon node`: runs one node until SIGTERM or SIGINT.
 enum NodeCommand {

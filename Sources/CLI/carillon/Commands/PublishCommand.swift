@@ -1,9 +1,9 @@
 internal import CLinux
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Terminal
 internal import Wire
 
 /// `carillon publish`: one event, acknowledged when it is on disk.

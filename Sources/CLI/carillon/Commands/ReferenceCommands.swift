@@ -1,7 +1,7 @@
+internal import CarillonNode
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Node
-internal import Terminal
 
 /// `carillon version`: what runs.
 enum VersionCommand {

@@ -1,6 +1,6 @@
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import Terminal
 
 /// `carillon schema`: the schema file of an app's types, from its Swift source.
 enum SchemaCommand {

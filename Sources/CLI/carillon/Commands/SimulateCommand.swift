@@ -1,8 +1,8 @@
+internal import CarillonSimulatedCluster
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import SimulatedCluster
-internal import Terminal
 
 /// `carillon simulate`: whole clusters in virtual time, each from a seed, with every promise watched.
 enum SimulateCommand {

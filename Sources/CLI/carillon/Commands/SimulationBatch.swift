@@ -1,7 +1,7 @@
+internal import CarillonSimulatedCluster
+internal import CarillonTerminal
 internal import LiveActivity
 internal import Loops
-internal import SimulatedCluster
-internal import Terminal
 
 /// Runs many seeds on a few threads and adds up what came of them.
 struct SimulationBatch {

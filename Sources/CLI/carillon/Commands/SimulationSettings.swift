@@ -1,4 +1,4 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
 
 /// The simulator's own settings; `Configuration` has a section of the same name.
 typealias SimulationSettings = SimulatorSettings

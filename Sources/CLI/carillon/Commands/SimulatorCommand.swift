@@ -1,11 +1,11 @@
-internal import APNsSimulator
 internal import CLinux
+internal import CarillonAPNsSimulator
+internal import CarillonConfiguration
+internal import CarillonSimulatedAPNs
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
-internal import SimulatedAPNs
-internal import Terminal
 
 /// `carillon apns-simulator`: APNs and its devices on this machine.
 enum SimulatorCommand {

@@ -1,9 +1,9 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
+internal import CarillonConfiguration
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
-internal import Terminal
 
 /// `carillon apns-simulator state`, `add`, `tokens` and `control`: the phones of a running simulator.
 enum SimulatorPhones {

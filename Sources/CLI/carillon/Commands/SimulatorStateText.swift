@@ -1,6 +1,6 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
+internal import CarillonTerminal
 internal import LiveActivity
-internal import Terminal
 
 /// The simulator's state as a table: one row a channel, one for the tokens of each app.
 enum SimulatorStateText {

@@ -1,10 +1,10 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// `carillon status`: shows the health of the cluster or of one node.

@@ -1,4 +1,4 @@
-internal import Telemetry
+internal import CarillonTelemetry
 
 /// Points in time on the command line.
 enum TimeText {

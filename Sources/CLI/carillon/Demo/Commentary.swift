@@ -1,8 +1,8 @@
 internal import CarillonClient
+internal import CarillonTelemetry
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Telemetry
 internal import Wire
 
 /// Publishes the match to its activity, and tracks the outcome of each event.

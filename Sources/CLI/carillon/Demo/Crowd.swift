@@ -1,4 +1,4 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
 internal import Codes
 internal import LiveActivity
 internal import Loops

@@ -1,10 +1,10 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
 internal import CarillonClient
+internal import CarillonOverview
+internal import CarillonSimulatedAPNs
+internal import CarillonTerminal
 internal import Codes
 internal import Loops
-internal import Overview
-internal import SimulatedAPNs
-internal import Terminal
 internal import Wire
 
 /// One run of the demo from the start of its processes to the verdict.

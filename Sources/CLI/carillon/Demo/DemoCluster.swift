@@ -1,12 +1,12 @@
-internal import APNsSimulator
 internal import CLinux
+internal import CarillonAPNsSimulator
 internal import CarillonClient
+internal import CarillonConfiguration
+internal import CarillonLocalCluster
+internal import CarillonTerminal
+internal import CarillonWeb
 internal import Codes
-internal import Configuration
-internal import LocalCluster
 internal import Loops
-internal import Terminal
-internal import Web
 
 /// The cluster that the demo is shown on: its own, or one that runs already.
 final class DemoCluster {

@@ -1,7 +1,7 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
-internal import Terminal
 
 /// `carillon demo`: a real match through a real node to simulated phones, with its promises checked at the end.
 enum DemoCommand {

@@ -1,10 +1,10 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
 internal import CarillonClient
+internal import CarillonOverview
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Terminal
 internal import Wire
 
 /// Kills the owner of the match in the middle of the second innings, watches the failover, and restarts the

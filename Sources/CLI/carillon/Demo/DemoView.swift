@@ -1,10 +1,10 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
+internal import CarillonSimulatedAPNs
+internal import CarillonTelemetry
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import SimulatedAPNs
-internal import Telemetry
-internal import Terminal
 internal import Wire
 
 /// What the demo shows while it runs: a phone's card, the six stages, latencies, budgets. On a pipe, a line every few

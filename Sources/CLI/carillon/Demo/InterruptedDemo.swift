@@ -1,7 +1,7 @@
 internal import CLinux
-internal import LocalCluster
+internal import CarillonLocalCluster
+internal import CarillonTerminal
 internal import Loops
-internal import Terminal
 
 /// Removes the demo's keys, data and logs when it is interrupted.
 enum InterruptedDemo {

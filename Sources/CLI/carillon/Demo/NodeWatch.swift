@@ -1,8 +1,8 @@
 internal import CarillonClient
+internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Overview
 internal import Wire
 
 /// Asks all nodes for their status twice a second and keeps the newest documents with the ones before, for rates.

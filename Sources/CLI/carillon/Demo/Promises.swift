@@ -1,9 +1,9 @@
-internal import APNsSimulator
+internal import CarillonAPNsSimulator
 internal import CarillonClient
+internal import CarillonSimulatedAPNs
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
-internal import Terminal
 internal import Wire
 
 /// Checks the promises at the end of the demo against what the simulated devices saw.

@@ -1,9 +1,9 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonNode
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
-internal import Node
-internal import Terminal
 
 /// `carillon init`: writes the configuration, keys and tokens for a cluster of one.
 enum InitCommand {

@@ -1,10 +1,10 @@
 internal import CLinux
+internal import CarillonLocalCluster
+internal import CarillonTerminal
+internal import CarillonWeb
 internal import Codes
-internal import LocalCluster
 internal import Loops
 internal import Messaging
-internal import Terminal
-internal import Web
 
 /// Where a new cluster's files go. Either all of them are written, or none.
 struct InitPlace {

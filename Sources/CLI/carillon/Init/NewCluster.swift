@@ -1,4 +1,4 @@
-internal import Configuration
+internal import CarillonConfiguration
 
 /// The cluster of one that `carillon init` makes. A plain value: it says what belongs into which file.
 struct NewCluster {

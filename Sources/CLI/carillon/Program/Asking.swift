@@ -1,10 +1,10 @@
 internal import CLinux
 internal import CarillonClient
+internal import CarillonConfiguration
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import Loops
 internal import Messaging
-internal import Terminal
 internal import Wire
 
 /// The endpoint, identity and timeout with which a command connects to nodes.

@@ -1,6 +1,6 @@
 internal import CLinux
+internal import CarillonTerminal
 internal import Codes
-internal import Terminal
 
 /// The `carillon` command: arguments in, calls out, an exit status.
 @main

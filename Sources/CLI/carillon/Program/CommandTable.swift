@@ -1,5 +1,5 @@
+internal import CarillonTerminal
 internal import Codes
-internal import Terminal
 
 /// Every command with what it runs.
 enum CommandTable {

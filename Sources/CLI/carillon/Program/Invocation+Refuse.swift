@@ -1,5 +1,5 @@
+internal import CarillonTerminal
 internal import Codes
-internal import Terminal
 
 extension Invocation {
     /// Refuses options that would have no effect: who gives one expects something else than what would be done.

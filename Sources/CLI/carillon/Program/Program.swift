@@ -1,10 +1,10 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonTelemetry
+internal import CarillonTerminal
 internal import Codes
-internal import Configuration
 internal import LiveActivity
 internal import Loops
-internal import Telemetry
-internal import Terminal
 
 /// What every command works with: the console, the environment, the configuration when it is asked for.
 struct Program {

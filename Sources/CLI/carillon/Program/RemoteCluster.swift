@@ -1,9 +1,9 @@
 import CarillonClient
+import CarillonHTTPClient
+import CarillonTerminal
 import Codes
-import HTTPClient
 import LiveActivity
 import Loops
-import Terminal
 import Wire
 
 /// A cluster that is reached by URL and token. Requests are independent, so each may arrive at another node.

@@ -1,10 +1,10 @@
 internal import CLinux
 internal import CarillonClient
+internal import CarillonDeviceCSV
+internal import CarillonTerminal
 internal import Codes
-internal import DeviceCSV
 internal import LiveActivity
 internal import Loops
-internal import Terminal
 internal import Wire
 
 /// `carillon import` for a CSV file: sends its rows through the bulk device upload, and names each refused line.

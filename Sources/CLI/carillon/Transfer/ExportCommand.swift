@@ -1,8 +1,8 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Terminal
 internal import Wire
 
 /// `carillon export`.

@@ -1,7 +1,7 @@
 internal import CarillonClient
+internal import CarillonTerminal
 internal import Codes
 internal import Loops
-internal import Terminal
 internal import Wire
 
 /// Sends export records to a cluster batch by batch, and names each refused line on standard error.

@@ -1,5 +1,5 @@
+internal import CarillonTerminal
 internal import Loops
-internal import Terminal
 
 /// Shows progress on standard error: one line that updates on a terminal, and otherwise a line every five seconds.
 final class TransferProgress {

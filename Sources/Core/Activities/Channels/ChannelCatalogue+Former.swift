@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Codes
 import LiveActivity
 import Wire

@@ -1,6 +1,6 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
 import Codes
-import CoreTypes
 import LiveActivity
 import Wire
 

@@ -1,6 +1,6 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
 import Codes
-import CoreTypes
 package import LiveActivity
 package import Wire
 

@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Wire
 
 /// The channels that a name had before the one it has now, the oldest first: devices may follow them.

@@ -1,9 +1,9 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Delivery
-import Primitives
-import Rows
 import Wire
 
 /// Checks and applies changes to single devices, on the owner of the registry. A refused change has no effect.

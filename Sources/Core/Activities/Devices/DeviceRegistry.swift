@@ -1,9 +1,9 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonPrimitives
+package import CarillonRows
 package import Codes
-import CoreTypes
-package import Delivery
-import Primitives
-package import Rows
 package import Wire
 
 /// This node's copy of the devices' tokens, profiles and sign-outs, with their rows and what APNs has said of them.

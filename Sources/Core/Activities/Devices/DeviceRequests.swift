@@ -1,9 +1,9 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonPrimitives
+package import CarillonRows
 import Codes
-import CoreTypes
-package import Delivery
-import Primitives
-package import Rows
 import Wire
 
 /// Serves the requests for the registry in order, a bounded amount in each turn. A turn's rows travel to the replicas

@@ -1,7 +1,7 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonRows
 package import Codes
-import Delivery
-import Rows
 import Wire
 
 /// The rules of an update that need no other device.

@@ -1,5 +1,5 @@
-import ActivityTypes
-import Primitives
+import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID.

@@ -1,7 +1,7 @@
-package import ActivityTypes
-import CoreTypes
-package import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Records that a device, or all devices of a user, signed out. Times are in milliseconds since 1970.

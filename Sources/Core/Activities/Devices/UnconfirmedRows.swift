@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 import Wire
 
 /// Names the rows in which the registry in memory may differ from this node's replica. Only these are read again when

@@ -1,7 +1,7 @@
-package import Delivery
-package import Devices
-package import Keys
-package import Rows
+package import CarillonDelivery
+package import CarillonDevices
+package import CarillonKeys
+package import CarillonRows
 
 /// Brings each key's newest state to its subscribers. This type composes the parts, each of which knows only those that
 /// `init` creates before it. None knows of starts.

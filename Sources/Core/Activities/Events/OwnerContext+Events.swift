@@ -1,8 +1,8 @@
-package import ActivityTypes
-import CoreTypes
-import Delivery
-package import Keys
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonKeys
+import CarillonRows
 import Wire
 
 /// What the callers' current rights and the settings say about an event that was accepted earlier.

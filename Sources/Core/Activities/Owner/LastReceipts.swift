@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 
 /// The receipts of events whose shards leave in this turn. A node may lose all its names at once, and a receipt for
 /// each would make the turn long and flood the callers, so only some are kept.

@@ -1,12 +1,12 @@
-package import ActivityTypes
-import Cards
-package import CoreTypes
-package import Delivery
-import Devices
-import Events
-import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCards
+package import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 package import Wire
 
 /// What the node may read and set in the lower layers. Each member is documented in the part that it forwards to.

@@ -1,14 +1,14 @@
-package import ActivityTypes
-import Cards
-import CoreTypes
-package import Delivery
-import Devices
-import Events
-import Keys
-import Operations
-package import Primitives
-import Rows
-package import Transfer
+package import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+package import CarillonPrimitives
+import CarillonRows
+package import CarillonTransfer
 package import Wire
 
 /// The part of a node that serves the shards it owns: gives events their versions and stamps, decides with the budgets

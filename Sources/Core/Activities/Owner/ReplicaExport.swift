@@ -1,12 +1,12 @@
-import ActivityTypes
-import Cards
-import Delivery
-import Devices
-import Events
-import Operations
-import Primitives
-import Rows
-import Transfer
+import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonOperations
+import CarillonPrimitives
+import CarillonRows
+import CarillonTransfer
 import Wire
 
 /// Builds pages of an export from replicas. A shard that the owner has not loaded gets layers of its own, whose

@@ -1,13 +1,13 @@
-import ActivityTypes
-import Cards
-import CoreTypes
-import Delivery
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Operations
-import Primitives
-import Rows
 
 /// Pauses shards, saves their unsent records and alerts for the next owner, and drops them from memory.
 package final class ShardHandoff {

@@ -1,15 +1,15 @@
-package import ActivityTypes
-import Cards
+package import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+package import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Delivery
-import Devices
-import Events
-import Keys
 import LiveActivity
-import Operations
-package import Primitives
-import Rows
 package import Wire
 
 /// Rebuilds the owner's state from a shard's rows after a restart or take-over, or when an app is added.

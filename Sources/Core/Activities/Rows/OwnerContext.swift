@@ -1,6 +1,6 @@
-package import ActivityTypes
-package import CoreTypes
-package import Primitives
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// What every part of an owner works with: the settings, the time, the node's condition, and where rows and effects go.

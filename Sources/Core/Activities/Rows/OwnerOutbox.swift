@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 package import Codes
 import Wire
 

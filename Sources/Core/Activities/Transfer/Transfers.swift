@@ -1,12 +1,12 @@
-package import ActivityTypes
-package import Cards
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonOperations
+import CarillonPrimitives
+package import CarillonRows
 import Codes
-import Delivery
-package import Devices
-package import Events
-package import Operations
-import Primitives
-package import Rows
 package import Wire
 
 /// Serves one export or import request per turn. It responds once every shard that it used has committed its writes.

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Channels
+import CarillonActivityTypes
+import CarillonChannels
+import CarillonPrimitives
 import Codes
-import Primitives
 import Wire
 
 /// Runs the channel catalogue on the coordinator. The catalogue's rows are written through the log, and the replies and

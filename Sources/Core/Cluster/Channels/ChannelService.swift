@@ -1,10 +1,10 @@
-import ActivityTypes
-import Channels
+import CarillonActivityTypes
+import CarillonChannels
+import CarillonConsensus
+import CarillonCoordination
+import CarillonOwner
+import CarillonPrimitives
 import Codes
-import Consensus
-import Coordination
-import Owner
-import Primitives
 import Wire
 
 /// Channels: the coordinator makes and removes them, every node sends to them.

@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Wire
 
 /// Briefly holds events for channels that are not in this node's log yet, instead of refusing them. A producer may

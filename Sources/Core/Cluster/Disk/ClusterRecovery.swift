@@ -1,7 +1,7 @@
+import CarillonConsensus
+import CarillonCoordination
+package import CarillonCoreTypes
 package import Codes
-import Consensus
-import Coordination
-package import CoreTypes
 import Wire
 
 /// Lets a cluster go on from the disk of one node when most voters are lost for ever: this node becomes the only voter,

@@ -1,7 +1,7 @@
-import CoreTypes
-import Delivery
-import Membership
-import Primitives
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Owns the node's stored identity. It runs the `DirectoryCheck`, which keeps a node from running on an old copy of

@@ -1,5 +1,5 @@
-import CoreTypes
-import Primitives
+import CarillonCoreTypes
+import CarillonPrimitives
 
 /// Orders the node's writes and holds the effects that must wait for them. The rows of a turn are one batch, batches
 /// are written in order, and a failed batch is written again before anything newer.

@@ -1,8 +1,8 @@
-import ActivityTypes
-import Coordination
-import CoreTypes
-import Membership
-import Replication
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonReplication
 import Wire
 
 /// The shards that can neither change nor move, because too many disks fail. They can still be exported from memory.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// The node's identity, stored as one row. It is created with the data directory and lost with it.

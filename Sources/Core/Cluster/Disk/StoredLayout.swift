@@ -1,8 +1,8 @@
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonReplication
 import Codes
-import Consensus
-import Coordination
-import CoreTypes
-import Replication
 
 /// One version number for the format of everything that a node stores.
 ///

@@ -1,5 +1,5 @@
-import CoreTypes
-import Membership
+import CarillonCoreTypes
+import CarillonMembership
 
 /// Rows that wait until the disk takes writes again. Only the newest value of each is kept, to limit memory.
 struct WaitingRows: Sendable {

@@ -1,10 +1,10 @@
-import ActivityTypes
-import Consensus
-import CoreTypes
-import Delivery
-import Membership
-import Primitives
-import Replication
+import CarillonActivityTypes
+import CarillonConsensus
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Follows the results of writes and the connections to APNs, and tells the cluster when this node cannot serve.

@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 import Wire
 
 /// What a node uses of its memory, and what it would need in addition after a failover. All values are in bytes.

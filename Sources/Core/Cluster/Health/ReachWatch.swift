@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 
 /// Decides whether this node is cut off from APNs, in which case its shards should move to other nodes.
 ///

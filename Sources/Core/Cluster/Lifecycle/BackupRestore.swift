@@ -1,4 +1,4 @@
-import Owner
+import CarillonOwner
 import Wire
 
 /// Keeps a node that starts from a backup (`--restored`) from sending the backup's records again. At first every

@@ -1,10 +1,10 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
-import Randomness
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonRandomness
 import Wire
 
 /// Makes the node a member of a cluster: the stored one, one whose bootstrap configuration a peer sends, or a new one.

@@ -1,9 +1,9 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
 import Wire
 
 /// Drains a node before it stops: announces the drain, waits for `Handoff` to move the shards, and leaves the cluster.

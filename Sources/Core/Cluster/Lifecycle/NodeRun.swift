@@ -1,8 +1,8 @@
-import Membership
-import Owner
-import Primitives
-import Randomness
-import Replication
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonRandomness
+import CarillonReplication
 import Wire
 
 /// Builds and starts the parts of one run of a node. Each part refers only to parts that are built before it.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 
 /// Tracks whether the cluster has removed this node, and whether the node expected that.
 final class Removal {

@@ -1,8 +1,8 @@
+import CarillonConsensus
+import CarillonCoreTypes
+import CarillonPrimitives
+import CarillonReplication
 import Codes
-import Consensus
-import CoreTypes
-import Primitives
-import Replication
 import Wire
 
 /// Decodes the stored rows at startup, and decides whether the node may start with them.

@@ -1,8 +1,8 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Delivery
-import Primitives
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Wire
 
 /// This node's replica of the consensus log, and the cluster state built from it. It is empty until the node joins.

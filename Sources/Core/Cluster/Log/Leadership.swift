@@ -1,11 +1,11 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Codes
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Primitives
-import Replication
 import Wire
 
 /// Runs the `Coordinator` while this node leads the log, and passes it operators' commands.

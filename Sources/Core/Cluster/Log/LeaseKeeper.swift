@@ -1,9 +1,9 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Delivery
-import Membership
-import Primitives
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Renews the lease that lets this node send, and gives it up when the wall clock jumps.

@@ -1,10 +1,10 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
-import Replication
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Carries out the effects of `Consensus`, and passes committed changes to the parts that they concern.

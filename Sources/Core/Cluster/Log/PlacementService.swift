@@ -1,10 +1,10 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
 import Codes
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Primitives
 import Wire
 
 /// Serves placement requests on the coordinator. A change is confirmed once it is committed. Changes run one at a

@@ -1,10 +1,10 @@
-import ActivityTypes
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
-import Replication
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Puts the shards that this node has taken over into service, and reports that to their former owners.

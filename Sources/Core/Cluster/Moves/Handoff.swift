@@ -1,9 +1,9 @@
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
-import Replication
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Hands shards over to other nodes, at the coordinator's request or during a drain.

@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 
 /// Remembers which shards have just been moved between live nodes. Such a shard is briefly without an active owner or
 /// an in-sync replica, which is a health problem only if it lasts.

@@ -1,9 +1,9 @@
-import ActivityTypes
-import Coordination
-import CoreTypes
-import Owner
-import Primitives
-import Replication
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// The rows of a shard with a large audience, between its take-over and its adoption.

@@ -1,5 +1,5 @@
-import ActivityTypes
-import Primitives
+import CarillonActivityTypes
+import CarillonPrimitives
 
 /// Shards whose take-over is done and whose rows the owner has yet to read, with the requests that wait for them.
 ///

@@ -1,7 +1,7 @@
-import Consensus
-import CoreTypes
-import Membership
-import Primitives
+import CarillonConsensus
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Validates messages on the control plane and dispatches them to the parts of the core.

@@ -1,12 +1,12 @@
-import ActivityTypes
-import Consensus
-import Coordination
-import Delivery
+import CarillonActivityTypes
+import CarillonConsensus
+import CarillonCoordination
+import CarillonDelivery
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import LiveActivity
-import Membership
-import Owner
-import Primitives
-import Replication
 import Wire
 
 /// Handles messages about leases, placement, channels and tokens, from peers and from this node itself.

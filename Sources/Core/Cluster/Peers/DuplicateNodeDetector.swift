@@ -1,5 +1,5 @@
-import Membership
-import Primitives
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Handles duplicates: two processes with one node's identity, as when a cloned disk or a second container is started.

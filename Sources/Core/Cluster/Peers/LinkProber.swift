@@ -1,8 +1,8 @@
-import Coordination
-import CoreTypes
-import Membership
-import Primitives
-import Replication
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Sends and answers the probes of `LinkWatch` on the data plane, and uses them to date peers' messages.

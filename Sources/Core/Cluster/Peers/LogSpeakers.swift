@@ -1,4 +1,4 @@
-import Consensus
+import CarillonConsensus
 import Wire
 
 /// Decides whose consensus messages a node accepts. A follower at once appends and commits what the leader of a higher

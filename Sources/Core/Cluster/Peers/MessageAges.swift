@@ -1,4 +1,4 @@
-import Membership
+import CarillonMembership
 import Wire
 
 /// Bounds the age of the peers' data messages without trusting their clocks.

@@ -1,4 +1,4 @@
-import Membership
+import CarillonMembership
 package import Wire
 
 /// Where a member is dialled.

@@ -1,5 +1,5 @@
-import Consensus
-import Membership
+import CarillonConsensus
+import CarillonMembership
 import Wire
 
 /// Addresses messages to other nodes, and queues those that this node sends to itself.

@@ -1,8 +1,8 @@
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Primitives
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
 import Wire
 
 /// Decides which peers may lead the log, give the coordinator's orders or judge this node's data directory.

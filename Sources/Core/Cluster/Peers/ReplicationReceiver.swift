@@ -1,7 +1,7 @@
-import Coordination
-import CoreTypes
-import Primitives
-import Replication
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Validates messages on the data plane and passes them to `ShardSet`.

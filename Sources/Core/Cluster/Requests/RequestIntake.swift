@@ -1,6 +1,6 @@
-import ActivityTypes
-import Owner
-import Primitives
+import CarillonActivityTypes
+import CarillonOwner
+import CarillonPrimitives
 
 /// Passes requests to `OwnerCore`, unless they must wait for their shard to load or their channel to exist.
 final class RequestIntake {

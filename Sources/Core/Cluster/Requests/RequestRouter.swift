@@ -1,11 +1,11 @@
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Codes
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Owner
-import Primitives
-import Replication
 import Wire
 
 /// Decides which node serves a request, or why none can.

@@ -1,8 +1,8 @@
-import Consensus
-import Coordination
-import Membership
-import Primitives
-import Replication
+import CarillonConsensus
+import CarillonCoordination
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Passes effects between the parts of the core until none is left.

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Owner
-import Primitives
+import CarillonActivityTypes
+import CarillonOwner
+import CarillonPrimitives
 
 /// Gives each input to the part that handles it, and carries out the effects.
 final class InputDispatcher {

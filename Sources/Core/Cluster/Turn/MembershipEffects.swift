@@ -1,7 +1,7 @@
-import CoreTypes
-import Membership
-import Primitives
-import Replication
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Carries out the effects of `Membership`: sends its messages and reacts to peers that come and go.

@@ -1,8 +1,8 @@
-import Consensus
-import Coordination
-import Membership
-import Primitives
-import Replication
+import CarillonConsensus
+import CarillonCoordination
+import CarillonMembership
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Runs the timers of the cluster's parts in a fixed order, and lists their deadlines.

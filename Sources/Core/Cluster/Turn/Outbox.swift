@@ -1,5 +1,5 @@
-import ActivityTypes
-import CoreTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
 
 /// Collects the node's output in order: effects, the rows of the open batch, and effects that wait for those rows.
 final class Outbox {

@@ -1,11 +1,11 @@
-import ActivityTypes
-import Coordination
-import CoreTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import LiveActivity
-import Owner
-import Primitives
-import Replication
 import Wire
 
 /// Connects `OwnerCore`, which knows nothing of the cluster, to replication, peers and the outbox.

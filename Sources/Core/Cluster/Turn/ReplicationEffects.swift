@@ -1,9 +1,9 @@
-import ActivityTypes
-import Coordination
-import CoreTypes
-import Owner
-import Primitives
-import Replication
+import CarillonActivityTypes
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Carries out the effects of `ShardSet`: writes, messages to replicas, commits, and shards that open or close.

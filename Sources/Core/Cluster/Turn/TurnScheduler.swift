@@ -1,6 +1,6 @@
-import Owner
-import Primitives
-import Replication
+import CarillonOwner
+import CarillonPrimitives
+import CarillonReplication
 import Wire
 
 /// Orders the work at the end of a turn, and knows when the next turn is due.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 import Wire
 
 /// A shard with its entry: a piece of the placement, or of a change of it.

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// The assignment of shards to members: one entry for each of the 4096 shards and one for the registry.

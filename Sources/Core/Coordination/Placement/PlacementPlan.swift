@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// What the placement should be for these members: a pure function, the same on every coordinator.

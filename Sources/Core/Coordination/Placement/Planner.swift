@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 import Wire
 
 /// Computes a `PlacementPlan`. Members are represented by array indexes, and their loads are updated incrementally.

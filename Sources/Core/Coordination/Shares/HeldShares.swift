@@ -1,4 +1,4 @@
-package import Primitives
+package import CarillonPrimitives
 import Wire
 
 /// The `cluster_per_second` of one app.

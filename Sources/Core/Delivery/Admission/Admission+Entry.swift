@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 extension Admission {
     /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.

@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// Admit: decides when each key may send. Runs on the core thread.
 ///

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// One app's rate limits on one node. A request needs a token of each: `per_second`, the node's share of
 /// `cluster_per_second`, and the reduced rate after 429 responses. Times are milliseconds since boot.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// The rate limits of a node's apps. Every request is charged here as it leaves, whatever caused it.
 ///

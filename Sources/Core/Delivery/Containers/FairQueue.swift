@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// A queue in which senders take turns, one element each. The elements of one sender keep their order.
 public struct FairQueue<Sender: Hashable, Element> {

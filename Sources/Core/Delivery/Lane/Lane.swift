@@ -1,5 +1,5 @@
+import CarillonPrimitives
 internal import LiveActivity
-import Primitives
 
 /// The way to one destination: one item that is being sent, and one that comes next and is replaced by whatever is
 /// offered. The core decides what is offered and in which order; `LaneTable` decides when a request leaves.

@@ -1,6 +1,6 @@
+public import CarillonPrimitives
+internal import CarillonRandomness
 internal import LiveActivity
-public import Primitives
-internal import Randomness
 
 /// All lanes of one apns loop: the way of every destination to APNs.
 ///

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// Events that the core has released and the sending threads have not taken yet.
 ///

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// The slots of an outlet's lanes that have something to send.
 ///

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// The recent successes and refusals of one outlet. A single refusal may be the fault of one event, but refusals
 /// without any success mean that the app's devices get no updates.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// Tracks which tokens APNs has accepted and which producers (registrants) supply bad ones, to choose a lane's outlet.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// Merges the withdrawals that belong among one batch of offers, because each would scan all lanes.
 ///

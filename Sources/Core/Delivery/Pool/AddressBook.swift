@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// Remembers which addresses of a host recently worked or failed, and orders them for the next connection. All
 /// connections to the host share one book.

@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// A pure state machine that races a host's addresses for one connection, so that an address that drops all packets
 /// causes little delay (RFC 8305, "Happy Eyeballs").

@@ -1,5 +1,5 @@
-import Primitives
-internal import Randomness
+import CarillonPrimitives
+internal import CarillonRandomness
 
 /// A circuit breaker for an origin's credentials. A refusal affects all requests, so after a few the pool stops and
 /// sends only occasional trials: repeated requests with wrong credentials look like an attack.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// Why a connection is replaced although it is still open.
 public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {

@@ -1,5 +1,5 @@
-public import Primitives
-internal import Randomness
+public import CarillonPrimitives
+internal import CarillonRandomness
 
 /// A pure state machine for the connections of one origin (one app's credentials and one host). Runs on an apns loop.
 ///

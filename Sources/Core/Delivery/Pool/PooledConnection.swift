@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// What a pool knows about one connection.
 struct PooledConnection: Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// What came back for one request, already read from headers and body by the shell.
 public struct APNsResponse: Hashable, Sendable {

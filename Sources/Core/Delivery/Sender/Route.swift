@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// One class of an app's lanes on its way to one host, with a pool of connections of its own.
 ///

@@ -1,6 +1,6 @@
+public import CarillonPrimitives
+internal import CarillonRandomness
 internal import LiveActivity
-public import Primitives
-internal import Randomness
 
 /// The pure state machine of one sending loop: it joins the lanes with the pools of connections, and knows every
 /// request that is under way. A node runs it over HTTP/2, and the simulation runs it in virtual time.

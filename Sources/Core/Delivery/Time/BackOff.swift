@@ -1,4 +1,4 @@
-internal import Randomness
+internal import CarillonRandomness
 
 /// Exponential waiting between attempts: the n-th failure in a row waits between half of and the whole of
 /// `base * 2^(n-1)`, never more than `max`. The spread keeps many lanes from coming back in the same instant.

@@ -1,4 +1,4 @@
-public import Primitives
+public import CarillonPrimitives
 
 /// Tells a node's sending loops until when they may send, and what time the cluster has agreed on.
 ///

@@ -1,6 +1,6 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonDelivery
 import Codes
-import Delivery
 import LiveActivity
 import Wire
 

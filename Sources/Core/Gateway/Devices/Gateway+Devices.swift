@@ -1,8 +1,8 @@
-import Cluster
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Delivery
-import Primitives
 import Wire
 
 /// Routes requests about devices, topics and batches of update tokens. A batch is forwarded as one request.

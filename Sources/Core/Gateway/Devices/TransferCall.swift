@@ -1,9 +1,9 @@
-import ActivityTypes
-import Cluster
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
 import Codes
-import CoreTypes
-import Delivery
-import Primitives
 import Wire
 
 /// Translates one request of an export or import into an input for the core, and the core's reply into its response.

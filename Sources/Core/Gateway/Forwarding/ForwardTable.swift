@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 import Wire
 
 /// Tracks forwarded requests until they are answered, time out or their node is gone. When the table is full, further

@@ -1,6 +1,6 @@
-import Cluster
+import CarillonCluster
+import CarillonPrimitives
 import Codes
-import Primitives
 import Wire
 
 /// Relays requests through a third node when two live nodes cannot reach each other.

@@ -1,9 +1,9 @@
-package import Cluster
+package import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+package import CarillonPrimitives
 import Codes
-import Coordination
-import CoreTypes
 import LiveActivity
-package import Primitives
 package import Wire
 
 /// Forwards requests over the mesh to the node that answers them, and handles requests forwarded here. A read-only

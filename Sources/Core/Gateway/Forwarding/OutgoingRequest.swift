@@ -1,4 +1,4 @@
-import Cluster
+import CarillonCluster
 import Wire
 
 /// A request prepared for forwarding to another node.

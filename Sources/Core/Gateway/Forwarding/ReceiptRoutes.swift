@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 
 /// Maps the local origin of an event that was forwarded here to the node that gets its receipts. No receipt is marked
 /// as the last, so routes are kept in a ring: a new route evicts the oldest, whose receipts are then dropped.

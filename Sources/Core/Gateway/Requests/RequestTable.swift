@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 package import Wire
 
 /// The source of a request, to which its answer is returned.

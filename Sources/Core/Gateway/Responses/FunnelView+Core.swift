@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 package import Wire
 
 extension FunnelView {

@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 package import Wire
 
 extension Role {

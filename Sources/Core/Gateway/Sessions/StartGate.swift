@@ -1,5 +1,5 @@
-package import Cluster
-package import Primitives
+package import CarillonCluster
+package import CarillonPrimitives
 
 /// Decides when a node that has started begins to read requests. It leaves them queued until it can serve, which spares
 /// callers a retry. The wait is limited, so that a node that cannot join can be asked why.

@@ -1,4 +1,4 @@
-internal import Telemetry
+internal import CarillonTelemetry
 
 /// Reads the `Date` header: IMF-fixdate of RFC 9110 5.6.7, the only form that servers may send.
 enum HTTPDate {

@@ -1,7 +1,7 @@
+internal import CarillonDelivery
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
 internal import Loops
-import Primitives
 
 /// The only source of provider tokens for a key on this node. It outlives connections and is shared by all loops, so
 /// that APNs sees at most one new token in 20 minutes from here.

@@ -1,6 +1,6 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import LiveActivity
 
 extension ChannelJob {

@@ -1,5 +1,5 @@
+internal import CarillonDelivery
 internal import Codes
-internal import Delivery
 internal import LiveActivity
 
 /// One channel operation from the call to its answer.

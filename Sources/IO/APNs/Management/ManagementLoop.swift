@@ -1,8 +1,8 @@
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import HTTP2
 internal import LiveActivity
 internal import Loops
-import Primitives
 
 /// The thread for channel operations. It is separate from sending because it uses other hosts and ports, and parses
 /// channel lists of up to 270 kB.

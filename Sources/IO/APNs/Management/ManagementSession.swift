@@ -1,9 +1,9 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import LiveActivity
 internal import Loops
-import Primitives
 
 /// The single connection to a management host for the apps of one team and key. It is opened on demand and closed after
 /// an idle minute.

@@ -1,5 +1,5 @@
+internal import CarillonHTTP2
 package import Codes
-internal import HTTP2
 
 /// The HTTP CONNECT proxy through which an endpoint is reached.
 package struct APNsProxy: Sendable, Hashable, CustomStringConvertible {

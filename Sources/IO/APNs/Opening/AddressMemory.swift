@@ -1,7 +1,7 @@
-internal import Delivery
-internal import HTTP2
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Loops
-import Primitives
 
 /// The `AddressBook` of each host, shared by all loops.
 ///

@@ -1,8 +1,8 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
-import Primitives
 
 /// A connection being opened. `AddressRace` decides which addresses to try, and this class holds the sockets.
 ///

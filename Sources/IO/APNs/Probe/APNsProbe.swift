@@ -1,7 +1,7 @@
+public import CarillonHTTP2
+import CarillonPrimitives
 public import Codes
-public import HTTP2
 internal import Loops
-import Primitives
 
 /// Connects to APNs with one app's settings, step by step and without retries, so that each step can be diagnosed.
 /// It loads keys, trusts certificates and chooses addresses as a node does. Every call blocks.

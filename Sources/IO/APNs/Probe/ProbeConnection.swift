@@ -1,5 +1,5 @@
+internal import CarillonHTTP2
 public import Codes
-internal import HTTP2
 internal import LiveActivity
 internal import Loops
 

@@ -1,7 +1,7 @@
-public import Delivery
-internal import HTTP2
+public import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Loops
-import Primitives
 
 /// What APNs responded to a request of `APNsProbe`.
 public struct ProbeResponse: Sendable {

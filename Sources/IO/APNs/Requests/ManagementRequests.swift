@@ -1,4 +1,4 @@
-internal import HTTP2
+internal import CarillonHTTP2
 internal import LiveActivity
 
 /// Builds channel operations of one app with one provider token (Docs/APNs.md 3.3).

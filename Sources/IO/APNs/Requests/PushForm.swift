@@ -1,5 +1,5 @@
-internal import Delivery
-internal import HTTP2
+internal import CarillonDelivery
+internal import CarillonHTTP2
 
 /// A request that is filled in again and again: the connection copies path and values, so their arrays need not be
 /// made anew for every push.

@@ -1,5 +1,5 @@
 internal import CLinux
-internal import Delivery
+internal import CarillonDelivery
 
 /// Makes the UUIDs of `apns-id` and `apns-request-id`: version 4, canonical, lower case (Docs/APNs.md 3).
 ///

@@ -1,5 +1,5 @@
-internal import Delivery
-internal import HTTP2
+internal import CarillonDelivery
+internal import CarillonHTTP2
 
 /// Pushes and broadcasts of one app with one provider token (Docs/APNs.md 3.1, 3.2). The parts that all requests share
 /// are laid out once per operation and priority.

@@ -1,5 +1,5 @@
-internal import Delivery
-internal import HTTP2
+internal import CarillonDelivery
+internal import CarillonHTTP2
 
 /// Converts an HTTP/2 response into the `APNsResponse` that Delivery classifies.
 enum ResponseReader {

@@ -1,5 +1,5 @@
-public import Delivery
-internal import HTTP2
+public import CarillonDelivery
+internal import CarillonHTTP2
 
 /// An APNs response that is kept for traces. Its headers are parsed only when a trace is requested.
 public struct TracedResponse: Sendable {

@@ -1,5 +1,5 @@
+package import CarillonDelivery
 public import Codes
-package import Delivery
 
 /// The APNs environment of an app. Tokens, channels and keys are valid in only one (Docs/APNs.md 1.1).
 public enum APNsEnvironment: String, Sendable, Hashable, CaseIterable {

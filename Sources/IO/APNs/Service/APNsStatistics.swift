@@ -1,5 +1,5 @@
+public import CarillonDelivery
 public import Codes
-public import Delivery
 
 /// What the APNs side of a node did so far and has under way; at most a tenth of a second old.
 public struct APNsStatistics: Sendable {

@@ -1,8 +1,8 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
-import Primitives
 
 /// What all loops share of one app.
 final class AppContext: Sendable {

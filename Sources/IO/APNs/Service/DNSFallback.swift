@@ -1,5 +1,5 @@
+internal import CarillonHTTP2
 internal import Codes
-internal import HTTP2
 internal import Loops
 
 /// Substitutes a host's last known addresses for a lookup that fails or times out.

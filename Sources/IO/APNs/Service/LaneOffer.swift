@@ -1,4 +1,4 @@
-public import Delivery
+public import CarillonDelivery
 
 /// One version of a record on its way to one destination.
 public struct LaneOffer: Sendable, Hashable {

@@ -1,6 +1,6 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
 internal import Codes
-internal import Delivery
-internal import HTTP2
 
 /// A sending loop's record of one connection: the HTTP/2 connection, its ID in the sender, and its unhandled events.
 ///

@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 internal import Loops
 
 /// The budget that all sending loops of a node draw on. A loop takes the lock once for a batch of requests.

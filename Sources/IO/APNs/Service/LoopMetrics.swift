@@ -1,6 +1,6 @@
+internal import CarillonDelivery
+internal import CarillonTelemetry
 internal import Codes
-internal import Delivery
-internal import Telemetry
 
 /// What a loop counts for one app.
 struct AppMetrics: Sendable {

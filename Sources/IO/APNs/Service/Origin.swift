@@ -1,9 +1,9 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
+internal import CarillonTelemetry
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
-import Primitives
-internal import Telemetry
 
 /// One app's connections to one host on one loop: a `Route` of the sender together with the actual sockets.
 ///

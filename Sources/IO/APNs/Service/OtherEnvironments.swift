@@ -1,5 +1,5 @@
+internal import CarillonHTTP2
 internal import Codes
-internal import HTTP2
 
 /// Prepares the apps' other environments. They share no provider token and no notice state with the apps' own, so that
 /// a refusal in one cannot stop the other.

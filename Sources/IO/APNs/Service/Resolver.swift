@@ -1,5 +1,5 @@
+internal import CarillonHTTP2
 internal import Codes
-internal import HTTP2
 internal import Loops
 
 /// Resolves host names, anew for every connection (Docs/APNs.md 1.6).

@@ -1,6 +1,6 @@
-internal import Delivery
+internal import CarillonDelivery
+import CarillonPrimitives
 internal import Loops
-import Primitives
 
 /// The node's lease, set by the core and checked by the sending loops right before they write to a socket.
 ///

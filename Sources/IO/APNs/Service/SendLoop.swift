@@ -1,6 +1,6 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
 
 /// One thread that sends: its mailboxes, and what other threads may ask it. The work is done by a `SendWorker` on the

@@ -1,8 +1,8 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
-import Primitives
 
 /// Carries out the sender's effects on connections, and handles the connections' events.
 extension SendWorker {

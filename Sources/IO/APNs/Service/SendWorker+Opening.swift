@@ -1,6 +1,6 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
 
 /// A connection that a pool wants and that is not ready yet.

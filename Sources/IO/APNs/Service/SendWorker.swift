@@ -1,9 +1,9 @@
 internal import CLinux
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import HTTP2
 internal import Loops
-import Primitives
 
 /// The work of a sending loop: a `Sender` decides, and this type carries it out over HTTP/2.
 ///

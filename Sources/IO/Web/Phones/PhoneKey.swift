@@ -1,5 +1,5 @@
-import API
 internal import COpenSSL
+import CarillonAPI
 package import Codes
 
 /// A key that verifies the JWTs of phones, with the one algorithm that the configuration gives it.

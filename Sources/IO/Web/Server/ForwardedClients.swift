@@ -1,4 +1,4 @@
-internal import API
+internal import CarillonAPI
 internal import Codes
 internal import Wire
 

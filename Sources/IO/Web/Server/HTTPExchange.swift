@@ -1,6 +1,6 @@
-public import API
 internal import CLinux
 internal import CMicroHTTP
+public import CarillonAPI
 internal import Codes
 internal import Loops
 

@@ -1,8 +1,8 @@
-public import API
 internal import CLinux
 internal import CMicroHTTP
+public import CarillonAPI
+public import CarillonHTTP2
 public import Codes
-public import HTTP2
 public import Loops
 
 /// Handles the requests of an `HTTPServer`. It is called on the server's thread.

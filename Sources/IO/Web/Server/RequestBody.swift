@@ -1,5 +1,5 @@
-internal import API
 internal import CZlib
+internal import CarillonAPI
 internal import Codes
 internal import Wire
 

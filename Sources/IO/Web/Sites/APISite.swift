@@ -1,7 +1,7 @@
-internal import API
+internal import CarillonAPI
+internal import CarillonPages
 internal import Codes
 internal import Loops
-internal import Pages
 internal import Wire
 
 /// The HTTP API: authenticates and routes requests, passes them to the core, and returns its answers.

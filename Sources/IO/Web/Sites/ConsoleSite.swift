@@ -1,9 +1,9 @@
-internal import API
+internal import CarillonAPI
+internal import CarillonOverview
+internal import CarillonPages
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import Overview
-internal import Pages
 internal import Wire
 
 /// The read-only web console: queries the nodes with the visitor's rights and renders the page.

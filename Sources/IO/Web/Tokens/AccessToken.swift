@@ -1,6 +1,6 @@
-internal import API
 internal import CLinux
 internal import COpenSSL
+internal import CarillonAPI
 public import Codes
 internal import Loops
 

@@ -1,5 +1,5 @@
-internal import API
 internal import CLinux
+internal import CarillonAPI
 internal import Codes
 internal import Loops
 

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// Hashes of the settings that must be equal on all nodes, because any node may come to own any name.
 extension Settings {

@@ -1,8 +1,8 @@
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Codes
-internal import Gateway
 internal import Loops
 internal import Messaging
-internal import Telemetry
 
 /// Logs connections, sessions and commands with their caller, address and result, as the component `audit`
 /// (Docs/Security.md). Threads: any.

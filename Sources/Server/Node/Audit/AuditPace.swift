@@ -1,4 +1,4 @@
-internal import Gateway
+internal import CarillonGateway
 
 /// Limits audit lines per source and minute. Suppressed lines are counted, and the count is logged with the source's
 /// next line or once it has gone quiet. Uses neither the log nor a clock.

@@ -1,5 +1,5 @@
-internal import Gateway
-internal import Telemetry
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Wire
 
 /// The audit log's fields for callers and their commands.

@@ -1,7 +1,7 @@
-internal import APNs
+internal import CarillonAPNs
+package import CarillonConfiguration
+internal import CarillonHTTP2
 internal import Codes
-package import Configuration
-internal import HTTP2
 internal import Wire
 
 /// Checks the path from this machine to APNs for one app. It needs no running node and changes nothing at APNs.

@@ -1,6 +1,6 @@
-internal import APNs
-internal import Configuration
-internal import Delivery
+internal import CarillonAPNs
+internal import CarillonConfiguration
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// Explains APNs responses in terms of an app's settings. Pure.

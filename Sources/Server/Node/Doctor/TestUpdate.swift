@@ -1,6 +1,6 @@
+package import CarillonConfiguration
+internal import CarillonGateway
 package import Codes
-package import Configuration
-internal import Gateway
 internal import LiveActivity
 internal import Loops
 package import Wire

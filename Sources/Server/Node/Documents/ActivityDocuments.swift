@@ -1,14 +1,14 @@
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+import CarillonDelivery
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
+internal import CarillonTelemetry
+internal import CarillonTransfer
 internal import Codes
-internal import Configuration
-import Delivery
-internal import Gateway
 internal import LiveActivity
-import Owner
-import Primitives
-internal import Telemetry
-internal import Transfer
 internal import Wire
 
 /// The documents about names and phones. Payloads are shown only to callers with that right, and tokens never in full.

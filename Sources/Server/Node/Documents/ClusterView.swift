@@ -1,12 +1,12 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonConsensus
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+import CarillonPrimitives
+internal import CarillonReplication
 internal import Codes
-internal import Configuration
-internal import Consensus
-internal import Coordination
-internal import CoreTypes
 internal import LiveActivity
-import Primitives
-internal import Replication
 internal import Wire
 
 /// The cluster as this node sees it: the sections `cluster`, `members` and `shards` of the status document.

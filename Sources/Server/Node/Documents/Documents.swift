@@ -1,12 +1,12 @@
-internal import Cluster
-internal import Configuration
-internal import Coordination
-internal import CoreTypes
-internal import Gateway
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonReplication
 internal import LiveActivity
 internal import Loops
-import Primitives
-internal import Replication
 internal import Wire
 
 /// Renders the JSON documents that admins may ask for, caches them, and limits their share of the core's time.

@@ -1,13 +1,13 @@
-internal import APNs
-internal import ActivityTypes
-internal import Cluster
-internal import Delivery
-internal import Gateway
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
+internal import CarillonTelemetry
+import CarillonTransfer
 internal import Loops
-import Owner
-import Primitives
-internal import Telemetry
-import Transfer
 internal import Wire
 
 /// Feeds the in-memory histories behind traces, timelines and charts.

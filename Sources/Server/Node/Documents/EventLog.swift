@@ -1,5 +1,5 @@
-internal import ActivityTypes
-internal import Delivery
+internal import CarillonActivityTypes
+internal import CarillonDelivery
 internal import Wire
 
 /// The events that this node accepted most recently, with their payloads, for timelines and the busiest keys.

@@ -1,7 +1,7 @@
-internal import ActivityTypes
-internal import Delivery
-internal import Gateway
-internal import Telemetry
+internal import CarillonActivityTypes
+internal import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Wire
 
 /// A ring buffer of the stages that recent events passed on this node.

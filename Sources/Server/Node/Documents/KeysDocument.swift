@@ -1,4 +1,4 @@
-internal import Gateway
+internal import CarillonGateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging

@@ -1,8 +1,8 @@
-import Cluster
-import Coordination
-import CoreTypes
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Wire
 
 /// Drains and planned moves as this node sees them: `cluster.rebalance` in the status document.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// A history of the states that APNs accepted for each name, to show what phones display now or displayed earlier.
 ///

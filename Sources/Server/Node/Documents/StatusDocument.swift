@@ -1,15 +1,15 @@
-internal import APNs
-import ActivityTypes
-internal import Cluster
-internal import Configuration
-internal import Gateway
+internal import CarillonAPNs
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
+internal import CarillonTelemetry
+import CarillonTransfer
 internal import LiveActivity
 internal import Loops
 internal import Messaging
-import Owner
-import Primitives
-internal import Telemetry
-import Transfer
 internal import Wire
 
 /// What `carillon status` shows: one JSON object, `format` 1. Members are only ever added.

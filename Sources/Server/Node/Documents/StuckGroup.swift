@@ -1,4 +1,4 @@
-internal import CoreTypes
+internal import CarillonCoreTypes
 internal import LiveActivity
 internal import Wire
 

@@ -1,8 +1,8 @@
-internal import APNs
-import ActivityTypes
-internal import Delivery
+internal import CarillonAPNs
+import CarillonActivityTypes
+internal import CarillonDelivery
+internal import CarillonTelemetry
 internal import LiveActivity
-internal import Telemetry
 internal import Wire
 
 /// Writes one node's part of a trace as JSON: the stages and APNs responses of an event ID, labeled by key.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// The last 15 minutes of this node's traffic, for the console's charts. Intervals are aligned to the wall clock, so

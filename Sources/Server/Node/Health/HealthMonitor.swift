@@ -1,20 +1,20 @@
-internal import API
-internal import APNs
-import ActivityTypes
 internal import CLinux
-internal import Cluster
+internal import CarillonAPI
+internal import CarillonAPNs
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonMembership
+import CarillonOwner
+import CarillonPrimitives
+internal import CarillonStorage
+internal import CarillonTelemetry
+import CarillonTransfer
 internal import Codes
-internal import Configuration
-import Delivery
-internal import Gateway
 internal import Loops
-internal import Membership
 internal import Messaging
-import Owner
-import Primitives
-internal import Storage
-internal import Telemetry
-import Transfer
 internal import Wire
 
 /// Finds and logs the troubles that this node can see.

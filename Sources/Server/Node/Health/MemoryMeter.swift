@@ -1,6 +1,6 @@
-internal import Cluster
+internal import CarillonCluster
+import CarillonPrimitives
 internal import Loops
-import Primitives
 
 /// Tells the core how much memory the process uses, often enough that a burst of registrations cannot outrun it.
 struct MemoryMeter {

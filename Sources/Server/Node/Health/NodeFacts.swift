@@ -1,7 +1,7 @@
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonStorage
 internal import Codes
-internal import Storage
 
 /// The facts by which a node judges its health. They are plain values, so every trouble can be tested without a node.
 struct NodeFacts {

@@ -1,6 +1,6 @@
-import ActivityTypes
+import CarillonActivityTypes
+internal import CarillonDelivery
 internal import Codes
-internal import Delivery
 
 /// Explains why a node cannot send to APNs. DNS, TCP, TLS, the reconnect limit and credentials need different remedies.
 extension NodeHealth {

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import CarillonCluster
 internal import Codes
 
 /// Rules for exceeded bounds, which can occur even while every device has its newest state.

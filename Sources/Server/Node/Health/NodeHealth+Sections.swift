@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 internal import Codes
 
 /// Rules for what a node keeps and cannot serve, because its configuration lacks a section or its program is old.

@@ -1,7 +1,7 @@
-import ActivityTypes
-internal import Cluster
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonStorage
 internal import Codes
-internal import Storage
 internal import Wire
 
 /// Finds the troubles of a node and its peers, with one rule for each code in `Code.troubles` that a single node can

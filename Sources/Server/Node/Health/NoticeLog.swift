@@ -1,12 +1,12 @@
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+internal import CarillonDelivery
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Coordination
-internal import CoreTypes
-internal import Delivery
 internal import Loops
-internal import Telemetry
 internal import Wire
 
 /// Writes the core's notices about deliveries and the cluster to the log.

@@ -1,10 +1,10 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+import CarillonPrimitives
+internal import CarillonReplication
 internal import Codes
-internal import Coordination
-internal import CoreTypes
 internal import LiveActivity
-import Primitives
-internal import Replication
 internal import Wire
 
 /// Decides when a started node has joined and caught up, so that another node may stop. The decision is final: a later

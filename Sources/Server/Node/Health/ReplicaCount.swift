@@ -1,4 +1,4 @@
-internal import CoreTypes
+internal import CarillonCoreTypes
 internal import Wire
 
 /// Counts the missing replicas of the shards that a node serves, and finds the nodes whose loss would stop a shard.

@@ -1,6 +1,6 @@
+package import CarillonConfiguration
+internal import CarillonGateway
 package import Codes
-package import Configuration
-internal import Gateway
 internal import LiveActivity
 
 /// The schemas against which each app's events are checked: `schema_file` and `attributes_types` of [app.NAME].

@@ -1,15 +1,15 @@
-internal import APNs
 internal import CLinux
-internal import Cluster
+internal import CarillonAPNs
+internal import CarillonCluster
+package import CarillonConfiguration
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonStorage
+package import CarillonTelemetry
+internal import CarillonWeb
 package import Codes
-package import Configuration
-internal import Gateway
 internal import Loops
 internal import Messaging
-import Primitives
-internal import Storage
-package import Telemetry
-internal import Web
 internal import Wire
 
 /// A running node. It starts and stops the threads core, store and apns-0… in the right order.

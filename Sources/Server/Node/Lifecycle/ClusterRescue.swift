@@ -1,10 +1,10 @@
 internal import CLinux
-internal import Cluster
+internal import CarillonCluster
+package import CarillonConfiguration
+internal import CarillonCoreTypes
+internal import CarillonStorage
 package import Codes
-package import Configuration
-internal import CoreTypes
 internal import Loops
-internal import Storage
 
 /// Recovers a cluster that has lost its majority of voters, from the data directory of one stopped node.
 package enum ClusterRescue {

@@ -1,7 +1,7 @@
-internal import APNs
+internal import CarillonAPNs
+internal import CarillonConfiguration
+internal import CarillonWeb
 internal import Codes
-internal import Configuration
-internal import Web
 
 /// Reads and validates the configuration for one reload, without changing the node. Threads: any.
 struct ConfigurationReader: Sendable {

@@ -1,10 +1,10 @@
-internal import Cluster
+internal import CarillonCluster
+package import CarillonConfiguration
+internal import CarillonMigration
+internal import CarillonStorage
+internal import CarillonTelemetry
 package import Codes
-package import Configuration
 internal import Loops
-internal import Migration
-internal import Storage
-internal import Telemetry
 
 /// Migrates the data directories of Carillon 0.1. The first voter gets all data, and the other nodes join it empty.
 package struct DataMigration {

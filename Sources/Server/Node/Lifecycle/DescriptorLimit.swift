@@ -1,6 +1,6 @@
 internal import CLinux
-internal import Configuration
-internal import Telemetry
+internal import CarillonConfiguration
+internal import CarillonTelemetry
 
 /// The process's limit of open descriptors. The usual soft limit of 1024 exists for programs that use select(2); with
 /// it, 1024 idle connections from strangers would lock every producer out.

@@ -1,11 +1,11 @@
-internal import APNs
 internal import CLinux
+internal import CarillonAPNs
+package import CarillonConfiguration
+internal import CarillonStorage
+internal import CarillonWeb
 package import Codes
-package import Configuration
 internal import Loops
 internal import Messaging
-internal import Storage
-internal import Web
 
 /// Finds everything that would keep a node from starting, without starting or changing anything.
 package enum NodeCheck {

@@ -1,9 +1,9 @@
+internal import CarillonConfiguration
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Gateway
 internal import Loops
 internal import Messaging
-internal import Telemetry
 internal import Wire
 
 /// The parts between the network and the core: the ZeroMQ context, the allow-list with its ZAP handler, and the

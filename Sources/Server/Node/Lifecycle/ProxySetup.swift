@@ -1,6 +1,6 @@
-internal import APNs
-internal import Configuration
-internal import Telemetry
+internal import CarillonAPNs
+internal import CarillonConfiguration
+internal import CarillonTelemetry
 
 extension APNsEndpoint {
     /// The endpoint with the proxy that `[network]` selects for it.

@@ -1,5 +1,5 @@
-internal import ActivityTypes
-internal import Telemetry
+internal import CarillonActivityTypes
+internal import CarillonTelemetry
 
 /// A summary of what a node found on its disk, for the log.
 package struct RecoveryReport: Sendable, Hashable {

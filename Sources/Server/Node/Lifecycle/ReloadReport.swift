@@ -1,6 +1,6 @@
+package import CarillonConfiguration
+import CarillonCoreTypes
 package import Codes
-package import Configuration
-import CoreTypes
 internal import LiveActivity
 internal import Loops
 

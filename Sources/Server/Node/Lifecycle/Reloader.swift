@@ -1,9 +1,9 @@
-internal import APNs
+internal import CarillonAPNs
+internal import CarillonConfiguration
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Gateway
 internal import Loops
-internal import Telemetry
 
 /// Reloads the configuration while the node runs. Apps, rights, limits, schemas and provider keys take effect at once.
 /// A reload applies either completely or not at all.

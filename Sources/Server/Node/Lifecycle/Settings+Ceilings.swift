@@ -1,5 +1,5 @@
-internal import Configuration
-internal import Coordination
+internal import CarillonConfiguration
+internal import CarillonCoordination
 
 extension Settings {
     /// The apps that have a cluster ceiling.

@@ -1,17 +1,17 @@
-internal import APNs
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonConsensus
+internal import CarillonCoordination
+internal import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonMembership
+internal import CarillonReplication
+internal import CarillonStorage
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Consensus
-internal import Coordination
-internal import Delivery
-internal import Gateway
-internal import Membership
 internal import Messaging
-internal import Replication
-internal import Storage
-internal import Telemetry
 internal import Wire
 
 /// Translates the configuration for the modules that do the work, which do not know cluster.toml.
@@ -70,7 +70,7 @@ extension NodeCoreSettings {
         consensus.electionMilliseconds =
             Int64(coordination.electionMilliseconds)...Int64(coordination.electionMaxMilliseconds)
         consensus.heartbeatMilliseconds = Int64(coordination.heartbeatMilliseconds)
-        coordinator = Coordination.CoordinatorSettings(
+        coordinator = CarillonCoordination.CoordinatorSettings(
             leaseMilliseconds: Int64(coordination.leaseMilliseconds),
             rebalanceAfterMilliseconds: Int64(coordination.rebalanceAfterMilliseconds))
         coordinator.movesMax = coordination.movesMax
@@ -94,7 +94,7 @@ extension NodeCoreSettings {
 }
 
 extension GossipSettings {
-    init(_ settings: Configuration.MembershipSettings) {
+    init(_ settings: CarillonConfiguration.MembershipSettings) {
         self.init(
             probeMilliseconds: Int64(settings.probeMilliseconds),
             timeoutMilliseconds: Int64(settings.ackTimeoutMilliseconds), indirectProbes: settings.indirectProbes,

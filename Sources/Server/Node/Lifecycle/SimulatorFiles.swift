@@ -1,8 +1,8 @@
 internal import CLinux
+internal import CarillonConfiguration
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
 internal import Loops
-internal import Telemetry
 
 /// The APNs simulator makes its provider key and its certificate authority at its first start. Nodes that are started
 /// in the same moment wait for them.

@@ -1,4 +1,4 @@
-internal import APNs
+internal import CarillonAPNs
 package import Codes
 
 /// Checks an APNs key for commands that run without a node.

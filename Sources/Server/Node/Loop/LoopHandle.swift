@@ -1,4 +1,4 @@
-internal import Configuration
+internal import CarillonConfiguration
 internal import Loops
 
 /// The core loop's threads, and the results that other threads wait for. They stay readable when the loop is stuck or

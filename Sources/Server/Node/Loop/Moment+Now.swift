@@ -1,5 +1,5 @@
+import CarillonPrimitives
 internal import Loops
-import Primitives
 
 extension Moment {
     /// Reads the system's wall and boot clocks.

@@ -1,13 +1,13 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonGateway
+internal import CarillonMembership
+import CarillonPrimitives
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Gateway
 internal import LiveActivity
 internal import Loops
-internal import Membership
 internal import Messaging
-import Primitives
-internal import Telemetry
 internal import Wire
 
 /// Exchanges messages with other nodes: maintains the connections, encodes and decodes frames, and checks each sender

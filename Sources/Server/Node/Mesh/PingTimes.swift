@@ -1,4 +1,4 @@
-internal import Telemetry
+internal import CarillonTelemetry
 internal import Wire
 
 /// How long pings to living members take: from handing them to the mesh until the core has taken the answer. Whatever

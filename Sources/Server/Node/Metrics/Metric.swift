@@ -1,4 +1,4 @@
-internal import Telemetry
+internal import CarillonTelemetry
 
 /// One number that a node tells of itself: a member of its status document, and perhaps a Prometheus series.
 struct Metric: Sendable {

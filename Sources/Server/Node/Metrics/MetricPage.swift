@@ -1,5 +1,5 @@
+internal import CarillonTelemetry
 internal import LiveActivity
-internal import Telemetry
 
 /// Builds a page of metrics in one pass from values that were counted elsewhere.
 struct MetricPage {

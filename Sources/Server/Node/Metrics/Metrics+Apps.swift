@@ -1,6 +1,6 @@
-internal import APNs
-internal import Gateway
-internal import Telemetry
+internal import CarillonAPNs
+internal import CarillonGateway
+internal import CarillonTelemetry
 
 /// The metrics of each app's way to APNs, and of each producer.
 extension Metrics {

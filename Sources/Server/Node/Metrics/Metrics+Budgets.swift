@@ -1,5 +1,5 @@
-internal import ActivityTypes
-internal import Delivery
+internal import CarillonActivityTypes
+internal import CarillonDelivery
 
 /// One app's budget on this node.
 struct BudgetReading {

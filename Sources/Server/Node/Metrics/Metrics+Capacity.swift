@@ -1,5 +1,5 @@
-internal import Cluster
-internal import Web
+internal import CarillonCluster
+internal import CarillonWeb
 
 /// The counts of one HTTP listener.
 struct ListenerReading {

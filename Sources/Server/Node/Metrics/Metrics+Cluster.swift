@@ -1,11 +1,11 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonConsensus
+internal import CarillonGateway
+internal import CarillonMembership
+internal import CarillonReplication
+internal import CarillonTelemetry
 internal import Codes
-internal import Consensus
-internal import Gateway
-internal import Membership
 internal import Messaging
-internal import Replication
-internal import Telemetry
 
 /// The metrics of the cluster as this node sees it, and of what happens between the nodes.
 extension Metrics {

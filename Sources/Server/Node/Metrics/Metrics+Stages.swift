@@ -1,9 +1,9 @@
-internal import APNs
-internal import ActivityTypes
-internal import Delivery
-internal import Gateway
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonTelemetry
 internal import Messaging
-internal import Telemetry
 
 /// The metrics of the six stages on the way of an event.
 extension Metrics {

@@ -1,6 +1,6 @@
-import ActivityTypes
-internal import Storage
-internal import Telemetry
+import CarillonActivityTypes
+internal import CarillonStorage
+internal import CarillonTelemetry
 
 /// The table of figures. Each is named here once, and from here come its member of the status document, its metric
 /// (`NodeMetrics`) and its line in Docs/Reference/Metrics.md. Users rely on the names: rows are only ever added.

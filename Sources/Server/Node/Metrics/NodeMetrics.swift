@@ -1,6 +1,6 @@
+internal import CarillonTelemetry
 internal import Codes
 package import LiveActivity
-internal import Telemetry
 
 /// Renders a status document as metrics, by the table in `Metrics`. It reads the document rather than the node, because
 /// the web thread and `carillon metrics` have only that.

@@ -1,16 +1,16 @@
-internal import APNs
-internal import ActivityTypes
-internal import Cluster
-internal import Consensus
-internal import Delivery
-internal import Gateway
-internal import Membership
+internal import CarillonAPNs
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConsensus
+internal import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonMembership
+internal import CarillonOwner
+internal import CarillonReplication
+internal import CarillonStorage
+internal import CarillonTelemetry
+import CarillonTransfer
 internal import Messaging
-internal import Owner
-internal import Replication
-internal import Storage
-internal import Telemetry
-import Transfer
 
 /// What the parts of a node have counted at one moment. The rows of `Metrics` read from this copy, because the core
 /// may be touched only on its thread and each of the other parts would take a lock for every figure.

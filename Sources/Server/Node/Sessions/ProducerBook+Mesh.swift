@@ -1,4 +1,4 @@
-internal import Gateway
+internal import CarillonGateway
 internal import Messaging
 
 extension ProducerBook {

@@ -1,12 +1,12 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Gateway
 internal import LiveActivity
 internal import Loops
 internal import Messaging
-import Primitives
-internal import Telemetry
 internal import Wire
 
 /// Ingest: reads the ZeroMQ requests of producers and admins into the gateway, and sends responses over ZeroMQ or HTTP.

@@ -1,12 +1,12 @@
-internal import APNs
-import ActivityTypes
-internal import Cluster
+internal import CarillonAPNs
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonDelivery
+import CarillonPrimitives
 internal import Codes
-internal import Configuration
-internal import Delivery
 internal import LiveActivity
 internal import Loops
-import Primitives
 
 /// Dispatch: what Admit released goes to the lanes of the APNs loops; what channels need is asked of APNs' management
 /// host.

@@ -1,12 +1,12 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonConfiguration
+internal import CarillonCoreTypes
+import CarillonPrimitives
+internal import CarillonStorage
+internal import CarillonTelemetry
+internal import CarillonTransfer
 internal import Codes
-internal import Configuration
-internal import CoreTypes
 internal import Loops
-import Primitives
-internal import Storage
-internal import Telemetry
-internal import Transfer
 internal import Wire
 
 /// Replicate: passes the core's rows to the store and reports back when they are durable. Each turn is one batch, and

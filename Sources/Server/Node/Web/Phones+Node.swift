@@ -1,7 +1,7 @@
+import CarillonConfiguration
+import CarillonGateway
+import CarillonWeb
 import Codes
-import Configuration
-import Gateway
-import Web
 
 extension WebSettings.Phones {
     /// Nil if the node has no phone listener.

@@ -1,12 +1,12 @@
-internal import API
-internal import Cluster
+internal import CarillonAPI
+internal import CarillonCluster
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonWeb
 internal import Codes
-internal import Delivery
-internal import Gateway
 internal import Loops
 internal import Messaging
-import Primitives
-internal import Web
 internal import Wire
 
 /// The core's end of the HTTP interface: what callers there ask, and where their answers go.

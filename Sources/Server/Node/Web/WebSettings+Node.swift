@@ -1,11 +1,11 @@
-internal import API
+internal import CarillonAPI
+internal import CarillonConfiguration
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonTelemetry
+internal import CarillonWeb
 internal import Codes
-internal import Configuration
-internal import Gateway
 internal import Loops
-import Primitives
-internal import Telemetry
-internal import Web
 
 extension WebSettings {
     /// A node's HTTP settings from the configuration; nil if it has no HTTP listener.

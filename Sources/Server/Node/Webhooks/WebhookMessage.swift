@@ -1,10 +1,10 @@
-internal import ActivityTypes
 internal import COpenSSL
+internal import CarillonActivityTypes
+internal import CarillonConfiguration
+internal import CarillonDelivery
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import Delivery
 internal import LiveActivity
-internal import Telemetry
 internal import Wire
 
 /// One message in the format of Standard Webhooks. It is rendered on the sender's thread, for each attempt.

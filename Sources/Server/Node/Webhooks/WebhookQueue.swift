@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// What became of the messages for one webhook receiver.
 struct WebhookCounters: Sendable {

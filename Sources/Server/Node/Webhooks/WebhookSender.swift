@@ -1,8 +1,8 @@
+internal import CarillonConfiguration
+internal import CarillonHTTPClient
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-internal import HTTPClient
 internal import Loops
-internal import Telemetry
 
 /// Sends one receiver's webhooks. Each receiver has its own thread, because libcurl can block on a DNS lookup.
 ///

@@ -1,10 +1,10 @@
-internal import ActivityTypes
+internal import CarillonActivityTypes
+internal import CarillonConfiguration
+import CarillonDelivery
+import CarillonPrimitives
+internal import CarillonTelemetry
 internal import Codes
-internal import Configuration
-import Delivery
 internal import Loops
-import Primitives
-internal import Telemetry
 internal import Wire
 
 /// Passes the core's feedback to the configured receivers. Without any, it starts no thread.

@@ -1,6 +1,6 @@
+public import CarillonOverview
 public import Codes
 public import LiveActivity
-public import Overview
 internal import Wire
 
 /// The data from which a page is rendered.

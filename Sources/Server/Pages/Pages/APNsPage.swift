@@ -1,5 +1,5 @@
+internal import CarillonOverview
 internal import LiveActivity
-internal import Overview
 
 /// Connections to APNs, and what it answered.
 struct APNsPage {

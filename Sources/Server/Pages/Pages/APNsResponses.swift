@@ -1,5 +1,5 @@
+internal import CarillonOverview
 internal import LiveActivity
-internal import Overview
 
 /// What APNs said to the requests of all nodes, by app and reason.
 struct APNsResponses {

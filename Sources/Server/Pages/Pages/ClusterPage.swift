@@ -1,6 +1,6 @@
+internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
-internal import Overview
 
 /// The cluster page: nodes, their shards and copies, the links between them, and which are safe to stop.
 struct ClusterPage {

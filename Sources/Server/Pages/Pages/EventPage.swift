@@ -1,4 +1,4 @@
-internal import Overview
+internal import CarillonOverview
 internal import Wire
 
 /// The trace of an event ID as one waterfall for each key that used it.

@@ -1,6 +1,6 @@
+internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
-internal import Overview
 internal import Wire
 
 /// The delivery status of the whole cluster. It claims no more than that APNs has accepted a state.

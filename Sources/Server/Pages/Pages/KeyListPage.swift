@@ -1,5 +1,5 @@
+internal import CarillonOverview
 internal import LiveActivity
-internal import Overview
 internal import Wire
 
 /// One page of the keys that contain a search text.

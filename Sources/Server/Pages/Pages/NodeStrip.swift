@@ -1,5 +1,5 @@
+internal import CarillonOverview
 internal import LiveActivity
-internal import Overview
 
 /// All nodes side by side.
 struct NodeStrip {

@@ -1,6 +1,6 @@
+internal import CarillonOverview
 internal import Codes
 internal import LiveActivity
-internal import Overview
 internal import Wire
 
 /// The first screen: delivery status, charts, the busiest keys and the pipeline.

@@ -1,5 +1,5 @@
+public import CarillonOverview
 public import LiveActivity
-public import Overview
 internal import Wire
 
 /// The console's answers as plain text, so that the command line uses the same wording.

@@ -1,6 +1,6 @@
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// Apps and keys of the developer account on the control socket.
 extension SimulatedApp {

@@ -1,6 +1,6 @@
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// A command of the control socket, read from its line.
 enum ControlCommand {

@@ -1,6 +1,6 @@
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// Answers of the control socket as JSON.
 enum ControlReport {

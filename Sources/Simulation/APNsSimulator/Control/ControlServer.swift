@@ -1,7 +1,7 @@
 internal import CLinux
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// The control socket: lines of JSON in, lines of JSON out, one answer per command and in the same order.
 ///

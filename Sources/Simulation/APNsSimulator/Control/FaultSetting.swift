@@ -1,5 +1,5 @@
+public import CarillonSimulatedAPNs
 internal import LiveActivity
-public import SimulatedAPNs
 
 /// One fault to be switched by `SimulatorControl.setFaults`.
 public enum FaultSetting: Sendable, Hashable {

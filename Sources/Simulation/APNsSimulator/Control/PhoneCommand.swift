@@ -1,6 +1,6 @@
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// A control command that acts as the app, the user or iOS on one phone.
 enum PhoneCommand {

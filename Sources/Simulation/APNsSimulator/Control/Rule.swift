@@ -1,5 +1,5 @@
+internal import CarillonSimulatedAPNs
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// A rule that is a number; 0 is "none" or "never" where that makes sense (Docs/Simulator.md).
 public enum CountRule: String, Sendable, Hashable, CaseIterable {

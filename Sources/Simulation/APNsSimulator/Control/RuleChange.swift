@@ -1,6 +1,6 @@
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// The changes of a `rules` command. Rules that the command does not name stay as they are.
 struct RuleChange {

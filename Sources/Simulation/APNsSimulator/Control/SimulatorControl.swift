@@ -1,8 +1,8 @@
 internal import CLinux
+public import CarillonSimulatedAPNs
 public import Codes
 public import LiveActivity
 internal import Loops
-public import SimulatedAPNs
 
 /// A client of a simulator's control socket, for tests, the demo and the command line. Every call blocks until its
 /// answer is there or the time-out is over; after a time-out make a new client.

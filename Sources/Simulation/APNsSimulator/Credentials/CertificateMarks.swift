@@ -1,5 +1,5 @@
-import HTTP2Server
-internal import SimulatedAPNs
+import CarillonHTTP2Server
+internal import CarillonSimulatedAPNs
 
 /// The extensions by which a provider's certificate says what it is good for. In Apple's certificates .6.3.6 lists
 /// topics, each followed by what kind it is; .6.3.1 marks the sandbox, .6.3.2 production.

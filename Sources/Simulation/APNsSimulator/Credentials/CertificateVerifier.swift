@@ -1,6 +1,6 @@
 internal import COpenSSL
+internal import CarillonSimulatedAPNs
 internal import Codes
-internal import SimulatedAPNs
 
 /// Judges client certificates: issued by the simulator's authority, in force now, with topics.
 ///

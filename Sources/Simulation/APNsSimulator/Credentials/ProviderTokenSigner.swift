@@ -1,7 +1,7 @@
 internal import COpenSSL
+internal import CarillonSimulatedAPNs
 public import Codes
 internal import Loops
-internal import SimulatedAPNs
 
 /// Signs provider tokens with a `.p8` key, for the command line and for third-party clients (Docs/APNs.md 2.1).
 ///

@@ -1,8 +1,8 @@
 internal import COpenSSL
+import CarillonHTTP2
+public import CarillonHTTP2Server
+public import CarillonSimulatedAPNs
 public import Codes
-import HTTP2
-public import HTTP2Server
-public import SimulatedAPNs
 
 /// The certificates and keys with which the simulator and its clients authenticate each other. Missing files are
 /// created.

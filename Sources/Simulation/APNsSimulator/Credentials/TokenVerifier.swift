@@ -1,6 +1,6 @@
 internal import COpenSSL
+internal import CarillonSimulatedAPNs
 internal import Codes
-internal import SimulatedAPNs
 
 /// Parses provider tokens and checks their ES256 signatures. Verdicts are cached by the token's SHA-256, so that a
 /// look-up reveals nothing about other tokens.

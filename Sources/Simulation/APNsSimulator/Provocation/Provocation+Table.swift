@@ -1,5 +1,5 @@
+internal import CarillonSimulatedAPNs
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// The list of all provocations. They assume a sandbox with the app `com.example.match` of team `SIMTEAM001`.
 extension Provocation {

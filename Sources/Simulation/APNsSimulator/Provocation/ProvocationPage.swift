@@ -1,5 +1,5 @@
+internal import CarillonSimulatedAPNs
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// The tables of Docs/Simulator.md that are written from the sources.
 enum ProvocationPage {

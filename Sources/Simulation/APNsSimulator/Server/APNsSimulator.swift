@@ -1,8 +1,8 @@
 internal import CLinux
+internal import CarillonHTTP2
+internal import CarillonSimulatedAPNs
 public import Codes
-internal import HTTP2
 internal import Loops
-internal import SimulatedAPNs
 
 /// An APNs simulator on real ports. It serves HTTP/2 over TLS on one port for sending and one for channel management,
 /// and is controlled and inspected through a Unix socket.

@@ -1,4 +1,4 @@
-internal import SimulatedAPNs
+internal import CarillonSimulatedAPNs
 
 /// Delayed answers, and stream limits that must not overtake them, ordered by due time. The delay seldom changes, so a
 /// new item usually goes to the end.

@@ -1,9 +1,9 @@
 internal import CLinux
+internal import CarillonHTTP2
+import CarillonHTTP2Server
+internal import CarillonSimulatedAPNs
 internal import Codes
-internal import HTTP2
-import HTTP2Server
 internal import Loops
-internal import SimulatedAPNs
 
 /// Serves the HTTP/2 connections: passes their requests to `SimulatedAPNs` and carries out its effects.
 extension SimulatorLoop {
@@ -40,7 +40,7 @@ extension SimulatorLoop {
         return options
     }
 
-    func accept(from listener: HTTP2.Listener, _ kind: ListenerKind) {
+    func accept(from listener: CarillonHTTP2.Listener, _ kind: ListenerKind) {
         do throws(Fault) {
             while let descriptor = try listener.accept() {
                 guard connections.count < Self.connectionsMax else {

@@ -1,8 +1,8 @@
 internal import CLinux
+internal import CarillonSimulatedAPNs
 internal import Codes
 internal import LiveActivity
 internal import Loops
-internal import SimulatedAPNs
 
 /// Serves the control socket and executes its commands.
 extension SimulatorLoop {

@@ -1,9 +1,9 @@
 internal import CLinux
+internal import CarillonHTTP2
+import CarillonHTTP2Server
+internal import CarillonSimulatedAPNs
 internal import Codes
-internal import HTTP2
-import HTTP2Server
 internal import Loops
-internal import SimulatedAPNs
 
 /// What the loop thread owns: ports, connections, the simulated world and the control clients.
 actor SimulatorLoop {
@@ -14,8 +14,8 @@ actor SimulatorLoop {
     nonisolated let managePort: UInt16
 
     let poller = Poller()
-    private let sendListener: HTTP2.Listener
-    private let manageListener: HTTP2.Listener
+    private let sendListener: CarillonHTTP2.Listener
+    private let manageListener: CarillonHTTP2.Listener
     let context: TLSServerContext
     var connections: [UInt64: Connection] = [:]
     var lastConnection: UInt64 = 0
@@ -76,8 +76,8 @@ actor SimulatorLoop {
         world.faults = settings.faults
         self.world = world
         responseDelayMilliseconds = settings.responseDelayMilliseconds
-        sendListener = try HTTP2.Listener(host: settings.host, port: settings.sendPort)
-        manageListener = try HTTP2.Listener(host: settings.host, port: settings.managePort)
+        sendListener = try CarillonHTTP2.Listener(host: settings.host, port: settings.sendPort)
+        manageListener = try CarillonHTTP2.Listener(host: settings.host, port: settings.managePort)
         sendPort = sendListener.port
         managePort = manageListener.port
         control = try settings.controlPath.map { path throws(Fault) in try ControlServer(path: path) }

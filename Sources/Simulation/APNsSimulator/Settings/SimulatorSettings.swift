@@ -1,5 +1,5 @@
+public import CarillonSimulatedAPNs
 public import LiveActivity
-public import SimulatedAPNs
 
 /// Everything an APNs simulator needs to start.
 public struct SimulatorSettings: Sendable {

@@ -1,5 +1,5 @@
+import CarillonPrimitives
 public import LiveActivity
-import Primitives
 
 /// A message that APNs accepted, read once and shared by everything that keeps or shows it.
 public final class Message: Sendable {

@@ -1,5 +1,5 @@
+import CarillonPrimitives
 internal import LiveActivity
-import Primitives
 
 /// What APNs and the device look at in a body; everything is lenient, because APNs answers 200 to what a device drops
 /// (Docs/APNs.md 4.7).

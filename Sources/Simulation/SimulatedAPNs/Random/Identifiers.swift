@@ -1,5 +1,5 @@
+internal import CarillonRandomness
 internal import Codes
-internal import Randomness
 
 private let lowerDigits = [UInt8]("0123456789abcdef".utf8)
 private let upperDigits = [UInt8]("0123456789ABCDEF".utf8)

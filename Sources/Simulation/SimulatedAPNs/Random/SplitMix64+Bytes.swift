@@ -1,4 +1,4 @@
-public import Randomness
+public import CarillonRandomness
 
 extension SplitMix64 {
     /// `count` random bytes.

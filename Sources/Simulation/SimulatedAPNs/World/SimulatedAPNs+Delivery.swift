@@ -1,5 +1,5 @@
+internal import CarillonRandomness
 internal import LiveActivity
-internal import Randomness
 
 /// Delivers accepted messages to devices, or stores them for devices that are offline.
 extension SimulatedAPNs {

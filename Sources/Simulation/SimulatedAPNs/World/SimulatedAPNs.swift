@@ -1,5 +1,5 @@
+internal import CarillonRandomness
 public import LiveActivity
-internal import Randomness
 
 /// APNs and its devices as one value: requests go in with the time, answers and connection orders come out as effects,
 /// and what arrives on devices is kept inside. Two worlds with the same seed and inputs are equal in everything.

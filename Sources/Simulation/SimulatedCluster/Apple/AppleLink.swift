@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// One connection between a node and APNs.
 struct AppleLink: Sendable {

@@ -1,5 +1,5 @@
+internal import CarillonSimulatedAPNs
 internal import LiveActivity
-internal import SimulatedAPNs
 
 /// A response of APNs as the node's shell reads it.
 struct AppleResponse: Sendable {

@@ -1,5 +1,5 @@
-internal import Cluster
-internal import Delivery
+internal import CarillonCluster
+internal import CarillonDelivery
 internal import Wire
 
 /// The invariant checks that run throughout a simulation. Most observe the messages that nodes send to each other and

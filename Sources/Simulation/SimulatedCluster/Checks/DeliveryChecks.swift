@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// Checks I16 and part of I15 on requests written to APNs. For every name, timestamps grow with versions, a version

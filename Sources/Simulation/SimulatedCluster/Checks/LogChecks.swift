@@ -1,4 +1,4 @@
-internal import Cluster
+internal import CarillonCluster
 internal import Wire
 
 /// Checks I1, I3, I4 and I5 by inspecting the Raft log of every node, in memory and on disk.

@@ -1,6 +1,6 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
 internal import Wire
 
 /// Checks I12, that copies move only for a reason, by following the placement changes in the log. Every new copy must

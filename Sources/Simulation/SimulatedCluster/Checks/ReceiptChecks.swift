@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import Wire
 
 /// I26 for receipts: an event has at most one final outcome, and it is true.

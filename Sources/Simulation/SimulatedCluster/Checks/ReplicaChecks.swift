@@ -1,5 +1,5 @@
-internal import Cluster
-internal import Replication
+internal import CarillonCluster
+internal import CarillonReplication
 internal import Wire
 
 /// Checks I13, I14 and I18 by inspecting every node: which node serves a shard, which version its epoch builds on, and

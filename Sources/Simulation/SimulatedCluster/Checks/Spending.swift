@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// I27: how much a run of a node has released for each app and channel, to compare with what their budgets allow.

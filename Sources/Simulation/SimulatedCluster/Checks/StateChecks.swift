@@ -1,6 +1,6 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
 internal import Wire
 
 /// Checks that all nodes have the same cluster state at the same log index (I4), and that the number of effects waiting

@@ -1,7 +1,7 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
-internal import Replication
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+internal import CarillonReplication
 internal import Wire
 
 /// What the cores themselves must agree on when everything has come to rest.

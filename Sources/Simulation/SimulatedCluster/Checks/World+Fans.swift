@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import LiveActivity
 internal import Wire
 

@@ -1,7 +1,7 @@
-internal import ActivityTypes
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
 internal import Wire
 
 /// Checks at the end of a run, and the check that acknowledged events are durable.

@@ -1,6 +1,6 @@
-internal import Cluster
+internal import CarillonCluster
+internal import CarillonGateway
 internal import Codes
-internal import Gateway
 internal import Wire
 
 /// I26 for `status`. Receipts are best effort, so producers ask about each acknowledged event that has none, for as

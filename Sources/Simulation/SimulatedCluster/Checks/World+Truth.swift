@@ -1,10 +1,10 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
-import Delivery
-internal import Gateway
-import Primitives
-internal import Replication
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+import CarillonDelivery
+internal import CarillonGateway
+import CarillonPrimitives
+internal import CarillonReplication
 internal import Wire
 
 /// Checks that compare the state of all nodes while the simulation runs, mostly after each turn of a core.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// Finds the one coincidence that no node can notice: its boot clock stood still, and its wall clock was set back by
 /// about as much before its core looked. The clocks then read as they would without any pause.

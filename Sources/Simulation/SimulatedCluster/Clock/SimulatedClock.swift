@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// The wall clock and boot clock of one machine, as functions of world time (the true time, which nodes cannot see).
 /// Both run at the same, possibly wrong, rate. The wall clock also has an offset and may be stepped. The boot clock

@@ -1,5 +1,5 @@
-internal import Consensus
-internal import CoreTypes
+internal import CarillonConsensus
+internal import CarillonCoreTypes
 internal import Wire
 
 /// A node's disk and the thread that writes it: batches become durable in order and each as a whole, several at a time;

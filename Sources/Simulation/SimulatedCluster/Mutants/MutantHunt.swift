@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 
 /// How to detect a mutant (a deliberately planted bug): the simulation to run and the invariants that should fail.
 package struct MutantHunt: Sendable {

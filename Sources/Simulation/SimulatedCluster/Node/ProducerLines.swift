@@ -1,4 +1,4 @@
-internal import Gateway
+internal import CarillonGateway
 
 /// The connections of producers to one run of a node. A producer has at most one, which begins with `hello`. A
 /// `ProducerBook` lets them in and is told of them as in a real node, where each name has one key.

@@ -1,13 +1,13 @@
-internal import ActivityTypes
-internal import Cluster
-internal import Consensus
-internal import Coordination
-internal import CoreTypes
-internal import Delivery
-internal import Gateway
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonConsensus
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+internal import CarillonDelivery
+internal import CarillonGateway
+internal import CarillonMembership
+internal import CarillonReplication
 internal import LiveActivity
-internal import Membership
-internal import Replication
 internal import Wire
 
 /// The configuration of one simulated node, from which its core and gateway are built.

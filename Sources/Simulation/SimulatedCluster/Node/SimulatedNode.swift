@@ -1,9 +1,9 @@
-internal import Cluster
-internal import Delivery
-internal import Gateway
-import Owner
-import Primitives
-import Transfer
+internal import CarillonCluster
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 internal import Wire
 
 /// A message in the mailbox of a simulated node's core thread.

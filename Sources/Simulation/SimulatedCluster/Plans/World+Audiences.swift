@@ -1,6 +1,6 @@
-internal import ActivityTypes
+internal import CarillonActivityTypes
+internal import CarillonDelivery
 internal import Codes
-internal import Delivery
 internal import Wire
 
 /// The plan `audiences`: starts name two overlapping topics, and later starts add a topic and a user. Fans follow and

@@ -1,7 +1,7 @@
-internal import Cluster
-internal import Coordination
-internal import Delivery
-import Primitives
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonDelivery
+import CarillonPrimitives
 
 /// The plan `budgets`, with two apps. The first app's budget is far below what its producers publish. The second has
 /// enough and must not be affected.

@@ -1,5 +1,5 @@
-internal import Delivery
-import Primitives
+internal import CarillonDelivery
+import CarillonPrimitives
 
 /// Steps wall clocks and suspends machines: all the time in the plan `clocks`, and now and then as the fault `steps`.
 extension World {

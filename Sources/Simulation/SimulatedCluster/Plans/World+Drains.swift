@@ -1,8 +1,8 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
-internal import Delivery
-internal import Gateway
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+internal import CarillonDelivery
+internal import CarillonGateway
 internal import Wire
 
 /// The plan `drains`, in which nodes shut down gracefully or leave the cluster.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import CarillonCluster
 internal import Wire
 
 /// The plans `votes`, `tails` and `voters`, which attack Raft's elections and log.

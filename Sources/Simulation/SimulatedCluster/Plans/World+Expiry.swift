@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// The plan `expiry`: some events are of no use after a time, and some of those have a `not_before_ms` too.
 /// Some tokens are throttled as in the plan `followers`, so that events expire while they wait.

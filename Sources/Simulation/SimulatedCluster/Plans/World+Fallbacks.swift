@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// The plan `fallbacks`: starts ask for a fallback, and devices have ordinary tokens. Their push-to-start tokens come
 /// late, die, or never come.

@@ -1,10 +1,10 @@
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 internal import Codes
-internal import Gateway
-import Owner
-import Primitives
-import Transfer
 
 /// The plan `limits`: nodes have room for fewer names and tokens than there are. A take-over may exceed the limits,
 /// because acknowledged data must not be lost, which I14 and I17 check.

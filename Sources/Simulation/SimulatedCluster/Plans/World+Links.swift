@@ -1,4 +1,4 @@
-import Cluster
+import CarillonCluster
 
 /// The plan `links`: a node's data plane fails for so long that other nodes must take over, while its control plane
 /// keeps working.

@@ -1,6 +1,6 @@
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
 internal import Wire
 
 /// The plan `losses`: more disks are destroyed than replication tolerates, and an operator accepts the data loss.

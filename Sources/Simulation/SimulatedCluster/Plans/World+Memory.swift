@@ -1,8 +1,8 @@
-import ActivityTypes
-internal import Cluster
-import Owner
-import Primitives
-import Transfer
+import CarillonActivityTypes
+internal import CarillonCluster
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 internal import Wire
 
 /// The plan `memory`: activities are kept for seconds instead of hours. Some are never ended, and producers pause for

@@ -1,5 +1,5 @@
-import ActivityTypes
-internal import Cluster
+import CarillonActivityTypes
+internal import CarillonCluster
 internal import Wire
 
 /// The plan `pairs`: producers of channels publish every event to an activity too. That activity is a `Producer` that

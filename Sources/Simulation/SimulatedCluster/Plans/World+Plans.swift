@@ -1,5 +1,5 @@
-import ActivityTypes
-internal import Cluster
+import CarillonActivityTypes
+internal import CarillonCluster
 internal import LiveActivity
 internal import Wire
 

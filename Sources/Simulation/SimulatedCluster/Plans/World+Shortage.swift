@@ -1,9 +1,9 @@
-import ActivityTypes
-internal import Cluster
+import CarillonActivityTypes
+internal import CarillonCluster
+import CarillonOwner
+import CarillonPrimitives
+import CarillonTransfer
 internal import LiveActivity
-import Owner
-import Primitives
-import Transfer
 internal import Wire
 
 /// The node whose memory is full in the plan `limits`.

@@ -1,6 +1,6 @@
-internal import ActivityTypes
-internal import Cluster
-internal import Delivery
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonDelivery
 internal import LiveActivity
 internal import Wire
 

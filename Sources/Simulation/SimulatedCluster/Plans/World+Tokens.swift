@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import Wire
 
 /// The plan `tokens`: apps unregister their tokens before the producer ends the activity, and some register again.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// Identifies a simulated event. The mark is embedded in the payload's content state, so that checks can recognise the

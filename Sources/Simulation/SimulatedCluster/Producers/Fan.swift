@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 internal import LiveActivity
 internal import Wire
 

@@ -1,4 +1,4 @@
-internal import ActivityTypes
+internal import CarillonActivityTypes
 internal import Wire
 
 /// A device that follows one instance of a name.

@@ -1,5 +1,5 @@
-internal import ActivityTypes
-internal import Delivery
+internal import CarillonActivityTypes
+internal import CarillonDelivery
 
 /// A device with a push-to-start token, whose activities are all started by push.
 final class StartDevice {

@@ -1,4 +1,4 @@
-internal import Randomness
+internal import CarillonRandomness
 
 /// The simulation's random number generator. It is seeded, so that the seed determines the whole run.
 struct Dice: Sendable {

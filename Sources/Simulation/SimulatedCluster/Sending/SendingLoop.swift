@@ -1,7 +1,7 @@
-internal import ActivityTypes
-internal import CoreTypes
-internal import Delivery
-import Primitives
+internal import CarillonActivityTypes
+internal import CarillonCoreTypes
+internal import CarillonDelivery
+import CarillonPrimitives
 
 /// The simulated shell around a node's `Sender`: it stands for the HTTP/2 connections, and has a view of the lease of
 /// its own, which may lag behind the core's. The lease is checked when items are chosen and again before their bytes

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// A message from a node's core to its sending loop. Messages are processed in order.
 enum SendingMail: Sendable {

@@ -1,8 +1,8 @@
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import Gateway
 internal import LiveActivity
-import Primitives
 internal import Wire
 
 /// Connects a `Story` to the gateways and to APNs, and runs its last part.

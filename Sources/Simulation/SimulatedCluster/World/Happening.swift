@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import Wire
 
 /// Everything that can happen in a world.
@@ -114,7 +114,7 @@ struct ManagementUnderWay: Sendable {
 /// An event on a connection to APNs, delivered to a node's sending loop.
 enum AppleNews: Sendable {
     case opened(LinkID)
-    case answered(FlightID, Delivery.APNsResponse)
+    case answered(FlightID, CarillonDelivery.APNsResponse)
     case reset(FlightID, isRefused: Bool)
     case streams(LinkID, Int)
     case goAway(LinkID, reason: String?, unprocessed: [FlightID])

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 
 /// The parameters of a run other than its seed.
 package struct SimulationOptions: Sendable {

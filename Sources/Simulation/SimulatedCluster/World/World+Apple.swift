@@ -1,6 +1,6 @@
-import ActivityTypes
-internal import Cluster
-internal import Delivery
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonDelivery
 internal import LiveActivity
 
 /// Passes requests to the simulated APNs, returns its answers to the nodes, and checks what devices show.

@@ -1,11 +1,11 @@
-import ActivityTypes
-internal import Cluster
-internal import Coordination
-internal import CoreTypes
-import Delivery
-internal import Gateway
-import Owner
-import Primitives
+import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonCoreTypes
+import CarillonDelivery
+internal import CarillonGateway
+import CarillonOwner
+import CarillonPrimitives
 internal import Wire
 
 /// The core's thread of every node: its mailbox, its turns, and what its effects lead to.

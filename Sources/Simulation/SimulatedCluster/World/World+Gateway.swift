@@ -1,10 +1,10 @@
-internal import ActivityTypes
-internal import Cluster
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonDelivery
+internal import CarillonGateway
+import CarillonPrimitives
 internal import Codes
-internal import Delivery
-internal import Gateway
 internal import LiveActivity
-import Primitives
 internal import Wire
 
 /// Connects producers to the nodes' gateways. Each producer sends encoded protocol frames over its own connection, and

@@ -1,6 +1,6 @@
-internal import Cluster
-internal import Delivery
-internal import Gateway
+internal import CarillonCluster
+internal import CarillonDelivery
+internal import CarillonGateway
 internal import Wire
 
 /// Starts, crashes and the store of every node.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 internal import Wire
 
 /// A channel that both hosts of APNs deny from some time on.

@@ -1,4 +1,4 @@
-internal import Delivery
+internal import CarillonDelivery
 
 /// Devices and the activities on them.
 extension World {

@@ -1,8 +1,8 @@
-internal import Cluster
-internal import CoreTypes
-internal import Delivery
+internal import CarillonCluster
+internal import CarillonCoreTypes
+internal import CarillonDelivery
+import CarillonPrimitives
 internal import LiveActivity
-import Primitives
 
 /// The sending loop of every node: its mailbox, its turns, and the bytes that leave for APNs.
 extension World {

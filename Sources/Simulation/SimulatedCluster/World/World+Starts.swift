@@ -1,7 +1,7 @@
-internal import ActivityTypes
-internal import Cluster
-internal import Coordination
-internal import Delivery
+internal import CarillonActivityTypes
+internal import CarillonCluster
+internal import CarillonCoordination
+internal import CarillonDelivery
 internal import Wire
 
 /// Push-to-start: registers the tokens of devices, tracks the activities that start on them, and checks both.

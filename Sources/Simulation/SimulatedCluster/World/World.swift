@@ -1,6 +1,6 @@
-internal import Cluster
-internal import CoreTypes
-internal import Delivery
+internal import CarillonCluster
+internal import CarillonCoreTypes
+internal import CarillonDelivery
 internal import LiveActivity
 internal import Wire
 

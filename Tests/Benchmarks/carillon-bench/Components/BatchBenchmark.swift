@@ -1,12 +1,12 @@
-import APNs
 import CBaseline
 import CLinux
+import CarillonAPNs
+import CarillonDelivery
+import CarillonHTTP2
+import CarillonPrimitives
 import Codes
-import Delivery
-import HTTP2
 import LiveActivity
 import Loops
-import Primitives
 
 /// CPU time per request through the batch interface of `APNs` (offer, lanes, pool, HTTP/2, reports, with both
 /// crossings of threads) and of h2load, against the same server on the other core.

@@ -1,6 +1,6 @@
 import CLinux
+import CarillonStorage
 import Loops
-import Storage
 
 /// Rows per second and commit latency of the store at several batch sizes: 500-byte values under 32-byte keys, one
 /// batch in flight, so that a batch is a transaction. The directory is the argument, so that the disk can be chosen.

@@ -1,7 +1,7 @@
 import CBaseline
 import CLinux
+import CarillonHTTP2
 import Codes
-import HTTP2
 import Loops
 
 /// CPU time per request of the HTTP/2 client alone and of h2load, against the same server on the other core.

@@ -1,9 +1,9 @@
 import CBaseline
 import CLinux
+import CarillonHTTP2
+import CarillonRandomness
 import Codes
-import HTTP2
 import Loops
-import Randomness
 
 /// The request of the transport benchmarks: a Live Activity update of usual size to one of 1000 devices.
 struct RequestShape {

@@ -1,5 +1,5 @@
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 
 /// The rows about one node with a million names, which compare with nothing else.
 extension GoalsBenchmark {

@@ -1,11 +1,11 @@
 import CarillonClient
-import Cluster
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonLocalCluster
+import CarillonStorage
 import Codes
-import Coordination
-import CoreTypes
-import LocalCluster
 import Loops
-import Storage
 import Wire
 
 /// Where the keys of a running cluster lie: the hash's seed, read from a node's disk, and the owners that a node names.

@@ -1,8 +1,8 @@
 import CBaseline
 import CLinux
+import CarillonHTTP2
+import CarillonHTTP2Server
 import Codes
-import HTTP2
-import HTTP2Server
 
 /// The C server that stands in for APNs, as a child process.
 final class NeutralServer {

@@ -1,7 +1,7 @@
 import CLinux
 import CarillonClient
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 import Wire
 

@@ -1,7 +1,7 @@
 import CBaseline
 import CLinux
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 
 /// Builds and runs Tests/Benchmarks/RedisBaseline: Redis, and a worker in Go that sends to APNs.
 final class RedisBaseline {

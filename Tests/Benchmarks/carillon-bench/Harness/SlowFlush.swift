@@ -1,6 +1,6 @@
 import CLinux
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 
 /// Makes the disks of nodes slow while they run: a library of ours stands between them and the C library and lets

@@ -1,7 +1,7 @@
 import CarillonClient
+import CarillonLocalCluster
+import CarillonRandomness
 import Codes
-import LocalCluster
-import Randomness
 import Wire
 
 /// Registers made-up update tokens, which only the neutral server accepts.

@@ -1,4 +1,4 @@
-import Telemetry
+import CarillonTelemetry
 
 /// What `latency` shows: a row for each kind of trouble.
 struct LatencyTable {

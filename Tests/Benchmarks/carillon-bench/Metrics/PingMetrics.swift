@@ -1,8 +1,8 @@
 import CarillonClient
+import CarillonLocalCluster
+import CarillonTelemetry
 import Codes
 import LiveActivity
-import LocalCluster
-import Telemetry
 import Wire
 
 /// What one or several nodes have counted so far of the pings among them and of what should not happen meanwhile, read

@@ -1,8 +1,8 @@
-import APNsSimulator
 import CLinux
+import CarillonAPNsSimulator
 import CarillonClient
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 import Wire
 

@@ -1,9 +1,9 @@
 import CLinux
 import CarillonClient
+import CarillonLocalCluster
+import CarillonWeb
 import Codes
-import LocalCluster
 import Loops
-import Web
 
 /// The two doors of a node side by side: acks a second and CPU over HTTP and over ZeroMQ, with the same number in
 /// flight, in turn on the same node; its memory when it is idle, and with 1,000 open event streams. The goal is

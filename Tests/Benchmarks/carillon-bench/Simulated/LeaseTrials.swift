@@ -1,6 +1,6 @@
-import Cluster
-import Primitives
-import Randomness
+import CarillonCluster
+import CarillonPrimitives
+import CarillonRandomness
 import Wire
 
 /// What is done to a `LeaseWorld`: kills, and nodes that stall.

@@ -1,6 +1,6 @@
-import Cluster
-import Coordination
-import CoreTypes
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
 import Wire
 
 /// Sees every change of the placement and tells those that took shards from a node whose lease was over from those that

@@ -1,12 +1,12 @@
-import ActivityTypes
-import Cluster
-import Consensus
-import Coordination
-import CoreTypes
-import Membership
-import Primitives
-import Randomness
-import Replication
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonConsensus
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonMembership
+import CarillonPrimitives
+import CarillonRandomness
+import CarillonReplication
 import Wire
 
 /// The cores of some nodes in virtual time: a network of a millisecond, disks of some, and nodes that can be killed,

@@ -1,6 +1,6 @@
-import CoreFixtures
+import CarillonCoreFixtures
+import CarillonMembership
 import Loops
-import Membership
 import Wire
 
 /// How soon members see a crash, what they say when nothing happens, and how often a node that stands still again and

@@ -1,5 +1,5 @@
-import Coordination
-import CoreTypes
+import CarillonCoordination
+import CarillonCoreTypes
 import Loops
 import Wire
 

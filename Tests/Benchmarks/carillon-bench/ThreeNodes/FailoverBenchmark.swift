@@ -1,6 +1,6 @@
 import CLinux
+import CarillonLocalCluster
 import Codes
-import LocalCluster
 import Loops
 import Wire
 

@@ -1,7 +1,7 @@
 import CLinux
+import CarillonCoordination
+import CarillonLocalCluster
 import Codes
-import Coordination
-import LocalCluster
 import Loops
 import Wire
 

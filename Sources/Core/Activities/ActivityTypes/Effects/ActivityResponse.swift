@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import LiveActivity
 package import Wire
 

@@ -1,5 +1,5 @@
+package import CarillonDelivery
 package import Codes
-package import Delivery
 package import Wire
 
 /// The response to a `DeviceInput`.

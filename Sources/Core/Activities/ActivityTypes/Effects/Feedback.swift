@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import Wire
 
 /// What a backend learns by webhook. It may hold a token and a user ID, so it is never logged.

@@ -1,5 +1,5 @@
-package import CoreTypes
-package import Delivery
+package import CarillonCoreTypes
+package import CarillonDelivery
 package import LiveActivity
 package import Wire
 

@@ -1,5 +1,5 @@
+package import CarillonCoreTypes
 package import Codes
-package import CoreTypes
 package import Wire
 
 /// The answer to one request. The large and rare ones are indirect, because thousands of answers wait for the disk at

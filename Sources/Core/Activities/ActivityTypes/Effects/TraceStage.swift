@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 
 /// A step of an event that the core sees. The gateway tells the Ingest and Route steps, and the acknowledgement ends
 /// Replicate.

@@ -1,5 +1,5 @@
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 
 /// Chooses `apns-priority` for an event whose producer gave none.
 enum DefaultPriority {

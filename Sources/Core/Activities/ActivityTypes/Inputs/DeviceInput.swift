@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import Wire
 
 /// A request about devices and topics, for the owner of the registry.

@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 
 /// A request to register or unregister a device token.
 package struct DeviceTokenInput: Hashable, Sendable {

@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import Wire
 
 /// An input to `OwnerCore`. `origin` identifies the caller's connection and request, and is returned with every reply.

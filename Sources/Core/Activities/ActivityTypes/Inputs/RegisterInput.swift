@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import Wire
 
 /// A request to register or unregister an activity's update token.

@@ -1,5 +1,5 @@
-package import Delivery
-import Primitives
+package import CarillonDelivery
+import CarillonPrimitives
 import Wire
 
 /// The fields that only stored rows have.

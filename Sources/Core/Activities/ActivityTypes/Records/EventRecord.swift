@@ -1,6 +1,6 @@
-package import CoreTypes
+package import CarillonCoreTypes
+import CarillonPrimitives
 package import LiveActivity
-import Primitives
 package import Wire
 
 /// Whether an instance still takes events.

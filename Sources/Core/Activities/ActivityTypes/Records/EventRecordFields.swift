@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 package import LiveActivity
 package import Wire
 

@@ -1,5 +1,5 @@
+package import CarillonDelivery
 package import Codes
-package import Delivery
 package import Wire
 
 /// Which of an app's tokens go to a second APNs host.

@@ -1,5 +1,5 @@
+import CarillonDelivery
 import Codes
-import Delivery
 import LiveActivity
 import Wire
 

@@ -1,4 +1,4 @@
-package import CoreTypes
+package import CarillonCoreTypes
 package import Wire
 
 /// The fixed settings of a node's core. Each limit says what happens when it is reached.

@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 
 /// Why a name's newest state has not yet reached its devices.
 package enum Delay: Hashable, Sendable {

@@ -1,4 +1,4 @@
-package import Primitives
+package import CarillonPrimitives
 
 /// Counts the starts that expect an update token, by app and attributes type, since the node started. APNs accepts a
 /// start even if the phone's token is dead, as after an iOS upgrade. The only sign is that no update token comes back.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 // Ages must not depend on a clock that can be set, so events on this node are timed by the monotonic boot clock. Rows
 // stored by an earlier run or another node have only a wall-clock time. Their age is recomputed on every use, so that a

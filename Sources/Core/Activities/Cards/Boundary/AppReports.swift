@@ -1,9 +1,9 @@
-package import ActivityTypes
-import Delivery
-import Devices
-import Events
-package import Keys
-import Rows
+package import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonRows
 import Wire
 
 /// Records what an app says about an activity on its device: its update token, its dismissal or its end.

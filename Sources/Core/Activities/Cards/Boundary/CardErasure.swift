@@ -1,8 +1,8 @@
-import ActivityTypes
-import Devices
-package import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonDevices
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Finds and removes erased users in the tables of cards, an entry at a time.
 package final class CardErasure {

@@ -1,7 +1,7 @@
-import ActivityTypes
-package import Keys
-import Primitives
-package import Rows
+import CarillonActivityTypes
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 package import Wire
 
 /// Turns cards into export records.

@@ -1,11 +1,11 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 package import Codes
-import CoreTypes
-import Delivery
-import Events
-package import Keys
-import Primitives
-package import Rows
 package import Wire
 
 /// Adds the audiences, start records and automatic channels of an export. The caller has checked their keys.

@@ -1,11 +1,11 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 package import Codes
-import CoreTypes
-import Devices
-import Events
-package import Keys
-import Primitives
-import Rows
 import Wire
 
 /// What publishing and releasing an event ask of cards, and tell them.

@@ -1,9 +1,9 @@
-package import ActivityTypes
-import CoreTypes
-import Events
-package import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// How cards are loaded, handed off and deleted with their keys.
 extension CardLayer {

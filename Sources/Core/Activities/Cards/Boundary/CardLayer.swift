@@ -1,9 +1,9 @@
-package import ActivityTypes
-package import Delivery
-package import Devices
-package import Events
-package import Keys
-package import Rows
+package import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+package import CarillonRows
 package import Wire
 
 /// Decides which device should show which activity: starts, renewal and fallback notifications

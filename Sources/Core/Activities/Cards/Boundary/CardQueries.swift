@@ -1,9 +1,9 @@
-package import ActivityTypes
-import Delivery
-import Devices
-package import Events
-package import Keys
-package import Primitives
+package import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+package import CarillonPrimitives
 
 /// What higher layers may read of cards.
 package final class CardQueries {

@@ -1,10 +1,10 @@
-package import ActivityTypes
-import Delivery
-import Devices
-import Events
-package import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Tells an app's reports about a renewed card from those about the card that it replaces.

@@ -1,6 +1,6 @@
-import ActivityTypes
-package import CoreTypes
-import Rows
+import CarillonActivityTypes
+package import CarillonCoreTypes
+import CarillonRows
 import Wire
 
 /// The rows of cards, which can be applied only after all records are loaded, each with the shard it came from.

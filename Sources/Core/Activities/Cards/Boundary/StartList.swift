@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 
 /// A read-only view of an instance's starts, oldest first. Do not keep it: the next change would copy all of them.
 package struct StartList: RandomAccessCollection {

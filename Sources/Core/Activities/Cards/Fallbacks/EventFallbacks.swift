@@ -1,11 +1,11 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.

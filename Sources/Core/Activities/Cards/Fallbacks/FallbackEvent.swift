@@ -1,5 +1,5 @@
-import Delivery
-import Keys
+import CarillonDelivery
+import CarillonKeys
 
 /// Counts an event's fallback notifications toward its outcome, which waits for them.
 ///

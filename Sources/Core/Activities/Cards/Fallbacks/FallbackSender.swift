@@ -1,11 +1,11 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 
 /// Sends a start's alert as an ordinary notification to devices that cannot be started, once for each instance.
 /// It also sends the notifications that `EventFallbacks` chooses, and counts the results of both.

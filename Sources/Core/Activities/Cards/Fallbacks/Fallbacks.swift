@@ -1,5 +1,5 @@
-import Delivery
-import Keys
+import CarillonDelivery
+import CarillonKeys
 
 /// Fallback alerts in flight to ordinary tokens. A lane sends each at most once. If the lane had no room, the alert was
 /// not sent and is offered again.

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Delivery
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
 
 /// The start of one instance of an activity on one device.
 struct DeviceStart: Hashable, Sendable {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import CoreTypes
-import Devices
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonRows
 import Wire
 
 /// The stored forms of single starts, and of the start times for the hourly limit.

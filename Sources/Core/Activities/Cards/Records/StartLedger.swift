@@ -1,5 +1,5 @@
-import ActivityTypes
-import Primitives
+import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.

@@ -1,9 +1,9 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Keys
-import Primitives
-import Rows
 import Wire
 
 /// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every

@@ -1,8 +1,8 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Keys
-import Primitives
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
 import Wire
 
 /// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).

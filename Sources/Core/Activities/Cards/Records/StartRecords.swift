@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreTypes
-import Devices
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// The start plans of this node's activities. All changes to their records and rows go through here.
 final class StartRecords {

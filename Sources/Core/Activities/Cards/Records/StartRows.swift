@@ -1,6 +1,6 @@
-import ActivityTypes
-import CoreTypes
-import Keys
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonKeys
 import LiveActivity
 import Wire
 

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Keys
-import Primitives
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
 import Wire
 
 /// The latest start of an activity on one device. Times are in milliseconds since 1970.

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// When start records are checked for renewal. Neighboring records share a timer, so a million need 4,000.
 final class CardSchedule {

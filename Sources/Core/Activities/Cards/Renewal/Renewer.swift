@@ -1,11 +1,11 @@
-import ActivityTypes
-import CoreTypes
-import Devices
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Starts a device again when its card nears the eight-hour limit, or when the phone reports that it never got the

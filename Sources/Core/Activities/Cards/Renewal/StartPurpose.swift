@@ -1,6 +1,6 @@
-import ActivityTypes
-import Devices
-import Keys
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonKeys
 import Wire
 
 /// Why a device gets a start.

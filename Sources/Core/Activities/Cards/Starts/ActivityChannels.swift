@@ -1,11 +1,11 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// The channels that Carillon creates for topic starts, one for each instance. Such a channel is a subscriber of its

@@ -1,8 +1,8 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Keys
-import Primitives
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
 
 /// Finds the open start requests whose audience has a device.
 final class AudienceIndex {

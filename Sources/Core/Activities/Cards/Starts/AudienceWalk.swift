@@ -1,6 +1,6 @@
-import ActivityTypes
-import Devices
-import Primitives
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonPrimitives
 
 /// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
 struct AudienceWalk {

@@ -1,5 +1,5 @@
-import ActivityTypes
-import Devices
+import CarillonActivityTypes
+import CarillonDevices
 
 /// What the registry knows of the devices that a start for one user is for.
 extension DeviceRegistry {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Events
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonEvents
+import CarillonPrimitives
+import CarillonRows
 
 /// Reports starts after which the app has not registered an update token in time.
 final class OverdueStarts {

@@ -1,8 +1,8 @@
-import ActivityTypes
-import Devices
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Finds the topic starts that a device was sent in the last hour.
 ///

@@ -1,9 +1,9 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 import Wire
 
 /// Builds the pushes of a start at the moment they are sent: the request's attributes and alert, the activity's newest

@@ -1,11 +1,11 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import Delivery
-import Devices
-import Events
-import Keys
-import Primitives
-import Rows
 
 /// Decides whether a start request may send now, has to wait, or is over.
 final class StartConditions {

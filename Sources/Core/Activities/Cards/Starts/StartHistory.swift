@@ -1,6 +1,6 @@
-import ActivityTypes
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonPrimitives
+import CarillonRows
 
 /// The starts that this node has sent to each device in the last hour. They outlive their names and devices.
 struct StartHistory {

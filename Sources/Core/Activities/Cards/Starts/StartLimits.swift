@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreTypes
-import Devices
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Delivery
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
 
 /// Gives start requests their outcomes and receipts.
 final class StartOutcomes {

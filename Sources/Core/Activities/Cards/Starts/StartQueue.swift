@@ -1,8 +1,8 @@
-import ActivityTypes
-import Events
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Holds start requests while they wait for their turn, for a time, or for the app's budget.
 final class StartQueue {

@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Devices
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Works towards the desired state: finds the devices of each open request that have no start yet, and has them
 /// started, a bounded number in each turn.

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Delivery
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonKeys
 import LiveActivity
 
 /// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays

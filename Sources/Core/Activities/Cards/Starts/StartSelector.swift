@@ -1,9 +1,9 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Events
-import Keys
-import Rows
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonRows
 
 /// Decides which devices of an audience get a start, and records why the others do not.
 final class StartSelector {

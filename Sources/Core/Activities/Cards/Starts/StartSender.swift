@@ -1,12 +1,12 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Devices
-import Events
-import Keys
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Offers starts to the lanes, records what the lanes report, and recalls starts that are no longer wanted.

@@ -1,4 +1,4 @@
-import Devices
+import CarillonDevices
 
 /// Limits how many starts of one request are in flight. They are stored as `sending` first, so a crash turns exactly
 /// these into `unknown`. The window grows while APNs and the budget keep up, to 1.9% of a large audience.

@@ -1,6 +1,6 @@
-package import ActivityTypes
-import CoreTypes
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonRows
 package import Wire
 
 /// What is known of a device apart from its tokens.

@@ -1,7 +1,7 @@
-package import ActivityTypes
-import CoreTypes
-import Delivery
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonRows
 package import Wire
 
 /// The stored form of device tokens.

@@ -1,6 +1,6 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonDelivery
 import Codes
-import Delivery
 import Wire
 
 /// Lists devices in pages. A cursor holds a slot and the owner's epoch, because slots differ between nodes.

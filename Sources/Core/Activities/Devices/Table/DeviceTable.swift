@@ -1,8 +1,8 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Devices with their tokens and profiles, found by name, user, token and topic.

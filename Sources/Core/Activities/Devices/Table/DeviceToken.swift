@@ -1,6 +1,6 @@
-package import ActivityTypes
-package import Delivery
-import Rows
+package import CarillonActivityTypes
+package import CarillonDelivery
+import CarillonRows
 
 /// A token that belongs to a device and not to an activity.
 package struct DeviceToken: Hashable, Sendable {

@@ -1,7 +1,7 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonRows
 import Wire
 
 /// Reads the device's name in place from a registry row. All kinds of row begin with app, user and device, each behind

@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// A position in a walk over a topic's devices. The walk begins again if the table is replaced.
 package struct TopicCursor: Hashable, Sendable {

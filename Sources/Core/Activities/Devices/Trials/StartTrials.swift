@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 
 /// Limits the starts that go to device tokens that APNs has refused, for one app on this node. Times are in
 /// milliseconds since boot.

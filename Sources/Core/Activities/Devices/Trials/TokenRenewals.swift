@@ -1,5 +1,5 @@
-import Delivery
-import Primitives
+import CarillonDelivery
+import CarillonPrimitives
 
 /// Paces the renewal of old device tokens that APNs has accepted. Each costs a replicated write, and one topic start
 /// may find a million. A lost renewal is made up by the token's next start.

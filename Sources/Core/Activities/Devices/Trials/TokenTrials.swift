@@ -1,5 +1,5 @@
-package import Delivery
-import Primitives
+package import CarillonDelivery
+import CarillonPrimitives
 
 /// Schedules retries of one app's tokens that APNs has refused. Times are in milliseconds since boot.
 ///

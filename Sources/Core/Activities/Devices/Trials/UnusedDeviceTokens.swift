@@ -1,6 +1,6 @@
-import ActivityTypes
-import Delivery
-import Primitives
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonPrimitives
 
 /// Finds the device tokens and profiles that are long unused, a piece of the registry per turn. It searches when the
 /// registry is adopted and then once a day, since a node may own the registry for longer than tokens are kept.

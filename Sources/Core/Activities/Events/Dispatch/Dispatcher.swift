@@ -1,11 +1,11 @@
-import ActivityTypes
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Delivery
-package import Keys
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// When a key's turn comes, offers each subscriber the record that it lacks.

@@ -1,6 +1,6 @@
-import ActivityTypes
-package import Keys
-import Primitives
+import CarillonActivityTypes
+package import CarillonKeys
+import CarillonPrimitives
 
 /// The keys whose next event is withheld, because its producer has lost the right to publish it.
 package final class KeyHolds {

@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Devices
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Turns an event and the subscribers that lack it into items for the lanes.
 final class OfferBuilder {

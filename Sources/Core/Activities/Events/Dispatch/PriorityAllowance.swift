@@ -1,6 +1,6 @@
-package import ActivityTypes
-import Delivery
-import Keys
+package import CarillonActivityTypes
+import CarillonDelivery
+import CarillonKeys
 import LiveActivity
 import Wire
 

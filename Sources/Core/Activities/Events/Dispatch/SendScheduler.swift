@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreTypes
-package import Delivery
-package import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Decides when each key may send, within the budgets.
 package final class SendScheduler {

@@ -1,8 +1,8 @@
-package import ActivityTypes
-import Delivery
-package import Keys
-package import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonKeys
+package import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Tracks which keys are late, have missed an update or have timestamps far in the future.

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Keys
-import Primitives
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
 
 /// When keys have to be reviewed because an event that found no follower expires. Such a key asks for no turn, and no
 /// lane reports on it.

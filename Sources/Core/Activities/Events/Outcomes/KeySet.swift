@@ -1,4 +1,4 @@
-package import Keys
+package import CarillonKeys
 
 /// A set of served keys that may hold nearly all of them. It finds a key by its slot, without a hash.
 package struct KeySet {

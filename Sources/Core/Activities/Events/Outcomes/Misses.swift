@@ -1,6 +1,6 @@
-package import ActivityTypes
-package import Keys
-package import Primitives
+package import CarillonActivityTypes
+package import CarillonKeys
+package import CarillonPrimitives
 
 /// A state that was refused or has expired, and so will not reach its devices.
 package struct Miss: Sendable {

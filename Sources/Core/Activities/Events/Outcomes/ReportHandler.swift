@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreTypes
-package import Delivery
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Applies the lanes' reports to subscribers, tokens and events.
 package final class ReportHandler {

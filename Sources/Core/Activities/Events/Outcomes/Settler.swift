@@ -1,9 +1,9 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
-package import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Wire
 
 /// Gives events their outcomes and receipts after a key or its followers have changed, and schedules its next send.

@@ -1,4 +1,4 @@
-import Delivery
+import CarillonDelivery
 
 /// The destinations of a name whose pushes are being retried, each until APNs gives it a final answer.
 ///

@@ -1,7 +1,7 @@
-import ActivityTypes
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Decides what becomes of a key's pending events when a newer one arrives.
 final class Conflation {

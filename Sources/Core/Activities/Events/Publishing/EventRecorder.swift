@@ -1,7 +1,7 @@
-package import ActivityTypes
-package import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Makes a checked event the newest record of its key.
 package final class EventRecorder {

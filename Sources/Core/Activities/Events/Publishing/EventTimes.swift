@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 package import Codes
 
 /// Checks that an event's times are plausible. A wrong one would be accepted silently, and phones would wait for ever.

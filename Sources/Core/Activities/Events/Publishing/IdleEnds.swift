@@ -1,8 +1,8 @@
-import ActivityTypes
-import Delivery
-package import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonKeys
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 import Wire
 
 /// The timers of `end_after_idle_s`. A key's newest record stores the time, so every owner can set the timer.

@@ -1,6 +1,6 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonKeys
 package import Codes
-import Keys
 import LiveActivity
 package import Wire
 

@@ -1,9 +1,9 @@
-import ActivityTypes
-import CoreTypes
-import Delivery
-import Keys
-import Primitives
-import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// Saves the unsent records and alerts of a paused shard for its next owner.
 package final class EventHandoff {

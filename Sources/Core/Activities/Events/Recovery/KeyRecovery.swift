@@ -1,10 +1,10 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
-package import Keys
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 import LiveActivity
-import Primitives
-package import Rows
 
 /// Decides what a key sends again after its rows were loaded.
 package final class KeyRecovery {

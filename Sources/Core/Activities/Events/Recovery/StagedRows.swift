@@ -1,7 +1,7 @@
-import ActivityTypes
-package import CoreTypes
-package import Delivery
-package import Rows
+import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonRows
 package import Wire
 
 /// Rows that can be applied only after all records are loaded, each with the shard it came from.

@@ -1,8 +1,8 @@
-package import ActivityTypes
-import CoreTypes
-import Delivery
-import Keys
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonKeys
+import CarillonRows
 package import Wire
 
 /// Loads update tokens from their rows.

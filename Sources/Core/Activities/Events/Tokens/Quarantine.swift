@@ -1,8 +1,8 @@
-import ActivityTypes
-package import Delivery
-package import Keys
-package import Primitives
-package import Rows
+import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 
 /// A token that APNs does not take for this app and environment.
 package struct QuarantinedToken {

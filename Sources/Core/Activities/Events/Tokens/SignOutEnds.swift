@@ -1,9 +1,9 @@
-import ActivityTypes
-package import Delivery
-package import Keys
+import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Sends the end that takes an activity off a phone whose user has signed out, or whose card was renewed.

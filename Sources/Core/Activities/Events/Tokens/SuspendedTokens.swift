@@ -1,5 +1,5 @@
-import Delivery
-import Primitives
+import CarillonDelivery
+import CarillonPrimitives
 
 /// The retry schedule of update tokens whose environment is unavailable. Times are milliseconds since boot.
 struct SuspendedTokens {

@@ -1,10 +1,10 @@
-import ActivityTypes
-import CoreTypes
-package import Delivery
-import Devices
-package import Keys
-package import Primitives
-package import Rows
+import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonDevices
+package import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 import Wire
 
 /// Quarantines or removes tokens that APNs has rejected, and tries them again later.

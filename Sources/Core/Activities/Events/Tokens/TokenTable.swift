@@ -1,8 +1,8 @@
-package import ActivityTypes
-package import Delivery
-package import Keys
-import Primitives
-import Rows
+package import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 
 /// The update tokens in use, by destination.
 ///

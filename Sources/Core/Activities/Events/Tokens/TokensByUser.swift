@@ -1,7 +1,7 @@
-import ActivityTypes
-import Delivery
-import Keys
-import Primitives
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
 
 /// Finds the update tokens of a user, or of a device without a user, across all activities. Only hashes are kept, so
 /// the caller compares the names.

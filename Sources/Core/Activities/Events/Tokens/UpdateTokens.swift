@@ -1,10 +1,10 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
-import Devices
-package import Keys
-package import Primitives
-package import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonDevices
+package import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 
 /// The update tokens in use and in quarantine, and their rows.
 package final class UpdateTokens {

@@ -1,5 +1,5 @@
-import ActivityTypes
-import Delivery
+import CarillonActivityTypes
+import CarillonDelivery
 package import LiveActivity
 import Wire
 

@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 
 /// The changes that other modules make to an event.
 extension StoredEvent {

@@ -1,7 +1,7 @@
-package import ActivityTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 
 /// One event on its way to a name's subscribers: its record, and what has become of it so far.
 ///

@@ -1,7 +1,7 @@
-import ActivityTypes
-package import Delivery
+import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 
 /// Decides which records each subscriber lacks. The reason is not kept: a token that has just registered, an offer that
 /// a lane gave back, a restart and a channel that came late all look the same (Docs/Decisions/0014).

@@ -1,7 +1,7 @@
-package import ActivityTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 
 /// What a key can put back or pass on when its shard is handed off.
 extension KeyState {

@@ -1,7 +1,7 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonPrimitives
 package import Codes
 import LiveActivity
-package import Primitives
 import Wire
 
 /// Which instance of a name an event or a token belongs to, and whether an event is a repeat.

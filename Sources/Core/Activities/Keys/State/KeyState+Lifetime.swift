@@ -1,7 +1,7 @@
-package import ActivityTypes
-import Delivery
+package import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 import Wire
 
 /// When a key was used, and when it ends by itself.

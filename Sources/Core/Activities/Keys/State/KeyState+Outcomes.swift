@@ -1,5 +1,5 @@
-package import ActivityTypes
-import Delivery
+package import CarillonActivityTypes
+import CarillonDelivery
 import Wire
 
 /// What has become of a key's events, and since when its devices have lacked the newest state.

@@ -1,6 +1,6 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 
 /// Which record keeps the place beside the newest.
 extension KeyState {

@@ -1,7 +1,7 @@
-package import ActivityTypes
-package import CoreTypes
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonPrimitives
 import LiveActivity
-package import Primitives
 package import Wire
 
 /// What a key's rows say after a restart or take-over. An unsettled record simply waits for its release again.

@@ -1,6 +1,6 @@
-import ActivityTypes
-package import Delivery
-package import Primitives
+import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonPrimitives
 
 /// How subscribers join and leave a key.
 extension KeyState {

@@ -1,5 +1,5 @@
-package import ActivityTypes
-package import Primitives
+package import CarillonActivityTypes
+package import CarillonPrimitives
 import Wire
 
 /// How a key's records get their versions and timestamps.

@@ -1,8 +1,8 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+import CarillonRows
 import LiveActivity
-import Rows
 package import Wire
 
 /// A channel or activity on its owner: its two records, its subscribers, and its events that have no outcome yet.

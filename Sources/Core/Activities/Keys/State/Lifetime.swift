@@ -1,5 +1,5 @@
-import ActivityTypes
-package import Primitives
+import CarillonActivityTypes
+package import CarillonPrimitives
 
 /// When a name was last used, which decides when it is forgotten.
 package struct Lifetime: Sendable {

@@ -1,5 +1,5 @@
-import ActivityTypes
-package import Delivery
+import CarillonActivityTypes
+package import CarillonDelivery
 package import Wire
 
 /// Tracks which channels APNs has lost and which were replaced recently. Every node sees all channels.

@@ -1,9 +1,9 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonPrimitives
+package import CarillonRows
 package import Codes
-import CoreTypes
-package import Delivery
-package import Primitives
-package import Rows
 package import Wire
 
 /// The activities and channels in memory, and this node's copy of the channel catalogue.

@@ -1,6 +1,6 @@
-import Delivery
-import Primitives
-import Rows
+import CarillonDelivery
+import CarillonPrimitives
+import CarillonRows
 package import Wire
 
 /// The states of the keys served here, by key and by the tickets under which Admit and the lanes know them.

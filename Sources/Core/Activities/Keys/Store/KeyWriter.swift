@@ -1,7 +1,7 @@
-package import ActivityTypes
-import CoreTypes
-import Primitives
-import Rows
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonPrimitives
+import CarillonRows
 
 /// Writes the rows of keys. Records and outcomes are encoded only at the end of a turn, so a key that changes many
 /// times in it costs one row.

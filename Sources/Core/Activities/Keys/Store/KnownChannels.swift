@@ -1,7 +1,7 @@
-package import ActivityTypes
-package import Delivery
+package import CarillonActivityTypes
+package import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
-import Primitives
 package import Wire
 
 /// The channels of the whole cluster, as this node has them from the log.

@@ -1,5 +1,5 @@
-import ActivityTypes
-import Primitives
+import CarillonActivityTypes
+import CarillonPrimitives
 
 /// The keys of one owned shard.
 struct ShardKeys {

@@ -1,5 +1,5 @@
-package import CoreTypes
-import Rows
+package import CarillonCoreTypes
+import CarillonRows
 
 /// Writes and recalls in a key's shard.
 extension WriteBuffer {

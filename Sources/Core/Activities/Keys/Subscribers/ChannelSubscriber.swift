@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 package import Wire
 
 /// A channel that subscribes to one instance of an activity (`ActivityChannels`).

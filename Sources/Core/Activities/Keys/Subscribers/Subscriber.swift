@@ -1,5 +1,5 @@
-import ActivityTypes
-package import Delivery
+import CarillonActivityTypes
+package import CarillonDelivery
 
 /// One destination of a name, and how far it has come: a channel or an update token.
 /// Events are named by `StoredEvent.born`, which grows within a name.

@@ -1,4 +1,4 @@
-package import Delivery
+package import CarillonDelivery
 
 /// Where a name's events go: to its channels, or to the update tokens of an instance.
 package struct Subscribers {

@@ -1,7 +1,7 @@
-import CoreTypes
-package import Delivery
-package import Primitives
-package import Rows
+import CarillonCoreTypes
+package import CarillonDelivery
+package import CarillonPrimitives
+package import CarillonRows
 package import Wire
 
 /// A registered update token. Its destination points into its stored row, from which it also reads its user, its device

@@ -1,11 +1,11 @@
-package import ActivityTypes
-package import Cards
-import CoreTypes
-import Delivery
-package import Events
-import Keys
-import Primitives
-package import Rows
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 package import Wire
 
 /// Applies changes of the channel catalog to the keys and cards that use the channels.

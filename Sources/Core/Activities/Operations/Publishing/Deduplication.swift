@@ -1,11 +1,11 @@
-import ActivityTypes
-import Cards
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Keys
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Recognizes an event that its producer has sent before.

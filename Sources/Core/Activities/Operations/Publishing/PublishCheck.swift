@@ -1,12 +1,12 @@
-import ActivityTypes
-import Cards
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Events
-import Keys
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Decides whether an event is refused, and otherwise which instance takes it.

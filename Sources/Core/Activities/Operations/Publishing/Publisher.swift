@@ -1,12 +1,12 @@
-package import ActivityTypes
-package import Cards
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonCoreTypes
+package import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 import Codes
-import CoreTypes
-package import Events
-import Keys
 import LiveActivity
-import Primitives
-package import Rows
 import Wire
 
 /// Serves requests to publish, and publishes the automatic ends.

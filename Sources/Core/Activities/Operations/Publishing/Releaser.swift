@@ -1,8 +1,8 @@
-import ActivityTypes
-package import Cards
-package import Events
-import Keys
-package import Rows
+import CarillonActivityTypes
+package import CarillonCards
+package import CarillonEvents
+import CarillonKeys
+package import CarillonRows
 
 /// Gives keys and cards the turns that the budgets allow.
 package final class Releaser {

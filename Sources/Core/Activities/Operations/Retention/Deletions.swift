@@ -1,4 +1,4 @@
-import Primitives
+import CarillonPrimitives
 
 /// The `Remains` that wait to be deleted, and the pace of that. Every replica repeats each deletion, so deleting a
 /// hundred thousand rows in one turn would cost every node its lease.

@@ -1,7 +1,7 @@
-import ActivityTypes
-package import Cards
-import Delivery
-import Keys
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+import CarillonKeys
 
 /// Rows of a forgotten key, or of an earlier instance of a key, that are still to be deleted.
 package struct Remains {

@@ -1,12 +1,12 @@
-package import ActivityTypes
-package import Cards
-import CoreTypes
-import Delivery
-package import Devices
-package import Events
-package import Keys
-import Primitives
-package import Rows
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 package import Wire
 
 /// Forgets a key when no phone can show it any more, when its channel is deleted, or on request.

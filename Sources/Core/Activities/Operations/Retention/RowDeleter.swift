@@ -1,7 +1,7 @@
-import Cards
-import Events
-import Primitives
-import Rows
+import CarillonCards
+import CarillonEvents
+import CarillonPrimitives
+import CarillonRows
 
 /// Deletes the tokens and starts of forgotten keys and instances, at the pace that `Deletions` sets.
 package final class RowDeleter {

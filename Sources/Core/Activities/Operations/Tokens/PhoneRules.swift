@@ -1,12 +1,12 @@
-import ActivityTypes
-package import Cards
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import Delivery
-package import Devices
-package import Events
-package import Keys
-import Primitives
-import Rows
 import Wire
 
 /// Keeps a phone that registers directly from harming other users: it cannot take or remove their tokens, and its user

@@ -1,13 +1,13 @@
-package import ActivityTypes
-package import Cards
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 import Codes
-import CoreTypes
-import Delivery
-package import Devices
-package import Events
-import Keys
-import Primitives
-package import Rows
 package import Wire
 
 /// Checks and answers requests to register update tokens.

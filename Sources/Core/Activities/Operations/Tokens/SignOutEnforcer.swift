@@ -1,10 +1,10 @@
-package import Cards
-import Delivery
-package import Devices
-package import Events
-package import Keys
-import Primitives
-package import Rows
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
 
 /// Applies the registry's sign-outs to this node's update tokens: when a sign-out arrives, and when a token is loaded
 /// or leaves quarantine.

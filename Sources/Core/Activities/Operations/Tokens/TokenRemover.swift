@@ -1,11 +1,11 @@
-package import ActivityTypes
-package import Cards
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonRows
 import Codes
-import Delivery
-package import Devices
-package import Events
-import Keys
-package import Rows
 
 /// Serves requests to unregister update tokens, with what the app says of their cards.
 package final class TokenRemover {

@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Wire
 
 /// The stored form of the link between an instance of an activity and the channel that was created for it.

@@ -1,5 +1,5 @@
+package import CarillonCoreTypes
 package import Codes
-package import CoreTypes
 
 extension Fault {
     /// Why a row cannot be decoded: it is damaged, or a newer version wrote it.

@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 import Wire
 
 /// The stored forms of an alert's intent and of outcomes: small rows beside the record, so that neither rewrites a

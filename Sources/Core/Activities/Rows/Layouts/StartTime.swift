@@ -1,4 +1,4 @@
-import CoreTypes
+import CarillonCoreTypes
 
 /// When a device was sent a start, and the activity's shard. The times move with their shard.
 package struct StartTime: Hashable, Sendable {

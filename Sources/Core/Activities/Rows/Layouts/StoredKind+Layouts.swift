@@ -1,5 +1,5 @@
-import ActivityTypes
-package import CoreTypes
+import CarillonActivityTypes
+package import CarillonCoreTypes
 
 extension StoredKind {
     /// The highest version of this kind's layout. The codecs of higher layers take theirs from here.

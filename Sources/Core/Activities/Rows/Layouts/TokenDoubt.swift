@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 import Wire
 
 /// The details of a token's refusal. They are stored in a row of their own, beside the token's.

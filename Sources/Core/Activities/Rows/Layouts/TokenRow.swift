@@ -1,6 +1,6 @@
-package import ActivityTypes
-import CoreTypes
-package import Delivery
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonDelivery
 package import Wire
 
 /// The stored form of a registered token.

@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 import Wire
 
 /// An event as an export has it.

@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 import Wire
 
 /// Says that a token has certainly not had an alert, although the name's intent says that it may have.

@@ -1,4 +1,4 @@
-import ActivityTypes
+import CarillonActivityTypes
 import Wire
 
 /// Effects that wait until rows of their shard are committed: a queue for each shard, so that one without quorum holds

@@ -1,5 +1,5 @@
-package import ActivityTypes
-import Primitives
+package import CarillonActivityTypes
+import CarillonPrimitives
 package import Wire
 
 /// The shards that this node owns: their epochs and how far their writes are committed.

@@ -1,6 +1,6 @@
-package import ActivityTypes
-import CoreTypes
-package import Primitives
+package import CarillonActivityTypes
+import CarillonCoreTypes
+package import CarillonPrimitives
 package import Wire
 
 /// The rows that this node cannot use, kept for when their app is added. They are counted by app as they come, so that

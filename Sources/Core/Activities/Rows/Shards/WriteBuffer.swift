@@ -1,7 +1,7 @@
-package import ActivityTypes
+package import CarillonActivityTypes
+package import CarillonCoreTypes
+package import CarillonPrimitives
 import Codes
-package import CoreTypes
-package import Primitives
 package import Wire
 
 /// Collects writes into batches, and holds effects back until their batch is committed.

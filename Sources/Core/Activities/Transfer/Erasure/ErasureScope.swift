@@ -1,9 +1,9 @@
-import Cards
-import Delivery
-import Devices
-import Events
-import Keys
-import Rows
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonRows
 
 /// Decides what an erasure covers: a user's data up to its time, and the activities that involve nobody else.
 struct ErasureScope {

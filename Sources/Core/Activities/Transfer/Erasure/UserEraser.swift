@@ -1,12 +1,12 @@
-import ActivityTypes
-package import Cards
-import Delivery
-package import Devices
-package import Events
-import Keys
-package import Operations
-import Primitives
-package import Rows
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonOperations
+import CarillonPrimitives
+package import CarillonRows
 
 /// Removes erased users from the shards that this node owns. The registry holds only hashes of their IDs, so each
 /// *pass* scans every table that names users. A pass follows every erasure and every adopted shard.

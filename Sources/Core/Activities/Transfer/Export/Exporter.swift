@@ -1,10 +1,10 @@
-import ActivityTypes
-package import Cards
-import Delivery
-package import Devices
-package import Events
-import Keys
-package import Rows
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonRows
 package import Wire
 
 /// Builds one page of an export. Whatever exists unchanged throughout the export is in it at least once.

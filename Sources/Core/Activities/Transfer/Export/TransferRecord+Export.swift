@@ -1,9 +1,9 @@
-import ActivityTypes
-import Delivery
-import Devices
-import Keys
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonRows
 import LiveActivity
-import Rows
 import Wire
 
 /// Turns what an owner keeps into export records.

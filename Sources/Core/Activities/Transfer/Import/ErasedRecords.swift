@@ -1,10 +1,10 @@
-import ActivityTypes
-import Cards
-import Delivery
-import Devices
-import Events
-import Keys
-import Rows
+import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonRows
 import Wire
 
 /// Takes out of a batch of export records what an erasure in this cluster would have removed (see `ErasureScope`).

@@ -1,12 +1,12 @@
-import ActivityTypes
-import Cards
+import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import Delivery
-import Devices
-import Keys
 import LiveActivity
-import Primitives
-import Rows
 import Wire
 
 /// Imports audiences and start records. An audience is stored closed, because it would start every device whose record

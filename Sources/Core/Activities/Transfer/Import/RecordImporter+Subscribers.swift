@@ -1,13 +1,13 @@
-import ActivityTypes
-import Cards
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Delivery
-import Devices
-import Events
-import Keys
-import Primitives
-import Rows
 import Wire
 
 /// Imports update tokens, automatic channels and devices.

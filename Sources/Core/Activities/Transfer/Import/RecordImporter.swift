@@ -1,14 +1,14 @@
-import ActivityTypes
-import Cards
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+import CarillonPrimitives
+import CarillonRows
 import Codes
-import CoreTypes
-import Devices
-import Events
-import Keys
 import LiveActivity
-import Operations
-import Primitives
-import Rows
 import Wire
 
 /// Adds export records to the shards that this node owns. What the cluster already has is never replaced.

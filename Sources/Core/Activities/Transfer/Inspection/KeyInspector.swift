@@ -1,13 +1,13 @@
-package import ActivityTypes
-package import Cards
+package import CarillonActivityTypes
+package import CarillonCards
+package import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 import Codes
-package import Delivery
-package import Devices
-package import Events
-import Keys
 import LiveActivity
-package import Primitives
-package import Rows
 package import Wire
 
 /// Answers the queries of operators about keys.

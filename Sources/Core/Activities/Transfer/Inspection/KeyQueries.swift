@@ -1,8 +1,8 @@
-import ActivityTypes
-package import Cards
+import CarillonActivityTypes
+package import CarillonCards
+package import CarillonKeys
+package import CarillonRows
 import Codes
-package import Keys
-package import Rows
 package import Wire
 
 /// Serves `get`, `status` and the report on an activity. Like acknowledgements, responses wait for the commit, so that

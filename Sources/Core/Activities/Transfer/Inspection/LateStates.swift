@@ -1,4 +1,4 @@
-package import ActivityTypes
+package import CarillonActivityTypes
 package import Wire
 
 /// Names of one app whose devices have lacked the newest state for too long.

@@ -1,11 +1,11 @@
-package import ActivityTypes
-package import Cards
-package import Delivery
-package import Devices
-package import Events
-import Keys
-package import Primitives
-package import Rows
+package import CarillonActivityTypes
+package import CarillonCards
+package import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 import Wire
 
 /// What an owner holds and what it waits for, as counts for metrics and health checks.

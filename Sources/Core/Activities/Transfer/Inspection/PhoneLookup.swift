@@ -1,11 +1,11 @@
-package import ActivityTypes
-package import Cards
-import Delivery
-package import Devices
-package import Events
-import Keys
-package import Primitives
-package import Rows
+package import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonDevices
+package import CarillonEvents
+import CarillonKeys
+package import CarillonPrimitives
+package import CarillonRows
 import Wire
 
 /// Looks up a token, user or device, for an operator who asks why a phone shows the wrong state.

@@ -1,6 +1,6 @@
-import ActivityTypes
-import Cards
-import Devices
+import CarillonActivityTypes
+import CarillonCards
+import CarillonDevices
 
 /// Decides which starts and update tokens belong to the user, device or device token that `why` was asked about.
 ///
