@@ -121,7 +121,8 @@ var suites: [Target] =
         tests("Wire", ["Wire"], copies: ["Golden", "Regressions"]),
     ]
 var tools: [Target] = [
-    .target(name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/CoreFixtures", swiftSettings: strict)
+    .target(
+        name: "CarillonCoreFixtures", dependencies: uses(["Owner"]), path: "Tests/CoreFixtures", swiftSettings: strict)
 ]
 
 // MARK: Switches for development (Docs/Contributing.md)

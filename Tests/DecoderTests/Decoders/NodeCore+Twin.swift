@@ -1,7 +1,7 @@
 import CarillonPrimitives
 import CarillonRows
-@_spi(Reflection) import Swift
 import CarillonTransfer
+@_spi(Reflection) import Swift
 import Wire
 
 @testable import CarillonActivityTypes

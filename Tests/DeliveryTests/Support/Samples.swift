@@ -29,7 +29,8 @@ func item(
         layout: PayloadLayout(stampOffset: 1, stampLength: 0, stampInsertion: .alone))
 }
 
-func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: CarillonDelivery.Operation = .broadcast) -> Verdict {
+func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: CarillonDelivery.Operation = .broadcast) -> Verdict
+{
     ResponseClassifier.classify(operation, APNsResponse(status: status, reason: reason.map { Reason($0) }))
 }
 
