@@ -8,7 +8,9 @@ import CarillonRows
 ///
 /// Freeing a million tokens in one turn would cost the node its lease. So the tokens of a key whose shard has moved
 /// away are hidden at once and freed over the next turns. They may be added again meanwhile, under any key.
-package struct TokenTable {
+///
+/// It is a class, because a lookup in a struct would first copy all of its fields.
+package final class TokenTable {
     /// How many tokens each app and each producer has. A token counts against the producer that registered it here.
     struct Counts {
         var byApp: [UInt16: Int] = [:]
@@ -100,7 +102,7 @@ package struct TokenTable {
     }
 
     /// Makes a token that lacks everything, and adds it here and to its key. `destination` must lie in its row.
-    mutating func add(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) -> TokenEntry {
+    func add(_ destination: Destination, _ row: TokenRow, to keyState: KeyState) -> TokenEntry {
         let destination: Destination = destination.with(row.environment)
         let entry = TokenEntry(destination, instance: row.instance, of: keyState, notes: notes(of: row.producer))
         entry.setServed(false)
@@ -117,7 +119,7 @@ package struct TokenTable {
         return entry
     }
 
-    private mutating func notes(of producer: [UInt8]) -> TokenEntry.Notes {
+    private func notes(of producer: [UInt8]) -> TokenEntry.Notes {
         if let known = sharedNotes[producer] { return known }
         if sharedNotes.count == Self.sharedNotesMax { sharedNotes = [:] }
         let made = TokenEntry.Notes(TokenEntry.Notes.Fields(producer: producer))
@@ -125,27 +127,27 @@ package struct TokenTable {
         return made
     }
 
-    mutating func remove(_ destination: Destination) -> TokenEntry? {
+    func remove(_ destination: Destination) -> TokenEntry? {
         guard let entry = self[destination] else { return nil }
         drop(entry)
         count(entry, -1)
         return entry
     }
 
-    private mutating func count(_ entry: TokenEntry, _ change: Int) {
+    private func count(_ entry: TokenEntry, _ change: Int) {
         counts.add(entry, change)
         countsByShard[entry.keyState.shard, default: Counts()].add(entry, change)
     }
 
     /// Stops counting the tokens of a shard, whose names the caller lets go of.
-    mutating func uncount(shard: UInt16) {
+    func uncount(shard: UInt16) {
         guard let part = countsByShard.removeValue(forKey: shard) else { return }
         counts.byProducer.remove(part.byProducer)
         for (app, count) in part.byApp { counts.byApp[app]? -= count }
     }
 
     /// Takes a key's subscribers from it and hides its tokens.
-    mutating func letGo(of keyState: KeyState) {
+    func letGo(of keyState: KeyState) {
         hiddenCount += keyState.subscribers.tokenCount
         leaving += keyState.leave()
     }
@@ -156,7 +158,7 @@ package struct TokenTable {
     }
 
     /// Frees one turn's share of the hidden tokens.
-    mutating func freeSome() {
+    func freeSome() {
         guard hasMoreToFree else { return }
         for _ in 0..<Self.freedPerTurn {
             guard let last = leaving.indices.last, let subscriber = leaving[last].popLast() else { return }
@@ -166,7 +168,7 @@ package struct TokenTable {
     }
 
     /// Does nothing with a hidden token that was dropped already, when its destination was added again.
-    private mutating func drop(_ entry: TokenEntry) {
+    private func drop(_ entry: TokenEntry) {
         guard entries.removeValue(forKey: ByDestination(token: entry)) != nil else { return }
         if entry.keyState.hasLeft { hiddenCount -= 1 }
         owners.removeValue(forKey: ByOwner(token: entry))

@@ -8,7 +8,7 @@ package import CarillonRows
 
 /// The update tokens in use and in quarantine, and their rows.
 package final class UpdateTokens {
-    package private(set) var active = TokenTable()
+    package let active: TokenTable = TokenTable()
     package private(set) var quarantine = Quarantine()
     /// Tokens that are still in use although their user has signed out.
     package private(set) var signedOut: FIFO<TokenEntry> = FIFO()

@@ -8,7 +8,7 @@ package import Wire
 
 /// The activities and channels in memory, and this node's copy of the channel catalogue.
 package final class KeyStore {
-    package private(set) var states = KeyTable()
+    package let states: KeyTable = KeyTable()
     package private(set) var channels = KnownChannels()
     package let writer: KeyWriter
     private var byShard: [ShardKeys] = Array(repeating: ShardKeys(), count: Int(Shard.registry) + 1)

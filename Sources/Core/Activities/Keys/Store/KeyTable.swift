@@ -4,7 +4,9 @@ import CarillonRows
 package import Wire
 
 /// The states of the keys served here, by key and by the tickets under which Admit and the lanes know them.
-package struct KeyTable {
+///
+/// It is a class, because a lookup in a struct would first copy all of its fields.
+package final class KeyTable {
     /// The keys by the slots in their tickets.
     package private(set) var slots: [KeyState?] = []
     /// How many keys each producer has created. After a restart a key counts against its last publisher.
@@ -29,7 +31,7 @@ package struct KeyTable {
     }
 
     /// Adds a key that the table lacks.
-    mutating func make(_ key: Key, shard: UInt16, account: Account) -> KeyState {
+    func make(_ key: Key, shard: UInt16, account: Account) -> KeyState {
         let slot = freeSlots.popLast() ?? slots.count
         let keyState = KeyState(key: key, shard: shard, account: account, ticket: makeTicket(slot: slot))
         if slot == slots.count { slots.append(keyState) } else { slots[slot] = keyState }
@@ -37,7 +39,7 @@ package struct KeyTable {
         return keyState
     }
 
-    mutating func remove(_ keyState: KeyState) {
+    func remove(_ keyState: KeyState) {
         let slot = keyState.slot
         slots[slot] = nil
         freeSlots.append(slot)
@@ -46,7 +48,7 @@ package struct KeyTable {
     }
 
     /// Records the producer that created the key. Returns false if one is recorded already.
-    mutating func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {
+    func setCreator(_ producer: [UInt8], of keyState: KeyState) -> Bool {
         guard keyState.creator.isEmpty else { return false }
         keyState.creator = countsByCreator.shared(producer)
         countsByCreator.add(producer)
@@ -54,10 +56,10 @@ package struct KeyTable {
     }
 
     /// Makes a ticket for the key's next instance.
-    mutating func makeTicket(for keyState: KeyState) -> UInt64 { makeTicket(slot: keyState.slot) }
+    func makeTicket(for keyState: KeyState) -> UInt64 { makeTicket(slot: keyState.slot) }
 
     /// A ticket has a serial number in its high 32 bits and the key's slot in the low 32.
-    private mutating func makeTicket(slot: Int) -> UInt64 {
+    private func makeTicket(slot: Int) -> UInt64 {
         lastSerial += 1
         return lastSerial << 32 | UInt64(slot)
     }

@@ -5,6 +5,7 @@ package import CarillonDelivery
 /// Events are named by `StoredEvent.born`, which grows within a name.
 ///
 /// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
+/// Members are final, so that other modules use them without dynamic dispatch.
 package class Subscriber {
     /// The latest offer that the subscriber's lane has not finished. Subscribers that have come equally far share it.
     package final class Flight {
@@ -19,18 +20,18 @@ package class Subscriber {
     }
 
     /// That of a `TokenEntry` must lie in the token's row, and moves when the row is written again.
-    package internal(set) var destination: Destination
+    package internal(set) final var destination: Destination
     /// Whether it is a token that named its instance before a start of that could leave. This is not stored.
-    package internal(set) var forestallsStart = false
+    package internal(set) final var forestallsStart = false
     /// The name's `offerCount` when it joined.
     package let since: UInt64
     /// The subscriber needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
-    package internal(set) var has: UInt64 = 0
+    package internal(set) final var has: UInt64 = 0
     /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
-    package internal(set) var sent: UInt64 = 0
+    package internal(set) final var sent: UInt64 = 0
     private var flight: Flight?
     /// The caller that registered the token (`PushItem.registrant`); 0 once APNs has accepted a push for it.
-    package internal(set) var registrant: UInt32 = 0
+    package internal(set) final var registrant: UInt32 = 0
     /// The subscriber's index among the tokens of its instance.
     var position: Int32 = 0
     /// The instance whose records it gets; nil for the channel of a channel's name, which gets those of every instance.
@@ -41,7 +42,7 @@ package class Subscriber {
     var isOwed = false
     /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
     /// settled record means that all other subscribers have it.
-    package internal(set) var isBehind = false
+    package internal(set) final var isBehind = false
 
     init(_ destination: Destination, instance: UInt32?, since: UInt64) {
         self.destination = destination
@@ -53,34 +54,34 @@ package class Subscriber {
     var hasLeft: Bool { has == .max }
 
     /// Whether the record is meant for this subscriber at all.
-    package func follows(_ event: StoredEvent) -> Bool {
+    package final func follows(_ event: StoredEvent) -> Bool {
         !event.isStart && (instance == nil || instance == event.record.instance)
     }
 
     /// Whether it has not had the record, and would not go back to an older state by getting it.
-    package func lacks(_ event: StoredEvent) -> Bool { has < event.born && sent <= event.born && follows(event) }
+    package final func lacks(_ event: StoredEvent) -> Bool { has < event.born && sent <= event.born && follows(event) }
 
-    package func skip(upTo event: UInt64) { has = event }
+    package final func skip(upTo event: UInt64) { has = event }
 
-    package func markSent(upTo event: UInt64) { sent = event }
+    package final func markSent(upTo event: UInt64) { sent = event }
 
     /// Nothing that the subscriber lacks has arrived, so it gets those events with their alerts.
-    package func allowAlerts() { sent = 0 }
+    package final func allowAlerts() { sent = 0 }
 
-    package func markForestallingStart() { forestallsStart = true }
+    package final func markForestallingStart() { forestallsStart = true }
 
     // MARK: Offers
 
     /// The record of the latest offer, while its lane has that.
-    package var underWay: StoredEvent? { flight?.storedEvent }
+    package final var underWay: StoredEvent? { flight?.storedEvent }
 
-    package func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
+    package final func hasUnderWay(_ event: StoredEvent) -> Bool { flight?.storedEvent === event }
 
     /// Whether a newer offer would replace this record in the subscriber's lane.
     func isHeld(by event: StoredEvent) -> Bool { hasUnderWay(event) && holds }
 
     /// Whether no earlier offer can have delivered this record or a newer one.
-    package func isNew(to event: StoredEvent) -> Bool {
+    package final func isNew(to event: StoredEvent) -> Bool {
         guard let flight, flight.storedEvent === event else { return sent < event.born }
         return flight.sentBefore < event.born
     }
@@ -89,7 +90,7 @@ package class Subscriber {
     func awaits(_ offer: Offer) -> Bool { flight?.number == offer.number }
 
     /// `shared` is the flight of the previous subscriber of the same offer.
-    package func noteOffer(of event: StoredEvent, number: UInt64, sharing shared: inout Flight?) {
+    package final func noteOffer(of event: StoredEvent, number: UInt64, sharing shared: inout Flight?) {
         giveWay()
         if shared?.sentBefore != sent { shared = Flight(storedEvent: event, number: number, sentBefore: sent) }
         flight = shared
@@ -99,7 +100,7 @@ package class Subscriber {
     }
 
     /// Lets newer records be offered although the lane still has this one.
-    package func giveWay() {
+    package final func giveWay() {
         guard holds else { return }
         holds = false
         flight?.storedEvent.heldSubscribers -= 1

@@ -18,7 +18,7 @@ package final class OwnedShards {
     /// Shards that are served here, the registry among them.
     package var shardCount: Int { places.count { $0.isOwned } }
 
-    package subscript(shard: UInt16) -> ShardPlace { _read { yield places[Int(shard)] } }
+    package subscript(shard: UInt16) -> ShardPlace { places[Int(shard)] }
 
     /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
     /// shard is owned.
