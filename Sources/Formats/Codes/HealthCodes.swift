@@ -188,7 +188,7 @@ extension Code {
     /// States are late, and no more specific health condition explains it.
     public static let statesLate = condition(
         130, "states-late", "Updates have been pending for more than 15 s.",
-        "Run carillon why NAME for the cause, carillon status --node NODE for a node's queues, or carillon doctor to "
+        "Run carillon why NAME for the cause, carillon status --node NODE -o wide for queues, or carillon doctor to "
             + "test the APNs credentials.")
     /// Only a few activities are late, while the others are served.
     public static let destinationsLate = condition(

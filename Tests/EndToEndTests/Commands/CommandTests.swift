@@ -55,8 +55,12 @@ extension EndToEnd {
             defer { trial.end() }
             let status = try trial.run(["status"])
             #expect(status.status == .success, "\(status.errors)")
-            for stage in ["ingest", "route", "replicate", "admit", "dispatch", "settle"] {
-                #expect(status.output.lowercased().contains(stage))
+            for command in [["status"], ["status", "--node", "n1"]] {
+                #expect(try !trial.run(command).output.contains("STAGE"))
+                let wide = try trial.run(command + ["-o", "wide"])
+                for stage in ["STAGE", "ingest", "route", "replicate", "admit", "dispatch", "settle"] {
+                    #expect(wide.output.contains(stage))
+                }
             }
             #expect(!status.output.contains("\u{1b}"), "no colours into a file")
             let json = try trial.run(["status", "-o", "json"])

@@ -20,7 +20,7 @@ enum StatusCommand {
 
             Exits with status 0 if the cluster is healthy (even with warnings), 5 if it is unhealthy, or 69 if no node \
             responds. The same applies when --exit-when-healthy times out. With --node or --endpoint, shows that \
-            node's problems and pipeline metrics, and exits with status 5 if it is unhealthy, starting or stopping.
+            node's problems, and exits with status 5 if it is unhealthy, starting or stopping.
             """,
         options: [
             .flag("watch", "Show changes until Ctrl-C. With -o json, print one object per line."),
@@ -33,7 +33,7 @@ enum StatusCommand {
             CommandExample("carillon status", "Shows the cluster's health and any problems."),
             CommandExample("carillon status --exit-when-healthy", "Waits up to a minute for a healthy cluster."),
             CommandExample("carillon status --may-stop n1", "Exits with status 0 once n1 is safe to stop."),
-            CommandExample("carillon status --node n1", "Shows the pipeline metrics of n1."),
+            CommandExample("carillon status --node n1 -o wide", "Shows the pipeline metrics of n1."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -61,8 +61,7 @@ enum StatusCommand {
         case .table, .wide:
             let isWide = program.console.format == .wide
             program.console.write(text.text(wide: isWide, painter: program.console.painter))
-            // For a cluster of one, also show the node's stages.
-            if responses.count == 1 { program.console.write("\n" + StatusText.table(documents[0]).text(wide: isWide)) }
+            if responses.count == 1 { showMetrics(documents[0], program.console) }
         }
         return text.health.isHealthy ? .success : .unhealthy
     }
@@ -100,11 +99,14 @@ enum StatusCommand {
             program.console.write(document.pretty + "\n")
         } else {
             let conditions = ClusterText.lines(ClusterHealth.conditions(toldBy: document))
-            program.console.write(
-                head(document) + conditions.map { Printable.text($0) + "\n" }.joined() + "\n"
-                    + StatusText.table(document).text(wide: program.console.format == .wide))
+            program.console.write(head(document) + conditions.map { Printable.text($0) + "\n" }.joined())
+            showMetrics(document, program.console)
         }
         return exitStatus(ofNode: document)
+    }
+
+    private static func showMetrics(_ document: JSONValue, _ console: Console) {
+        if console.format == .wide { console.write("\n" + StatusText.table(document).text(wide: true)) }
     }
 
     /// A node is well when it runs and finds nothing unhealthy.
