@@ -92,6 +92,26 @@ enum Samples {
             b = try values.decodeIfPresent([Int].self, forKey: .b) ?? []
         }
     }
+    struct SynthesizedKeys: Codable {
+        var a: Int
+        var b: [Int]
+        init(from decoder: any Decoder) throws {
+            let values = try decoder.container(keyedBy: CodingKeys.self)
+            a = try values.decode(Int.self, forKey: .a)
+            b = try values.decodeIfPresent([Int].self, forKey: .b) ?? []
+        }
+    }
+    struct OuterKeys: Decodable {
+        var b: Inner
+        enum CodingKeys: String, CodingKey { case b = "a" }
+        struct Inner: Decodable {
+            var b: Int
+            init(from decoder: any Decoder) throws {
+                let values = try decoder.container(keyedBy: CodingKeys.self)
+                b = try values.decode(Int.self, forKey: .b)
+            }
+        }
+    }
     struct Tolerant: Decodable {
         var a: Int?
         enum CodingKeys: CodingKey { case a, b, c, d, e }

@@ -41,6 +41,11 @@ import Testing
         #expect(decoded > 0, "no value exercises \(name)")
     }
 
+    @Test func aCustomDecoderMayUseSynthesizedKeys() throws {
+        try compare(S.SynthesizedKeys.self, isExact: true, warns: true)
+        try compare(S.OuterKeys.self, isExact: false, warns: true)
+    }
+
     @Test func withoutAWarningTheSchemaAgreesExactly() throws {
         let types: [any Decodable.Type] = [
             S.Plain.self, S.Extended.self, S.ByProtocol.self, S.ByComposition.self, S.Tracked.self, S.Converting.self,

@@ -47,15 +47,27 @@ extension SchemaMaker {
         let reason = "\(type.name) has a custom init(from:)"
         let decoder = type.decoders[0]
         guard type.decoders.count == 1, !decoder.place.isConditional(within: type.place), !decoder.reads.isEmpty,
-            let name = decoder.keysName, let keys = CodingKeyNames(name, of: type), let cases = type.type(name)?.cases
+            let name = decoder.keysName, let keys = CodingKeyNames(name, of: type),
+            let cases = type.type(name)?.cases.map({ ($0.name, $0.place) }) ?? synthesizedKeys(of: type, around)
         else { return unchecked(reason) }
-        let properties = cases.map { (key: SourceCase) -> SourceProperty in
-            let read = decoder.reads[key.name]
+        let properties = cases.map { (key: String, place: SourcePlace) -> SourceProperty in
+            let read = decoder.reads[key]
             return SourceProperty(
-                name: key.name, type: read, isDecoded: true, problem: read == nil ? reason : nil, place: key.place)
+                name: key, type: read, isDecoded: true, problem: read == nil ? reason : nil, place: place)
         }
         let shape = ValueType.structure(keyed(properties, keys, around + [type]))
         return partly(shape, "\(reason), of which only unconditional decode calls are read")
+    }
+
+    /// The cases of the `CodingKeys` that the compiler writes. Nil if the decoder may mean another enum: that of an
+    /// enclosing type, of a superclass or in another file.
+    private mutating func synthesizedKeys(of type: SourceType, _ around: Scope) -> [(String, SourcePlace)]? {
+        if case .class = type.kind, !["Codable", "Decodable", "NSObject"].contains(type.parents.first) { return nil }
+        let decoder = type.decoders[0]
+        guard decoder.keysName == "CodingKeys", Set(decoder.reads.keys).isSubset(of: type.properties.map(\.name)),
+            unaliased(.named(["CodingKeys"], arguments: [], type.place), around).match == nil
+        else { return nil }
+        return type.properties.filter { $0.isDecoded || decoder.reads[$0.name] != nil }.map { ($0.name, $0.place) }
     }
 
     // MARK: - Raw values
