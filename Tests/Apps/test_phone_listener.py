@@ -114,6 +114,21 @@ class OneNodeTests(unittest.TestCase):
             for wrong in (sign("other", algorithm).rsplit(".", 1)[1], signature[:20], ""):
                 self.expect(401, f"{signed}.{wrong}")
 
+    def test_a_certificate_serves_as_key(self) -> None:
+        directory = self.nodes.directory
+        token = sign("certified", "ES256", (directory / "tls.key").read_text())
+        self.expect(401, token, client="192.0.2.8")
+        pem = (directory / "tls.pem").read_text()
+        self.nodes.set_keys([*ALL_KEYS, "ES256=issuer"])
+        self.addCleanup(self.nodes.set_keys, ALL_KEYS)
+        (directory / "issuer").write_text(pem + pem)
+        with self.assertRaisesRegex(AssertionError, "2 certificates"):
+            self.nodes.run("reload")
+        for form in (pem.encode(), ssl.PEM_cert_to_DER_cert(pem), json.dumps({"kid": pem}).encode()):
+            (directory / "issuer").write_bytes(form)
+            self.nodes.run("reload")
+            self.expect(200, token)
+
     def test_eddsa_may_be_named_by_its_curve(self) -> None:
         header = jwt.utils.base64url_encode(b'{"alg":"Ed25519"}').decode()
         signed = f"{header}.{sign('curve').split('.')[1]}"

@@ -24,8 +24,9 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
 
     private static func read(_ algorithm: String, _ path: String) -> Result<Material, Fault> {
         Result { () throws(Fault) -> Material in
-            let text = SavedText(try SmallFile.read(path, bytesMax: 1 << 16, .phoneKeyUnusable))
-            return try algorithm == "HS256" ? Material.secret(secret(text)) : .publicKey(publicKey(text, algorithm))
+            let file: [UInt8] = try SmallFile.read(path, bytesMax: 1 << 16, .phoneKeyUnusable)
+            if algorithm == "HS256" { return .secret(try secret(SavedText(file))) }
+            return .publicKey(try publicKey(file, algorithm))
         }
     }
 
@@ -41,22 +42,42 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         return Array(secret)
     }
 
-    private static func publicKey(_ text: SavedText, _ algorithm: String) throws(Fault) -> OpaquePointer {
+    private static func publicKey(_ file: [UInt8], _ algorithm: String) throws(Fault) -> OpaquePointer {
+        let text = SavedText(file)
         guard !text.string.contains("PRIVATE KEY") else {
             throw Fault(.phoneKeyUnusable, "the file has a private key; nodes need only the public key")
         }
         defer { ERR_clear_error() }
-        let key: OpaquePointer? = Array((text.plain + "\n").utf8).withUnsafeBytes { bytes in
-            let reader = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
-            defer { BIO_free(reader) }
-            return PEM_read_bio_PUBKEY(reader, nil, { _, _, _, _ in -1 }, nil)
-        }
-        guard let key else { throw Fault(.phoneKeyUnusable, "the file has no PEM public key") }
+        var key = parse(Array((text.plain + "\n").utf8)) { PEM_read_bio_PUBKEY($0, nil, { _, _, _, _ in -1 }, nil) }
+        if key == nil { key = try certificateKey(file) }
+        guard let key else { throw Fault(.phoneKeyUnusable, "the file has no PEM public key or certificate") }
         let found: String? = fittingAlgorithm(key)
         guard found != algorithm else { return key }
         EVP_PKEY_free(key)
         let other: String = "the key must be P-256, Ed25519, or RSA with at least 2,048 bits"
         throw Fault(.phoneKeyUnusable, found.map { "the key is for \($0), not \(algorithm)" } ?? other)
+    }
+
+    /// The certificate only carries the key: its dates and issuer are not checked.
+    private static func certificateKey(_ file: [UInt8]) throws(Fault) -> OpaquePointer? {
+        guard let pem = try? PEMContent.certificates.normalized(file, code: .phoneKeyUnusable, at: "") else {
+            return nil
+        }
+        let count: Int = pem.split(separator: 0x0A).count { $0.starts(with: "-----BEGIN".utf8) }
+        guard count == 1 else {
+            throw Fault(.phoneKeyUnusable, "the file has \(count) certificates; give each signing key its own file")
+        }
+        guard let certificate = parse(pem, with: { PEM_read_bio_X509($0, nil, nil, nil) }) else { return nil }
+        defer { X509_free(certificate) }
+        return X509_get_pubkey(certificate)
+    }
+
+    private static func parse(_ pem: [UInt8], with read: (OpaquePointer?) -> OpaquePointer?) -> OpaquePointer? {
+        pem.withUnsafeBytes { bytes in
+            let reader = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
+            defer { BIO_free(reader) }
+            return read(reader)
+        }
     }
 
     private static func fittingAlgorithm(_ key: OpaquePointer) -> String? {
