@@ -43,11 +43,20 @@ struct StartPayloadTests {
         #expect(!StartPayload.choosesSubscription(Array(#"{"aps":{},"input-push-token":1}"#.utf8)))
     }
 
-    @Test func theMostSpecificLanguageWins() {
-        let languages: [[UInt8]] = ["de", "zh-Hant", "zh", "pt-BR"].map { Array($0.utf8) }
-        let found: [Int?] = ["DE_at", "zh-hant-TW", "zh-Hans", "pt", "den", ""].map {
-            StartPayload.bestLanguage(for: Array($0.utf8), among: languages)
-        }
-        #expect(found == [0, 1, 2, nil, nil, nil])
+    /// The device's tag, the translations, and the one that it gets.
+    private static let languages: [(String, String, String?)] = [
+        ("DE_at", "de-DE de", "de"), ("de-AT", "de de-AT", "de-AT"), ("de-AT", "en de-DE de-CH", "de-DE"),
+        ("pt", "pt-BR", "pt-BR"), ("den", "de", nil), ("", "de", nil), ("en-Latn-US", "en-GB en-US", "en-US"),
+        ("zh-Hant-TW", "zh zh-TW", "zh-TW"), ("zh-Hant-HK", "zh zh-TW", "zh-TW"), ("zh-Hant", "zh-CN zh", "zh"),
+        ("zh_CN", "zh-Hant zh zh-Hans", "zh-Hans"), ("zh-Hans-HK", "zh-HK", nil), ("zh_TW", "zh-Hans", nil),
+        ("sr-RS", "sr-Latn sr-Cyrl", "sr-Cyrl"), ("nb-NO", "no", "no"), ("nb", "no nb", "nb"), ("he-IL", "iw", "iw"),
+        ("es-MX", "es es-419", "es-419"), ("es-ES", "es-419 es", "es"), ("ca-ES", "ca-ES-valencia ca", "ca"),
+        ("ca-ES-valencia", "ca-ES ca-ES-valencia", "ca-ES-valencia"),
+    ]
+
+    @Test(arguments: languages) func languageAndScriptComeBeforeRegion(device: String, tags: String, best: String?) {
+        let offers: [String] = tags.split(separator: " ").map(String.init)
+        let index = LanguageTag(Array(device.utf8)).bestMatch(among: offers.map { LanguageTag(Array($0.utf8)) })
+        #expect(index.map { offers[$0] } == best)
     }
 }

@@ -73,7 +73,7 @@ package struct LocalizedStart {
         var seen: Set<[UInt8]> = []
         for (alert, offset) in zip(alerts, offsets) {
             let path: String = "\(Self.path).\(alert.language.prefix(Self.languageBytesMax))"
-            let tag: [UInt8] = alert.language.utf8.map(StartPayload.folded)
+            let tag: [UInt8] = alert.language.utf8.map(LanguageTag.folded)
             guard Self.isLanguageTag(tag), seen.insert(tag).inserted else {
                 let detail: String = "expected a language tag such as de or pt-BR, and each language only once"
                 found.append(Finding(.alertType, .error, at: offset, path: path, detail: detail))

@@ -62,24 +62,6 @@ package struct StartPayload: Hashable, Sendable {
         return aps[tokenKey] != nil || aps[channelKey] != nil
     }
 
-    /// The index of the most specific language that covers the device's: `zh-Hant-TW`, then `zh-Hant`, then `zh`.
-    package static func bestLanguage(for device: [UInt8], among languages: [[UInt8]]) -> Int? {
-        var best: Int?
-        for (index, language) in languages.enumerated() where !language.isEmpty {
-            guard device.starts(with: language, by: { folded($0) == folded($1) }),
-                device.count == language.count || folded(device[language.count]) == UInt8(ascii: "-")
-            else { continue }
-            if language.count > best.map({ languages[$0].count }) ?? 0 { best = index }
-        }
-        return best
-    }
-
-    /// Language tags ignore case, and locale identifiers write `_` for `-`.
-    package static func folded(_ byte: UInt8) -> UInt8 {
-        if byte == UInt8(ascii: "_") { return UInt8(ascii: "-") }
-        return byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte | 0x20 : byte
-    }
-
     private static func aps(of payload: [UInt8]) -> RawObject? { RawObject(RawObject(payload)?["aps"] ?? []) }
 
     private static func layout(of bytes: [UInt8]) -> PayloadLayout? {
