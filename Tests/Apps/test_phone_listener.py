@@ -190,6 +190,13 @@ class OneNodeTests(unittest.TestCase):
         self.nodes.run("import -", stdin=export.replace('"cleo"', '"copy"'))
         self.assertIn(device | {"user": "copy"}, self.nodes.devices("copy"))
 
+    def test_an_invalid_optional_field_is_named_and_costs_no_token(self) -> None:
+        body = {"user": "olga", "device": "d", "start_token": "01a7", "os_version": "iOS 18.2", "language": "?"}
+        for response in (self.expect(200, sign("olga"), body=body), self.nodes.call(f"POST {APP}/devices", body)):
+            self.assertEqual([(entry["line"], entry["field"]) for entry in response["ignored"]], [(1, "language")])
+        [device] = self.nodes.devices("olga")
+        self.assertEqual((device["os_version"], len(device["tokens"])), ("18.2", 1))
+
     def test_a_phone_cannot_cut_off_other_subscribers(self) -> None:
         line = "POST activities/match%2Fshared/tokens"
         self.assertEqual(self.expect(200, sign("dora"), line, {"token": "d1"}), {})

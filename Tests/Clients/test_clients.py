@@ -280,6 +280,11 @@ class Retries(Case):
         self.assertEqual([body for _, body, _ in node.requests], [b'{"device":"a"}\n{"device":"b"}\n'] * 2)
 
     @each(HTTP)
+    def test_an_ignored_field_is_an_error(self, variant):
+        devices = [{"device": "odd"}, {"device": "odd", "start_token": "0dd0", "language": "?"}]
+        self.assertEqual(list(self.fails(BatchError, variant.connect().register_devices, devices).errors), [1])
+
+    @each(HTTP)
     def test_a_wrong_address_or_token_fails_at_once_without_quoting_secrets(self, variant):
         for response in [(200, {}, b"<html>"), (307, {"Location": nodes.urls[0]}, b""), (404, {}, b'{"code":1}')]:
             with Server(lambda _, response=response: response) as server:

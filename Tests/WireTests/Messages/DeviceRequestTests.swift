@@ -48,7 +48,8 @@ import Wire
     }
 
     @Test(arguments: [
-        ("os_version", "\"18,2\""), ("os_version", "182"), ("language", "\"de DE\""), ("topics", "\"a\""),
+        ("os_version", "\"iPhone16,2\""), ("os_version", "\"22C152\""), ("os_version", "\"Darwin 24.2\""),
+        ("os_version", "182"), ("language", "\"de DE\""), ("topics", "\"a\""),
         ("add_topics", "[\"\"]"), ("start_token", "\"abc\""), ("ordinary_token", "\"0g\""), ("topic", "[]"),
         ("tokens", "[{\"token\":\"ab\"}]"), ("user", "\"\""),
     ])
@@ -57,6 +58,29 @@ import Wire
             try DeviceLine(Array(#"{"device":"d","\#(name)":\#(json)}"#.utf8))
         }
         #expect(fault?.field == name)
+    }
+
+    @Test(arguments: ["Version 18.2 (Build 22C152)", "iOS 18.2", "iPadOS18.2", "iPhone OS 18_2", " 18,2 ", "v18.2b3"])
+    func decorationIsDropped(version: String) throws {
+        for language in ["de_DE.UTF-8", "de_DE,de;q=0.9"] {
+            let line = try DeviceLine(DeviceRegistration(device: "d", osVersion: version, language: language).line)
+            #expect(line.traits == DeviceRegistration(device: "d", osVersion: "18.2", language: "de_DE").traits)
+        }
+    }
+
+    @Test(arguments: [
+        "os_version", "language", "activities_enabled", "frequent_updates", "cards", "ordinary_token", "add_topics",
+        "remove_topics", "topic_prefixes",
+    ])
+    func aBadOptionalFieldCostsNoToken(name: String) throws {
+        let line = try DeviceLine(Array(#"{"device":"d","\#(name)":"?","start_token":"ab","topics":[]}"#.utf8))
+        #expect(line.tokens.map(\.digits) == [Array("ab".utf8)] && line.ignored.map(\.field) == [name])
+        #expect((line.topics == nil) == name.contains("topic"))
+    }
+
+    @Test(arguments: ["user", "environment", "attributes_type", "usr"]) func aTokenIsNotStoredOnAGuess(name: String) {
+        let line = Array(#"{"device":"d","\#(name)":[],"start_token":"ab"}"#.utf8)
+        #expect(throws: WireFault.self) { try DeviceLine(line) }
     }
 
     @Test func requestsSurviveForwarding() throws {

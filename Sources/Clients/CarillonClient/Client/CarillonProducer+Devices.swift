@@ -4,11 +4,12 @@ public import Wire
 
 /// Devices, topics, batches of update tokens and sign-out.
 extension CarillonProducer {
-    /// Creates or changes one device, and returns whether it is new.
+    /// Creates or changes one device, and returns whether it is new. An invalid optional field throws even though a
+    /// valid token beside it is stored.
     @discardableResult
     public func register(device: DeviceRegistration, app: String) async throws(Refusal) -> Bool {
         let result = try await register(devices: [device], app: app)
-        if let fault = result.errors.first?.fault { throw Refusal(Nack(line: fault)) }
+        if let fault = (result.errors + result.ignored).first?.fault { throw Refusal(Nack(line: fault)) }
         return result.created > 0
     }
 

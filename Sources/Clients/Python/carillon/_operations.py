@@ -78,7 +78,8 @@ class Operations:
             if isinstance(response, RefusedError):
                 errors.update(dict.fromkeys(chunk, response))
             else:
-                errors.update({chunk[0] + line["line"] - 1: read_error(line) for line in response.get("errors", [])})
+                for line in response.get("ignored", []) + response.get("errors", []):
+                    errors[chunk[0] + line["line"] - 1] = read_error(line)
         if errors:
             raise _batch_error("devices", len(lines), errors, {})
 

@@ -87,6 +87,7 @@ final class DeviceCall {
         parse(lines) { number, bytes throws(WireFault) in
             let line = try DeviceLine(bytes)
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
+            for field in line.ignored { result.ignore(line: number, field.fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
             (update.traits, update.topics) = (line.traits, line.topics)
             (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)

@@ -137,7 +137,8 @@ package struct PhoneRequest {
             }
             return HTTPResponse(200, encode([JSONValue.Member("channel_id", .string(channel.channelID))]))
         default:
-            return refusal(in: message).map { HTTPResponse(refusing: $0) } ?? HTTPResponse(200, encode([]))
+            if let nack = refusal(in: message) { return HTTPResponse(refusing: nack) }
+            return HTTPResponse(200, encode(message.devicesDocument?.object?.filter { $0.name == "ignored" } ?? []))
         }
     }
 }

@@ -3,7 +3,7 @@ package import LiveActivity
 
 /// The result of registering many devices or update tokens. Each succeeds or fails independently.
 public struct BulkResult: Hashable, Sendable {
-    /// An item that was refused and changed nothing.
+    /// An item that was refused, or what was ignored of one.
     public struct Failure: Hashable, Sendable {
         /// The item's line or position, counted from 1.
         public var line: Int
@@ -11,7 +11,7 @@ public struct BulkResult: Hashable, Sendable {
         public var fault: Fault
     }
 
-    /// The most entries in `errors`.
+    /// The most entries in `errors`, and in `ignored`.
     public static let errorsMax: Int = 1_000
 
     /// How many items are stored.
@@ -22,13 +22,23 @@ public struct BulkResult: Hashable, Sendable {
     public private(set) var refused: Int = 0
     /// The first refused items, in order.
     public private(set) var errors: [Failure] = []
+    /// What was not stored of accepted items, such as an invalid language beside a valid token.
+    public private(set) var ignored: [Failure] = []
 
     package init() {}
 
     package mutating func refuse(line: Int, _ fault: Fault) {
         refused += 1
-        errors.insert(Failure(line: line, fault: fault), at: errors.lastIndex { $0.line <= line }.map { $0 + 1 } ?? 0)
-        if errors.count > Self.errorsMax { errors.removeLast() }
+        Self.insert(Failure(line: line, fault: fault), into: &errors)
+    }
+
+    package mutating func ignore(line: Int, _ fault: Fault) {
+        Self.insert(Failure(line: line, fault: fault), into: &ignored)
+    }
+
+    private static func insert(_ failure: Failure, into list: inout [Failure]) {
+        list.insert(failure, at: list.lastIndex { $0.line <= failure.line }.map { $0 + 1 } ?? 0)
+        if list.count > errorsMax { list.removeLast() }
     }
 
     /// Adds the result of a batch whose lines have these numbers in the whole input.
@@ -38,10 +48,22 @@ public struct BulkResult: Hashable, Sendable {
         for error in batch.errors where numbers.indices.contains(error.line - 1) {
             refuse(line: numbers[error.line - 1], error.fault)
         }
+        for entry in batch.ignored where numbers.indices.contains(entry.line - 1) {
+            ignore(line: numbers[entry.line - 1], entry.fault)
+        }
     }
 
     package var json: JSONValue {
-        let entries: [JSONValue] = errors.map { error in
+        var fields: [JSONValue.Member] = [
+            .init("accepted", .count(accepted)), .init("created", .count(created)), .init("refused", .count(refused)),
+            .init("errors", .array(Self.entries(errors))),
+        ]
+        if !ignored.isEmpty { fields.append(.init("ignored", .array(Self.entries(ignored)))) }
+        return .object(fields)
+    }
+
+    private static func entries(_ failures: [Failure]) -> [JSONValue] {
+        failures.map { error in
             let fault = error.fault
             var members: [JSONValue.Member] = [
                 .init("line", .count(error.line)), .init("code", .string(fault.code.id)),
@@ -51,18 +73,15 @@ public struct BulkResult: Hashable, Sendable {
             if let wait = Nack(line: fault).retryMilliseconds { members.append(.init("retry_ms", .integer(wait))) }
             return .object(members)
         }
-        return [
-            "accepted": .count(accepted), "created": .count(created), "refused": .count(refused),
-            "errors": .array(entries),
-        ]
     }
 
     package init(_ json: JSONValue) {
         (accepted, created) = (json.number("accepted"), json.number("created"))
-        for entry in json["errors"]?.array ?? [] {
-            let code = Code.named(entry.word("code")) ?? .malformed
-            refuse(line: entry.number("line"), Fault(code, entry.word("detail"), at: entry.word("field")))
+        func fault(_ entry: JSONValue) -> Fault {
+            Fault(Code.named(entry.word("code")) ?? .malformed, entry.word("detail"), at: entry.word("field"))
         }
+        for entry in json["errors"]?.array ?? [] { refuse(line: entry.number("line"), fault(entry)) }
+        for entry in json["ignored"]?.array ?? [] { ignore(line: entry.number("line"), fault(entry)) }
     }
 }
 

@@ -26,17 +26,38 @@ extension DeviceTraits {
     }
 
     private static func version(_ field: LineField, bytesMax: Int) throws(WireFault) -> [UInt8] {
-        let text = try field.text(0...bytesMax, allowsDecimal: true)
-        let major = text.firstIndex(of: 0x2E) ?? text.count
-        guard text.isEmpty || (1...2).contains(major), text.allSatisfy({ $0 == 0x2E || (0x30...0x39).contains($0) })
-        else { throw field.fault("is '\(String(decoding: text, as: UTF8.self))', but must be like 18, 18.2 or 18.2.1") }
-        return text
+        let text = try field.text(0...decoratedBytesMax, allowsDecimal: true)
+        if text.isEmpty { return text }
+        guard let number = versionNumber(in: text), number.count <= bytesMax else {
+            let shown = String(decoding: text.prefix(bytesMax), as: UTF8.self)
+            throw field.fault("is '\(shown)', but must be like 18, 18.2 or 18.2.1")
+        }
+        return number
+    }
+
+    private static let decoratedBytesMax: Int = 256
+    private static let versionWords: Set<Substring> = ["ios", "ipados", "iphone", "os", "version", "v"]
+
+    /// Reads `iOS 18.2`, `Version 18.2 (Build 22C152)`, `18_2` and `18,2`, but not another system's version, a build
+    /// such as `22C152` or a model such as `iPhone16,2`.
+    private static func versionNumber(in text: [UInt8]) -> [UInt8]? {
+        func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
+        guard let start = text.firstIndex(where: isDigit) else { return nil }
+        if start > 0 {
+            let words = String(decoding: text[..<start], as: UTF8.self).lowercased().split { !$0.isLetter }
+            guard words.allSatisfy(versionWords.contains), words.last != "iphone" else { return nil }
+        }
+        let number = text[start...].prefix { isDigit($0) || "._,".utf8.contains($0) }
+        let major: Int = number.prefix(while: isDigit).count
+        guard major <= 2, number.count > major || text[number.endIndex...].first ?? 0x20 == 0x20 else { return nil }
+        return number.map { isDigit($0) ? $0 : UInt8(ascii: ".") }
     }
 
     private static func languageTag(_ field: LineField, bytesMax: Int) throws(WireFault) -> [UInt8] {
-        var text = try field.text(0...bytesMax)
-        // Locale identifiers can end in options, as in en_US@rg=dezzzz.
-        if let options = text.firstIndex(of: UInt8(ascii: "@")) { text.removeSubrange(options...) }
+        var text = try field.text(0...decoratedBytesMax)
+        // Options, an encoding or more languages may follow: en_US@rg=dezzzz, en_US.UTF-8 and de-DE,de;q=0.9.
+        if let end = text.firstIndex(where: "@.,;".utf8.contains) { text.removeSubrange(end...) }
+        guard text.count <= bytesMax else { throw field.fault("needs 0 to \(bytesMax) bytes, not \(text.count)") }
         for byte in text where !(0x61...0x7A).contains(byte | 0x20) && !"-_0123456789".utf8.contains(byte) {
             throw field.fault("must be a language tag such as de or pt-BR")
         }
