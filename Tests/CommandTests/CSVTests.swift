@@ -5,22 +5,39 @@ import Wire
 @testable import CarillonDeviceCSV
 @testable import carillon
 
-/// Device tokens in CSV, as spreadsheets and other providers save them. `@` stands for a token.
+/// Device tokens in CSV, as spreadsheets and other providers save them. `@` and `%` stand for tokens.
 @Suite struct CSVTests {
+    private struct Reading {
+        var devices: [DeviceRegistration] = []
+        var refused: [Int: String] = [:]
+        var ignored: [String] = []
+        var skipped: [CSVExclusion: Int] = [:]
+        var warning: String?
+    }
+
     private let token: String = String(repeating: "a1", count: 32)
 
     /// Reads one byte at a time, so that every line ending and quote lies at the edge of a chunk.
     private func read(
-        _ text: String, _ columns: [String] = [], kind: String? = nil
-    ) throws -> (devices: [DeviceRegistration], refused: [Int: String]) {
-        var bytes = Array(text.map { $0 == "@" ? token : String($0) }.joined().utf8)[...]
-        let lines = CSVLines { bytes.popFirst().map { [$0] } ?? [] }
-        let reader = try CSVDeviceReader(lines, mapping: CSVColumns.mapping(columns), kind: kind)
-        var (devices, refused): ([DeviceRegistration], [Int: String]) = ([], [:])
-        while let (line, row) = try reader.next() {
-            do { devices.append(try row.get()) } catch { refused[line] = error.detail }
+        _ text: String, _ columns: [String] = [], kind: String? = nil, isPipe: Bool = false
+    ) throws -> Reading {
+        func open() throws -> CSVDeviceReader {
+            var bytes = Array(text.replacing("@", with: token).replacing("%", with: "b2" + token).utf8)[...]
+            let lines = CSVLines { bytes.popFirst().map { [$0] } ?? [] }
+            return try CSVDeviceReader(lines, mapping: CSVColumns.mapping(columns), kind: kind)
         }
-        return (devices, refused)
+        let reader = try open()
+        if !isPipe { try reader.survey(open()) }
+        var reading = Reading()
+        while let (line, row) = try reader.next() {
+            do {
+                let record = try row.get()
+                if !record.isSuperseded { reading.devices.append(record.device) }
+                reading.ignored += record.ignored.map { "\(line) \($0.place)" }
+            } catch { reading.refused[line] = error.detail }
+        }
+        (reading.skipped, reading.warning) = (reader.skipped, reader.columns.warning)
+        return reading
     }
 
     @Test(arguments: [
@@ -30,19 +47,91 @@ import Wire
         "note,user,device,token,kind,os_version,os\n\"a\n\"\"b\"\"\",007,d,@,start,18.2,iOS\n,u,d,x:y,,,Android\n",
     ])
     func dialectsGiveTheSameDevice(text: String) throws {
-        let (devices, refused) = try read(text)
-        #expect(devices == [.init(user: "007", device: "d", osVersion: "18.2", startToken: PushToken(token))])
-        #expect(refused.isEmpty)
+        let file = try read(text)
+        #expect(file.devices == [.init(user: "007", device: "d", osVersion: "18.2", startToken: PushToken(token))])
+        #expect(file.refused.isEmpty)
     }
 
     @Test func badLinesAreNamedAndTheOthersKept() throws {
         let rounded: String = "123456789012345" + String(repeating: "0", count: 49)
-        let (devices, refused) = try read(
-            "user,start_token\r\na,1.23E+63\r\n\"b,@\r\nc,@\r\n\"d\",@\r\n1.2E+11,@\r\ne,@,x\r\nf,\r\ng,\(rounded)")
-        #expect(devices.map(\.user) == ["c", "d"])
+        let file = try read(
+            "user,start_token\r\na,1.23E+63\r\n\"b,@\r\nc,@\r\n\"d\",%\r\n1.2E+11,@\r\ne,@,x\r\nf,\r\ng,\(rounded)")
+        #expect(file.devices.map(\.user) == ["c", "d"])
         let reasons = [2: "scientific", 3: "quote", 6: "scientific", 7: "3 columns", 8: "no token", 9: "rounded"]
-        #expect(refused.keys.sorted() == reasons.keys.sorted())
-        for (line, reason) in reasons { #expect(refused[line]?.contains(reason) == true, "line \(line)") }
+        #expect(file.refused.keys.sorted() == reasons.keys.sorted())
+        for (line, reason) in reasons { #expect(file.refused[line]?.contains(reason) == true, "line \(line)") }
+    }
+
+    @Test(arguments: ["a,d,@\nb,d,@", "a,d,@\na,d,%", ",d,@\na,d,@"]) func conflictsNameEachOther(rows: String) throws {
+        let file = try read("user,device,start_token\n" + rows)
+        #expect(file.devices.isEmpty && file.refused.mapValues { $0.prefix(6) } == [2: "line 3", 3: "line 2"])
+        let pipe = try read("user,device,start_token\n" + rows, isPipe: true)
+        #expect(pipe.devices.count == 1 && pipe.refused.mapValues { $0.prefix(6) } == [3: "line 2"])
+    }
+
+    @Test func repeatedRowsAndOtherTypesAreNoConflict() throws {
+        let file = try read("user,device,start_token,attributes_type\na,d,@,A\na,d,@,A\na,d,%,B\na,e,@,A")
+        #expect(file.devices.count == 3 && file.refused.isEmpty && file.ignored == ["5 token"])
+    }
+
+    @Test(arguments: ["old,d,@,2026-01-05", "new,d,%,2026-01-05"]) func theNewestRowWins(old: String) throws {
+        for rows in ["\(old)\nnew,d,@,2026-12-01", "new,d,@,2026-12-01\n\(old)"] {
+            let file = try read("user,device,start_token,updated_at\n" + rows)
+            #expect(file.devices == [.init(user: "new", device: "d", startToken: PushToken(token))])
+            #expect(file.refused.isEmpty && file.ignored.count == 1)
+        }
+    }
+
+    @Test func anUnreadableDateDecidesNothing() throws {
+        let file = try read("user,start_token,updated_at\na,@,2026-01-05\nb,@,12/11/2026\na,@,2026-02-05")
+        #expect(file.refused.keys.sorted() == [2, 3, 4])
+    }
+
+    @Test func datesAreComparedInUTCAndNeverGuessed() {
+        let dates = ["1767571200000", "2026-01-05", "2026-01-05T05:30:00.123+05:30", "2026-01-04 16:00:00-08"]
+        for date in dates { #expect(CSVValue.seconds(date) == 1_767_571_200, "\(date)") }
+        for date in ["01/05/2026", "46027", "2026-01-05 1:00 PM"] { #expect(CSVValue.seconds(date) == nil) }
+    }
+
+    @Test(arguments: [
+        "external_user_id,identifier,device_type,invalid_identifier\na,@,0,f\nb,%,7,f\nc,%,0,t\nd,x,11,f",
+        "User.UserId,Address,ChannelType,OptOut\na,@,APNS,NONE\nb,%,APNS_VOIP,NONE\nc,%,APNS,ALL\nd,x,GCM,NONE",
+        "identity,token,platform,opt_in\na,@,iPadOS,TRUE\nb,%,macOS,1\nc,%,iOSPush,0\nd,%,Apple TV,",
+    ])
+    func otherPlatformsAndOptOutsAreCounted(text: String) throws {
+        let file = try read(text, kind: "ordinary")
+        #expect(file.devices.map(\.user) == ["a"] && file.refused.isEmpty)
+        #expect(file.skipped == [.otherPlatform: 2, .optedOut: 1])
+    }
+
+    @Test func anOlderRowDoesNotUndoAnOptOut() throws {
+        #expect(try read("start_token,opted_out,updated_at\n@,no,2026-01-05\n@,yes,2026-12-01").devices.isEmpty)
+    }
+
+    @Test func unknownPlatformsAndFlagsAreRefused() throws {
+        let file = try read("start_token,platform,active\n@,APNS_SANDBOX,\n%,0,\n%,ios,maybe")
+        #expect(file.devices.map(\.environment) == [.sandbox] && file.refused.keys.sorted() == [3, 4])
+    }
+
+    @Test func listsAreReadByTheirOwnSyntax() {
+        for text in [#"["a\/1","k\u00f6,'n",7]"#, #"{a/1,"kö,'n",NULL,7}"#, #"('a/1', 'kö,\'n', 7)"#] {
+            #expect(CSVList.items(text) == ["a/1", "kö,'n", "7"], "\(text)")
+        }
+        #expect(CSVList.items("[de] a; b|c,") == ["[de] a", "b", "c"])
+        for text in [#"{"a":"b"}"#, #"["a","b"#, "[[1]]", "{{a}}"] { #expect(CSVList.items(text) == nil, "\(text)") }
+    }
+
+    @Test func usersAreNotLostSilently() throws {
+        let file = try read("user,start_token\n4001.0,@\n9007199254740992.0,%")
+        #expect(file.devices.map(\.user) == ["4001"] && file.refused[3] != nil && file.warning == nil)
+        #expect(try read("Customer No,start_token\nc,@").warning?.contains("--column user=") == true)
+        #expect(try read("Customer No,start_token\nc,@", ["user="]).warning == nil)
+    }
+
+    @Test func badOptionalCellsCostNoToken() throws {
+        let file = try read("device,start_token,token,topics,os_version,language\nd,@,x:APA91,[a,unknown,?")
+        #expect(file.devices == [.init(device: "d", startToken: PushToken(token))])
+        #expect(file.ignored == ["2 token", "2 topics", "2 os_version", "2 language"])
     }
 
     @Test func columnsAreMappedByHeaderOrNumber() throws {

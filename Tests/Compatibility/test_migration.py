@@ -133,6 +133,12 @@ class Migration(unittest.TestCase):
             result = json.loads(self.cluster.run(f"import devices.txt --app cricket -o json {option}", statuses=(65,)))
             self.assertEqual((result["accepted"], [error["line"] for error in result["errors"]]), (2000, [2002]))
             self.assertEqual(self.cluster.call(f"GET {APP}/topics/b")["size"], size)
+        self.cluster.call(f"POST {APP}/devices/remove", {"user": "é0"})
+        self.cluster.call(f"POST {APP}/users/erase", {"user": "é1"})
+        again = "\n".join([*rows[:4], rows[4].replace("é3", "other")])
+        result = json.loads(self.cluster.run("import - --app cricket -o json", again))
+        self.assertEqual((result["accepted"], result["created"]), (4, 0))
+        self.assertEqual([entry["line"] for entry in result["ignored"]], [2, 3, 5])
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ package struct CSVColumns {
         case user, device, token, kind, language, topics, platform, environment
         case startToken = "start_token", ordinaryToken = "ordinary_token"
         case attributesType = "attributes_type", osVersion = "os_version"
+        case optedIn = "opted_in", optedOut = "opted_out", updatedAt = "updated_at"
 
         /// Other header names, normalized, with the preferred ones first.
         fileprivate var aliases: [String] {
@@ -14,14 +15,17 @@ package struct CSVColumns {
             case .device: ["deviceid", "installationid", "subscriptionid", "playerid", "endpointid", "idfv"]
             case .token: ["devicetoken", "pushtoken", "apnstoken", "apnsdevicetoken", "pushaddress", "identifier"]
             case .kind: ["tokenkind", "tokentype"]
-            case .language: ["lang", "locale", "localeidentifier"]
+            case .language: ["lang", "locale", "localeidentifier", "demographiclocale"]
             case .environment: ["apnsenvironment", "apsenvironment"]
             case .topics: ["topic"]
-            case .platform: ["devicetype", "os"]
+            case .platform: ["channeltype", "devicetype", "os", "osname", "deviceplatform"]
             case .startToken: ["pushtostarttoken", "pushtostart", "liveactivitypushtostarttoken"]
             case .ordinaryToken: ["notificationtoken"]
             case .attributesType: ["activitytype", "activityattributes"]
-            case .osVersion: ["iosversion", "deviceos", "systemversion"]
+            case .osVersion: ["iosversion", "deviceos", "systemversion", "demographicplatformversion"]
+            case .optedIn: ["optin", "subscribed", "pushenabled", "enabled", "active", "isactive", "endpointstatus"]
+            case .optedOut: ["optout", "unsubscribed", "invalididentifier", "disabled", "uninstalled", "deleted"]
+            case .updatedAt: ["lastactive", "lastseen", "lastseenat", "lastregistration", "effectivedate"]
             }
         }
     }
@@ -34,12 +38,17 @@ package struct CSVColumns {
     private(set) var problem: String?
     /// Empty if the file has no header.
     let header: [String]
+    /// Whether platforms are numbered as by OneSignal. Elsewhere a number may mean anything.
+    let isOneSignal: Bool
+    private let expectsUser: Bool
 
     var hasToken: Bool { [Field.token, .startToken, .ordinaryToken].contains { positions[$0] != nil } }
 
     init(header: [String], _ mapping: Mapping) {
         self.header = header
         let names = header.map(Self.normalized)
+        isOneSignal = names.contains("devicetype") && names.contains("identifier")
+        expectsUser = mapping[.user] == nil
         for field in Field.allCases {
             guard let name = mapping[field], !name.isEmpty else { continue }
             positions[field] = Int(name).map { $0 - 1 } ?? find(Self.normalized(name), in: names, for: field)
@@ -49,7 +58,10 @@ package struct CSVColumns {
         for field in Field.allCases where mapping[field] == nil {
             // Beside an ID column, "User" and "Device" are display names.
             let own = [Self.normalized(field.rawValue)]
-            let candidates = field == .user || field == .device ? field.aliases + own : own + field.aliases
+            var candidates = field == .user || field == .device ? field.aliases + own : own + field.aliases
+            if field == .user { candidates += ["useruserid", "appuserid", "customeruserid", "identity"] }
+            // Only in Pinpoint's export is an address a token.
+            if field == .token, names.contains("channeltype") { candidates.append("address") }
             guard let name = candidates.first(where: free.contains) else { continue }
             positions[field] = find(name, in: free, for: field)
         }
@@ -73,6 +85,12 @@ package struct CSVColumns {
         let rest = header.indices.filter { !positions.values.contains($0) && !header[$0].isEmpty }.map { header[$0] }
         return "Columns: \(used.joined(separator: ", "))."
             + (rest.isEmpty ? "" : " Ignored: \(rest.joined(separator: ", ")).")
+    }
+
+    package var warning: String? {
+        guard expectsUser, positions[.user] == nil else { return nil }
+        return "Warning: found no user column, so starts by user will not reach these devices. "
+            + "Name it with --column user=HEADER, or confirm with --column user=."
     }
 
     package static func mapping(_ options: [String]) throws(Fault) -> Mapping {

@@ -3,40 +3,85 @@ internal import Wire
 
 /// Converts the cells of one row to a device. It undoes what spreadsheets add, and refuses what they have damaged.
 struct CSVDevice {
-    private static let otherPlatforms: Set<String> = ["android", "amazon", "huawei", "web", "chrome", "email", "sms"]
-
     let cells: [String]
     let columns: CSVColumns
     /// The kind of the `token` column, unless the row has its own.
     let kind: String?
 
-    /// Nil if the row is for another platform.
-    func registration() throws(Fault) -> DeviceRegistration? {
+    /// Nil if the row is to be imported.
+    func exclusion() throws(Fault) -> CSVExclusion? {
         let width = columns.header.count
         guard width == 0 || cells.dropFirst(width).allSatisfy(\.isEmpty) else {
             let detail = "the row has \(cells.count) columns and the header \(width); quote cells that have a delimiter"
             throw Fault(.malformed, detail)
         }
-        if let platform = try text(.platform), Self.otherPlatforms.contains(platform.lowercased()) { return nil }
-        var (start, ordinary) = (try token(.startToken), try token(.ordinaryToken))
-        if let token = try token(.token) {
+        guard try isIOS() else { return .otherPlatform }
+        let (optedIn, optedOut) = (try flag(.optedIn), try flag(.optedOut))
+        return optedIn == false || optedOut == true ? .optedOut : nil
+    }
+
+    func record() throws(Fault) -> CSVRecord {
+        var ignored: [Fault] = []
+        func optional<Value>(_ field: CSVColumns.Field, _ read: (CSVColumns.Field) throws(Fault) -> Value?) -> Value? {
+            do { return try read(field) } catch { ignored.append(error) }
+            return nil
+        }
+        var (start, ordinary) = (optional(.startToken, token), optional(.ordinaryToken, token))
+        if let token = optional(.token, token) {
             switch CSVColumns.normalized(try text(.kind) ?? kind ?? "") {
             case "start", "pushtostart": start = start ?? token
             case "ordinary", "notification", "alert": ordinary = ordinary ?? token
             default: throw fault(.kind, "must be start or ordinary")
             }
         }
-        guard let token = start ?? ordinary else { throw Fault(.badField, "the row has no token", at: "token") }
-        return DeviceRegistration(
-            user: try identifier(.user) ?? "",
-            device: try identifier(.device) ?? "csv-" + String(EventID.mark(of: token.digits), radix: 16),
-            osVersion: try text(.osVersion).map(Self.version), language: try text(.language),
-            addTopics: Self.list(try text(.topics) ?? ""), startToken: start,
+        guard let first = start ?? ordinary else {
+            throw ignored.first ?? Fault(.badField, "the row has no token", at: "token")
+        }
+        var device = DeviceRegistration(
+            user: try name(.user) ?? "",
+            device: try name(.device) ?? "csv-" + String(EventID.mark(of: first.digits), radix: 16),
+            osVersion: optional(.osVersion, text), language: optional(.language, text),
+            addTopics: optional(.topics, list) ?? [], startToken: start,
             attributesType: try text(.attributesType) ?? "", ordinaryToken: ordinary, environment: try environment())
+        // Reading it as a node does lets a dry run show what would be stored.
+        let line: DeviceLine
+        do throws(WireFault) { line = try DeviceLine(device.line) } catch { throw error.fault }
+        device.traits = line.traits
+        if line.addedTopics.isEmpty { device.addTopics = [] }
+        let time: Int? = if let date = try? text(.updatedAt) { CSVValue.seconds(date) } else { 0 }
+        return CSVRecord(device: device, ignored: ignored + line.ignored.map(\.fault), updatedAt: time)
+    }
+
+    private func isIOS() throws(Fault) -> Bool {
+        guard let platform = try text(.platform) else { return true }
+        if columns.isOneSignal, let number = Int(CSVValue.withoutZeroFraction(platform)) { return number == 0 }
+        guard let isIOS = CSVValue.isIOS(platform) else { throw unknown(.platform, platform, "a name such as ios") }
+        return isIOS
+    }
+
+    private func flag(_ field: CSVColumns.Field) throws(Fault) -> Bool? {
+        guard let text = try text(field) else { return nil }
+        guard let flag = CSVValue.flag(text) else { throw unknown(field, text, "true or false") }
+        return flag
+    }
+
+    private func list(_ field: CSVColumns.Field) throws(Fault) -> [String]? {
+        guard let text = try text(field) else { return nil }
+        guard let items = CSVList.items(text) else { throw unknown(field, text, "a list of names such as a,b") }
+        return items
+    }
+
+    private func name(_ field: CSVColumns.Field) throws(Fault) -> String? {
+        guard let text = try identifier(field) else { return nil }
+        let name: String = CSVValue.withoutZeroFraction(text)
+        guard name == text || name.count <= 15 else { throw fault(field, "is \(text): " + Self.numberAdvice) }
+        return name
     }
 
     private func environment() throws(Fault) -> TokenEnvironment? {
-        guard let word = try text(.environment) else { return nil }
+        guard let word = try text(.environment) else {
+            return try text(.platform)?.lowercased().hasSuffix("sandbox") == true ? .sandbox : nil
+        }
         guard let environment = TokenEnvironment(word: word.lowercased()) else {
             throw fault(.environment, TokenEnvironment.rule + "; to ignore the column, add --column environment=")
         }
@@ -51,7 +96,7 @@ struct CSVDevice {
         guard !text.unicodeScalars.contains("\u{FFFD}") else {
             throw fault(field, "is not UTF-8; save the file as CSV UTF-8")
         }
-        return ["", "NULL", "null", "\\N", "#N/A", "N/A"].contains(text) ? nil : text
+        return ["", "NULL", "null", "\\N", "#N/A", "N/A", "NaN", "<NA>"].contains(text) ? nil : text
     }
 
     private func identifier(_ field: CSVColumns.Field) throws(Fault) -> String? {
@@ -68,7 +113,7 @@ struct CSVDevice {
     private func token(_ field: CSVColumns.Field) throws(Fault) -> PushToken? {
         guard let text = try identifier(field) else { return nil }
         // Apps have long logged tokens as <0123abcd 4567…>, and databases print binary columns with a prefix.
-        let digits = text.utf8.dropFirst(text.hasPrefix("0x") || text.hasPrefix("\\x") ? 2 : 0)
+        let digits = text.utf8.dropFirst(["0x", "\\x", "\\\\x"].first(where: text.hasPrefix)?.count ?? 0)
         guard let token = PushToken(digits.filter { $0 > 0x3E || !" <>'".utf8.contains($0) }) else {
             throw fault(field, "is not an APNs token: expected an even number of hexadecimal digits, at most 512")
         }
@@ -81,17 +126,8 @@ struct CSVDevice {
         return token
     }
 
-    /// Reads `iOS 18.2` and, with a decimal comma, `18,2`.
-    private static func version(_ text: String) -> String {
-        let system = ["ios", "ipados"].first(where: text.lowercased().hasPrefix) ?? ""
-        return String(CSVRow.trimmed(text.dropFirst(system.count)).map { $0 == "," ? "." : $0 })
-    }
-
-    /// Reads `a,b`, `a;b`, `a|b`, `["a","b"]` and `{a,b}`.
-    private static func list(_ text: String) -> [String] {
-        let isArray = text.first == "[" && text.last == "]" || text.first == "{" && text.last == "}"
-        let items: String = isArray ? String(text.dropFirst().dropLast()).filter { $0 != "\"" && $0 != "'" } : text
-        return items.split { ",;|\n".contains($0) }.map(CSVRow.trimmed).filter { !$0.isEmpty }
+    private func unknown(_ field: CSVColumns.Field, _ text: String, _ expected: String) -> Fault {
+        fault(field, "is '\(text.prefix(24))', not \(expected); to ignore the column, add --column \(field.rawValue)=")
     }
 
     private func fault(_ field: CSVColumns.Field, _ detail: String) -> Fault {

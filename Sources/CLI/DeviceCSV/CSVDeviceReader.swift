@@ -1,13 +1,15 @@
 package import Codes
-package import Wire
+internal import Wire
 
 /// Finds the header and the delimiter of a CSV file, then reads its devices one at a time.
 package final class CSVDeviceReader {
     private static let titleLinesMax: Int = 50
 
     package let columns: CSVColumns
-    /// How many rows were for other platforms.
-    package private(set) var skipped: Int = 0
+    /// How many rows were left out for each reason.
+    package private(set) var skipped: [CSVExclusion: Int] = [:]
+    private var conflicts: CSVConflicts = CSVConflicts()
+    private var hasSurveyed: Bool = false
     private let lines: CSVLines
     private let delimiter: UInt8
     private let kind: String?
@@ -26,20 +28,50 @@ package final class CSVDeviceReader {
         (self.lines, self.columns, self.delimiter, self.kind) = (lines, columns, delimiter, kind)
     }
 
-    /// The next row's line number, and its device or why it is refused; nil at the end.
-    package func next() throws(Fault) -> (line: Int, device: Result<DeviceRegistration, Fault>)? {
+    /// Reads all of `copy`, a second reader of the same file, so that a conflict is known at its first row. Without
+    /// this, the first row is returned and the later ones are refused.
+    package func survey(_ copy: CSVDeviceReader) throws(Fault) {
+        hasSurveyed = true
+        while let (number, row) = try copy.nextRow() {
+            guard let (device, exclusion) = try? row.get(), exclusion != .otherPlatform,
+                let record = try? device.record(), exclusion == nil || record.updatedAt != 0
+            else { continue }
+            conflicts.note(record, line: number, isOptedOut: exclusion != nil)
+        }
+    }
+
+    /// The next row's line number, and its record or why it is refused; nil at the end.
+    package func next() throws(Fault) -> (line: Int, record: Result<CSVRecord, Fault>)? {
+        while let (number, row) = try nextRow() {
+            do throws(Fault) {
+                let (device, exclusion) = try row.get()
+                if let exclusion {
+                    skipped[exclusion, default: 0] += 1
+                    continue
+                }
+                var record: CSVRecord = try device.record()
+                if !hasSurveyed {
+                    record.updatedAt = 0
+                    conflicts.note(record, line: number)
+                }
+                try conflicts.resolve(&record, line: number)
+                return (number, .success(record))
+            } catch { return (number, .failure(error)) }
+        }
+        return nil
+    }
+
+    private func nextRow() throws(Fault) -> (Int, Result<(CSVDevice, CSVExclusion?), Fault>)? {
         while try lines.peek() != nil {
             let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
             lines.skip(row.lineCount)
             if let problem = row.problem { return (number, .failure(Fault(.malformed, problem))) }
             // Files that were joined repeat their header.
             if row.isBlank || row.cells == columns.header { continue }
-            do throws(Fault) {
-                if let device = try CSVDevice(cells: row.cells, columns: columns, kind: kind).registration() {
-                    return (number, .success(device))
-                }
-                skipped += 1
-            } catch { return (number, .failure(error)) }
+            let device = CSVDevice(cells: row.cells, columns: columns, kind: kind)
+            do { return (number, .success((device, try device.exclusion()))) } catch {
+                return (number, .failure(error))
+            }
         }
         return nil
     }
@@ -63,7 +95,7 @@ package final class CSVDeviceReader {
             let columns = CSVColumns(header: row.cells, mapping)
             if columns.hasToken, !row.isBlank {
                 // With numbered columns, only the cells tell whether this row is a header.
-                let device = try? CSVDevice(cells: row.cells, columns: columns, kind: "start").registration()
+                let device = try? CSVDevice(cells: row.cells, columns: columns, kind: "start").record()
                 if device != nil { return (CSVColumns(header: [], mapping), delimiter) }
                 lines.skip(row.lineCount)
                 return (columns, delimiter)

@@ -22,18 +22,24 @@ final class CSVImport {
     private let console: Console
     private var progress: ProgressLine
     private var total: BulkResult = BulkResult()
+    /// Rows that count as accepted, but yield to another row or to what the cluster knows.
+    private var superseded: Int = 0
 
     /// Whether the input is CSV. A pipe can be read only once, so the options decide for it.
     static func handles(_ invocation: Invocation) throws(Fault) -> Bool {
         if let format = invocation.text("format") { return format == "csv" }
         let path: String = invocation.argument("FILE") ?? "-"
-        var status = stat()
-        guard path != "-", stat(path, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else {
+        guard isRegularFile(path) else {
             return ownOptions.contains { invocation.origin($0) == .commandLine }
         }
         if path.lowercased().hasSuffix(".csv") { return true }
         if [".ndjson", ".jsonl", ".json"].contains(where: path.hasSuffix) { return false }
         return try ChunkReader(path).next().first { $0 > 0x20 && $0 < 0x80 }.map { !"{[".utf8.contains($0) } ?? false
+    }
+
+    private static func isRegularFile(_ path: String) -> Bool {
+        var status = stat()
+        return path != "-" && stat(path, &status) == 0 && status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG)
     }
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
@@ -52,28 +58,31 @@ final class CSVImport {
                 return try await upload.send(client, app: app)
             }
         }
-        guard result.accepted + result.refused > 0 else { throw Fault(.badCSV, "the file has no iOS devices") }
+        guard result.accepted + result.refused > 0 else { throw Fault(.badCSV, "the file has no active iOS devices") }
         FileUpload.show(result, console)
         return result.refused == 0 ? .success : .data
     }
 
     private init(_ invocation: Invocation, _ console: Console) throws(Fault) {
         let mapping = try CSVColumns.mapping(invocation.all("column"))
-        let file = try ChunkReader(invocation.argument("FILE") ?? "-")
-        reader = try CSVDeviceReader(CSVLines(read: file.next), mapping: mapping, kind: invocation.text("kind"))
+        let path: String = invocation.argument("FILE") ?? "-"
+        func open() throws(Fault) -> CSVDeviceReader {
+            let file = try ChunkReader(path)
+            return try CSVDeviceReader(CSVLines(read: file.next), mapping: mapping, kind: invocation.text("kind"))
+        }
+        reader = try open()
         self.console = console
         progress = ProgressLine("Devices", isTerminal: console.diagnosticsAreTerminal, at: Clock.bootMilliseconds())
         say(reader.columns.summary)
+        if let warning = reader.columns.warning { say(warning) }
+        if Self.isRegularFile(path) { try reader.survey(try open()) }
     }
 
     /// Checks every row as a node would, except for rights and limits, and shows how the first ones were read.
     private func check() throws(Fault) -> BulkResult {
-        while let (number, device) = try next() {
-            do throws(WireFault) {
-                _ = try DeviceLine(device.line)
-                total.accepted += 1
-                if total.accepted <= Self.previewMax { say(Self.preview(device)) }
-            } catch { refuse(number, error.fault) }
+        while let (_, device) = try next() {
+            total.accepted += 1
+            if total.accepted - superseded <= Self.previewMax { say(Self.preview(device)) }
         }
         say("Dry run: nothing was imported, so no device counts as created.")
         return finish()
@@ -98,6 +107,10 @@ final class CSVImport {
             }
             total.accepted += result.accepted
             total.created += result.created
+            for entry in result.ignored where numbers.indices.contains(entry.line - 1) {
+                total.ignore(line: numbers[entry.line - 1], entry.fault)
+                superseded += 1
+            }
             for error in result.errors where numbers.indices.contains(error.line - 1) {
                 refuse(numbers[error.line - 1], error.fault)
             }
@@ -109,14 +122,23 @@ final class CSVImport {
             Descriptor.writeAll(2, text)
         }
         while let (number, row) = try reader.next() {
-            do { return (number, try row.get()) } catch { refuse(number, error) }
+            do throws(Fault) {
+                let record: CSVRecord = try row.get()
+                for fault in record.ignored { total.ignore(line: number, fault) }
+                guard record.isSuperseded else { return (number, record.device) }
+                total.accepted += 1
+                superseded += 1
+            } catch { refuse(number, error) }
         }
         return nil
     }
 
     private func finish() -> BulkResult {
         Descriptor.writeAll(2, progress.finish() ?? "")
-        if reader.skipped > 0 { say("Rows skipped because they are for other platforms: \(reader.skipped).") }
+        for reason in CSVExclusion.allCases {
+            if let count = reader.skipped[reason] { say("Rows skipped because they are \(reason.rawValue): \(count).") }
+        }
+        if superseded > 0 { say("Rows accepted but not stored: \(superseded).") }
         return total
     }
 
@@ -131,8 +153,8 @@ final class CSVImport {
         let fields: [(CSVColumns.Field, String?)] = [
             (.user, device.user), (.device, device.device), (.startToken, device.startToken?.description),
             (.attributesType, device.attributesType), (.ordinaryToken, device.ordinaryToken?.description),
-            (.osVersion, device.osVersion), (.language, device.language),
-            (.topics, device.addTopics.joined(separator: ",")),
+            (.osVersion, device.osVersion), (.language, device.language), (.environment, device.environment?.rawValue),
+            (.topics, device.addTopics.map { $0.contains(",") ? "\"\($0)\"" : $0 }.joined(separator: ",")),
         ]
         return fields.filter { $0.1?.isEmpty == false }.map { "  \($0.0.rawValue)=\($0.1 ?? "")" }.joined()
     }

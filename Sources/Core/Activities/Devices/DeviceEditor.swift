@@ -12,7 +12,6 @@ final class DeviceEditor {
         var producer: [UInt8]
         var tokensMax: Int
         var topicScope: [[UInt8]] = []
-        var keepsOwners: Bool = false
         /// How old the time of a registration must be before an unchanged one rewrites it.
         var renewsAfterMilliseconds: Int64
     }
@@ -51,7 +50,6 @@ final class DeviceEditor {
         let moving: [(token: Destination, holder: DeviceName)] = wanted.compactMap { token in
             table.owner(of: token.destination).flatMap { $0 == name ? nil : (token.destination, $0) }
         }
-        if caller.keepsOwners, !moving.isEmpty { return (false, false) }
         for move in moving { try checkMove(from: move.holder, to: name, by: caller) }
         try checkSize(of: name, isNew: slot == nil, tokens: wanted.count, topics: profile.topics.count)
         // A device that keeps its profile still counts after its token has left.
@@ -81,6 +79,20 @@ final class DeviceEditor {
             registry.setProfile(profile, of: name, producer: caller.producer)
         }
         return (slot == nil, changesTokens)
+    }
+
+    /// Why an import must skip the update: its file may be older than what the cluster knows.
+    func reasonToSkip(_ update: DeviceUpdate) -> Fault? {
+        for token in update.tokens {
+            guard let holder = table.owner(of: token.destination), holder != update.name else { continue }
+            let other: String = holder.user.isEmpty ? "a device without a user" : "another user"
+            let owner: String = holder.user == update.name.user ? "another device" : other
+            let detail = "the row's token is registered for \(owner); to move it, use carillon device add"
+            return Fault(.badField, detail, at: "token")
+        }
+        guard table.slot(of: update.name) == nil, registry.hasSignedOut(update.name, since: 0) else { return nil }
+        let detail = "the row's device was recently signed out or erased; to register it, use carillon device add"
+        return Fault(.badField, detail, at: "device")
     }
 
     /// The sign-out is recorded even if no such device is registered, because update tokens need no registered device.

@@ -131,21 +131,24 @@ package final class DeviceRequests {
         }
         let caller = DeviceEditor.Caller(
             producer: input.producer, tokensMax: input.tokensMax, topicScope: input.topicScope,
-            keepsOwners: input.keepsOwners,
             renewsAfterMilliseconds: min(Self.renewalMilliseconds, context.settings.deviceTokenKeepMilliseconds / 6))
         progressEpoch = registry.adoptedEpoch
         for index in progress.next..<updates.count {
             guard hasRoomInTurn else { return nil }
             do throws(Fault) {
-                if try editor.apply(updates[index], by: caller).isNew { progress.created += 1 }
+                if input.keepsOwners, let reason = editor.reasonToSkip(updates[index]) {
+                    progress.refused.append(DeviceRefusal(index: index, fault: reason, isSkip: true))
+                } else if try editor.apply(updates[index], by: caller).isNew {
+                    progress.created += 1
+                }
             } catch {
                 progress.refused.append(DeviceRefusal(index: index, fault: error))
             }
             progress.next += 1
             servedInTurn += 1 + updates[index].listedTopicCount / Effort.topicsPerDevice
         }
-        let refused = progress.refused
-        return .updated(accepted: updates.count - refused.count, created: progress.created, refused: refused)
+        let accepted: Int = updates.count - progress.refused.count { !$0.isSkip }
+        return .updated(accepted: accepted, created: progress.created, refused: progress.refused)
     }
 
     private func register(_ input: DeviceTokenInput) throws(Fault) -> Reply {

@@ -119,7 +119,10 @@ final class DeviceCall {
         switch response {
         case .updated(let accepted, let created, let refusals):
             (result.accepted, result.created) = (accepted, created)
-            for refusal in refusals { result.refuse(line: lineNumbers[refusal.index], refusal.fault) }
+            for refusal in refusals {
+                let (line, fault) = (lineNumbers[refusal.index], refusal.fault)
+                if refusal.isSkip { result.ignore(line: line, fault) } else { result.refuse(line: line, fault) }
+            }
             return result.json
         case .removed(let devices, let tokens): return RemovedDevices(devices: devices, tokens: tokens).json
         case .page(let page):

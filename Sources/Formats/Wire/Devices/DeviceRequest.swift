@@ -26,7 +26,7 @@ public struct DeviceRequest: Hashable, Sendable {
     package var device: String
     /// Set by the node that authenticated the caller, so that the owner checks the lines against the right section.
     package var isFromAdmin: Bool = false
-    /// Whether an update skips lines with a token that another device has.
+    /// Whether an update skips lines with a token that another device has, and devices that recently signed out.
     package var keepsOwners: Bool = false
     /// The generation of the card whose update tokens are removed.
     package var generation: UInt16?

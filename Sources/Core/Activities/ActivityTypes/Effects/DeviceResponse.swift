@@ -15,8 +15,12 @@ package enum DeviceResponse: Hashable, Sendable {
 package struct DeviceRefusal: Hashable, Sendable {
     package var index: Int
     package var fault: Fault
+    /// Whether the caller asked to skip such updates, so that it counts as accepted.
+    package var isSkip: Bool
 
-    package init(index: Int, fault: Fault) { (self.index, self.fault) = (index, fault) }
+    package init(index: Int, fault: Fault, isSkip: Bool = false) {
+        (self.index, self.fault, self.isSkip) = (index, fault, isSkip)
+    }
 }
 
 /// A page may be short or empty without being the last.

@@ -28,7 +28,7 @@ package struct DeviceInput: Hashable, Sendable {
     package var tokensMax: Int = .max
     /// `DeviceUpdate.topics` replaces only the topics that begin with one of these prefixes.
     package var topicScope: [[UInt8]] = [[]]
-    /// Whether to skip updates with a token that another device has.
+    /// Whether to skip updates with a token that another device has, and devices that recently signed out.
     package var keepsOwners: Bool = false
 
     package init(origin: UInt64, _ operation: Operation) { (self.origin, self.operation) = (origin, operation) }

@@ -1,0 +1,56 @@
+/// Reads the platforms, flags and dates that providers and databases write. Nil means that the value is unclear.
+enum CSVValue {
+    private static let otherPlatforms: [String] = [
+        "android", "amazon", "fire", "huawei", "baidu", "windows", "linux", "mac", "osx", "tv", "watch", "vision",
+        "web", "chrome", "safari", "edge", "browser", "desktop", "mail", "sms", "voice", "voip", "gcm", "fcm", "adm",
+        "hms", "wns", "inapp",
+    ]
+    /// A form factor leaves it to the token to tell.
+    private static let ownPlatforms: [String] = [
+        "ios", "iphone", "ipad", "ipod", "apn", "apple", "phone", "smartphone", "tablet", "mobile",
+    ]
+
+    static func isIOS(_ platform: String) -> Bool? {
+        let word: String = CSVColumns.normalized(platform)
+        if word == "ios" { return true }
+        if otherPlatforms.contains(where: { word.contains($0) }) { return false }
+        return ownPlatforms.contains(where: word.hasPrefix) ? true : nil
+    }
+
+    static func flag(_ text: String) -> Bool? {
+        switch withoutZeroFraction(text).lowercased() {
+        case "true", "t", "yes", "y", "1", "on", "all", "active": true
+        case "false", "f", "no", "n", "0", "off", "none", "inactive": false
+        default: nil
+        }
+    }
+
+    /// Data frames write 4001 as `4001.0` once its column has an empty cell.
+    static func withoutZeroFraction(_ text: String) -> String {
+        guard text.hasSuffix(".0") || text.hasSuffix(",0"), let number = UInt64(text.dropLast(2)) else { return text }
+        return String(number) == text.dropLast(2) ? String(number) : text
+    }
+
+    /// Reads Unix time in seconds or smaller units, and dates that begin with the year. The default zone is UTC.
+    static func seconds(_ text: String) -> Int? {
+        if var time = Int(text.prefix { $0 != "." }), time >= 1_000_000_000 {
+            while time >= 100_000_000_000 { time /= 1_000 }
+            return time
+        }
+        let zone: Substring = text.dropFirst(11).drop { $0 != "+" && $0 != "-" }
+        let parts: [Int] =
+            text.dropLast(zone.count).split { !$0.isNumber }.prefix(6).map { Int($0) ?? .max } + [0, 0, 0]
+        guard parts.count >= 6, (1971...9999).contains(parts[0]), (1...12).contains(parts[1]),
+            parts[2...].allSatisfy({ $0 <= 60 }), text.allSatisfy({ !$0.isLetter || "TZUC".contains($0) }),
+            let offset = Int((zone.filter(\.isNumber) + "0000").prefix(4))
+        else { return nil }
+        // Years that begin in March end with their leap day.
+        let (year, month): (Int, Int) = (parts[1] > 2 ? parts[0] : parts[0] - 1, (parts[1] + 9) % 12)
+        let leapDays: Int = year / 4 - year / 100 + year / 400
+        let dayOfYear: Int = (153 * month + 2) / 5 + parts[2]
+        let days: Int = 365 * year + leapDays + dayOfYear - 719_469
+        let shift: Int = offset / 100 * 60 + offset % 100
+        let minutes: Int = (days * 24 + parts[3]) * 60 + parts[4]
+        return (zone.first == "-" ? minutes + shift : minutes - shift) * 60 + parts[5]
+    }
+}
