@@ -114,6 +114,21 @@ class OneNodeTests(unittest.TestCase):
             for wrong in (sign("other", algorithm).rsplit(".", 1)[1], signature[:20], ""):
                 self.expect(401, f"{signed}.{wrong}")
 
+    def test_a_certificate_serves_as_key(self) -> None:
+        directory = self.nodes.directory
+        token = sign("certified", "ES256", (directory / "tls.key").read_text())
+        self.expect(401, token, client="192.0.2.8")
+        pem = (directory / "tls.pem").read_text()
+        self.nodes.set_keys([*ALL_KEYS, "ES256=issuer"])
+        self.addCleanup(self.nodes.set_keys, ALL_KEYS)
+        (directory / "issuer").write_text(pem + pem)
+        with self.assertRaisesRegex(AssertionError, "2 certificates"):
+            self.nodes.run("reload")
+        for form in (pem.encode(), ssl.PEM_cert_to_DER_cert(pem), json.dumps({"kid": pem}).encode()):
+            (directory / "issuer").write_bytes(form)
+            self.nodes.run("reload")
+            self.expect(200, token)
+
     def test_eddsa_may_be_named_by_its_curve(self) -> None:
         header = jwt.utils.base64url_encode(b'{"alg":"Ed25519"}').decode()
         signed = f"{header}.{sign('curve').split('.')[1]}"
@@ -174,6 +189,13 @@ class OneNodeTests(unittest.TestCase):
         self.assertEqual([entry["device"] for entry in self.nodes.devices("cleo")], ["pad"])
         self.nodes.run("import -", stdin=export.replace('"cleo"', '"copy"'))
         self.assertIn(device | {"user": "copy"}, self.nodes.devices("copy"))
+
+    def test_an_invalid_optional_field_is_named_and_costs_no_token(self) -> None:
+        body = {"user": "olga", "device": "d", "start_token": "01a7", "os_version": "iOS 18.2", "language": "?"}
+        for response in (self.expect(200, sign("olga"), body=body), self.nodes.call(f"POST {APP}/devices", body)):
+            self.assertEqual([(entry["line"], entry["field"]) for entry in response["ignored"]], [(1, "language")])
+        [device] = self.nodes.devices("olga")
+        self.assertEqual((device["os_version"], len(device["tokens"])), ("18.2", 1))
 
     def test_a_phone_cannot_cut_off_other_subscribers(self) -> None:
         line = "POST activities/match%2Fshared/tokens"

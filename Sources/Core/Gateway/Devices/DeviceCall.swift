@@ -87,6 +87,7 @@ final class DeviceCall {
         parse(lines) { number, bytes throws(WireFault) in
             let line = try DeviceLine(bytes)
             if let fault = rights.refusal(of: line) { return result.refuse(line: number, fault) }
+            for field in line.ignored { result.ignore(line: number, field.fault) }
             var update = DeviceUpdate(name: DeviceName(app: app, user: line.user, device: line.device))
             (update.traits, update.topics) = (line.traits, line.topics)
             (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
@@ -118,7 +119,10 @@ final class DeviceCall {
         switch response {
         case .updated(let accepted, let created, let refusals):
             (result.accepted, result.created) = (accepted, created)
-            for refusal in refusals { result.refuse(line: lineNumbers[refusal.index], refusal.fault) }
+            for refusal in refusals {
+                let (line, fault) = (lineNumbers[refusal.index], refusal.fault)
+                if refusal.isSkip { result.ignore(line: line, fault) } else { result.refuse(line: line, fault) }
+            }
             return result.json
         case .removed(let devices, let tokens): return RemovedDevices(devices: devices, tokens: tokens).json
         case .page(let page):
