@@ -159,7 +159,8 @@ if Context.environment["CARILLON_BENCHMARKS"] != nil {
         .target(name: "CBaseline", path: "Tests/Benchmarks/CBaseline"),
         .executableTarget(
             name: "carillon-bench",
-            dependencies: ["CBaseline"] + uses(["APNs", "Cluster", "CoreFixtures", "LocalCluster", "Storage", "Web"]),
+            dependencies: [.target(name: "CBaseline")]
+                + uses(["APNs", "Cluster", "CoreFixtures", "LocalCluster", "Storage", "Web"]),
             path: "Tests/Benchmarks/carillon-bench", swiftSettings: strict),
     ]
 }
@@ -177,6 +178,17 @@ let package: Package = Package(
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )
+
+// SwiftPM rebuilds a module only when a direct dependency has changed, so the indirect ones are made direct.
+for target in package.targets {
+    var all: Set<String> = []
+    var open: [Target.Dependency] = target.dependencies
+    while let next = open.popLast() {
+        guard case .targetItem(let name, _) = next, all.insert(name).inserted else { continue }
+        open += package.targets.first { $0.name == name }?.dependencies ?? []
+    }
+    target.dependencies = all.sorted().map { .target(name: $0) }
+}
 
 // MARK: Helpers
 

@@ -59,6 +59,10 @@ def check_manifest() -> None:
     platforms = {platform["platformName"]: platform["version"] for platform in package["platforms"]}
     if platforms.get("ios") != "16.2" or kit["dependencies"] or "unsafeFlags" in json.dumps(kit):
         sys.exit("kit: Package.swift must support iOS 16.2, and give CarillonKit no unsafe flags or dependencies")
+    needs = {target["name"]: {item["target"][0] for item in target["dependencies"]} for target in package["targets"]}
+    for name, direct in needs.items():
+        if any(not needs[other] <= direct for other in direct):
+            sys.exit(f"kit: {name} has indirect dependencies, so an incremental build may leave it outdated")
 
 
 def main() -> None:
