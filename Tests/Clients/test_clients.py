@@ -280,8 +280,9 @@ class Retries(Case):
         self.assertEqual([body for _, body, _ in node.requests], [b'{"device":"a"}\n{"device":"b"}\n'] * 2)
 
     @each(HTTP)
-    def test_an_ignored_field_is_an_error(self, variant):
-        devices = [{"device": "odd"}, {"device": "odd", "start_token": "0dd0", "language": "?"}]
+    def test_an_ignored_field_is_no_error_but_a_bad_topic_is(self, variant):
+        device = {"device": "odd", "start_token": "0dd0"}
+        devices = [{**device, "language": "?"}, {**device, "add_topics": [""]}]
         self.assertEqual(list(self.fails(BatchError, variant.connect().register_devices, devices).errors), [1])
 
     @each(HTTP)

@@ -104,13 +104,51 @@ import Wire
         #expect(file.skipped == [.otherPlatform: 2, .optedOut: 1])
     }
 
-    @Test func anOlderRowDoesNotUndoAnOptOut() throws {
-        #expect(try read("start_token,opted_out,updated_at\n@,no,2026-01-05\n@,yes,2026-12-01").devices.isEmpty)
+    @Test func shortPlatformNamesMatchOnlyAtTheStartOfAWord() {
+        for name in ["iPad mini", "iPadMini6", "iPod touch"] { #expect(CSVValue.isIOS(name) == true, "\(name)") }
+        for name in ["ADM", "tvOS", "AppleTV", "OS X", "iOS web"] { #expect(CSVValue.isIOS(name) == false, "\(name)") }
     }
 
-    @Test func unknownPlatformsAndFlagsAreRefused() throws {
-        let file = try read("start_token,platform,active\n@,APNS_SANDBOX,\n%,0,\n%,ios,maybe")
-        #expect(file.devices.map(\.environment) == [.sandbox] && file.refused.keys.sorted() == [3, 4])
+    @Test(arguments: [
+        ("push_enabled", "Disabled"), ("opt_in", "0"), ("subscribed", "unsubscribed"), ("opt_out", "unsubscribed"),
+    ])
+    func anAlertOptOutKeepsTheStartToken(header: String, value: String) throws {
+        let file = try read("device,start_token,token,active,\(header)\nd,@,%,1,\(value)\ne,e1,,0,\nf,,,1,\(value)")
+        #expect(file.devices == [.init(device: "d", startToken: PushToken(token))] && file.skipped == [.optedOut: 2])
+        #expect(try read("device,token,\(header)\nd,@,\(value)", kind: "start").devices == file.devices)
+    }
+
+    @Test func anOptOutBeatsOnlyOlderRowsOfItsUser() throws {
+        let rows: String = "user,start_token,token,active,opt_in,updated_at\na,@,%,1,1,2026-02-05\n"
+        #expect(try read(rows + "a,@,,0,1,2026-12-01").devices.isEmpty)
+        #expect(try read(rows + "a,@,%,1,0,2026-12-01").devices.map(\.ordinaryToken) == [nil, nil])
+        #expect(try read(rows + "a,@,%,0,1,2026-02-05").refused[2]?.hasPrefix("line 3") == true)
+        for row in ["former,@,%,0,1,2026-12-01", "a,@,%,0,1,2026-01-01"] {
+            let file = try read(rows + row)
+            #expect(file.devices.map(\.user) == ["a"] && file.ignored.isEmpty)
+        }
+    }
+
+    @Test func aReplacedTokenLeavesTheRestOfItsRow() throws {
+        let rows: String = "user,device,start_token,token,topics,os_version,updated_at\na,d,,0b,,18,2026-12-01\n"
+        let file = try read(rows + "a,d,@,0a,x,17,2026-01-05\na,d,,0c,y,17,2026-01-04\nformer,d,%,0b,z,,2026-01-03")
+        try #require(file.devices.count == 3)
+        #expect(file.devices[1] == .init(user: "a", device: "d", addTopics: ["x"], startToken: PushToken(token)))
+        #expect(file.devices[2] == .init(user: "a", device: "d", addTopics: ["y"]))
+        #expect(file.ignored == ["3 token", "4 token", "5 token"])
+    }
+
+    @Test func unknownPlatformsAndFlagsAreRefusedOnlyInNamedColumns() throws {
+        let text: String = "start_token,platform,subscribed\n@,APNS_SANDBOX,\n%,0,\n%,ios,maybe\n%,ios,2026-01-05"
+        let named = try read(text, ["platform=platform", "opted_in=subscribed"])
+        #expect(named.devices.map(\.environment) == [.sandbox] && named.refused.keys.sorted() == [3, 4, 5])
+        let guessed = try read(text)
+        #expect(guessed.devices.count == 4 && guessed.ignored == ["3 platform", "4 opted_in"])
+    }
+
+    @Test func guessedHeadersDoNotCostTheFile() throws {
+        let file = try read("start_token,channel_type,device_type,updated_at,updated_at\n@,push,ios\n%,push,android")
+        #expect(file.devices.count == 1 && file.ignored.isEmpty && file.skipped == [.otherPlatform: 1])
     }
 
     @Test func listsAreReadByTheirOwnSyntax() {
@@ -128,10 +166,12 @@ import Wire
         #expect(try read("Customer No,start_token\nc,@", ["user="]).warning == nil)
     }
 
-    @Test func badOptionalCellsCostNoToken() throws {
-        let file = try read("device,start_token,token,topics,os_version,language\nd,@,x:APA91,[a,unknown,?")
+    @Test func onlyDescriptiveCellsAreLeftOut() throws {
+        let file = try read(
+            "device,start_token,token,topics,os_version,language\nd,@,,,unknown,?\ne,%,x:APA91\nf,%,,[a")
         #expect(file.devices == [.init(device: "d", startToken: PushToken(token))])
-        #expect(file.ignored == ["2 token", "2 topics", "2 os_version", "2 language"])
+        #expect(file.ignored == ["2 os_version", "2 language"] && file.refused.keys.sorted() == [3, 4])
+        #expect(file.refused[3]?.hasSuffix("--column token=") == true)
     }
 
     @Test func columnsAreMappedByHeaderOrNumber() throws {

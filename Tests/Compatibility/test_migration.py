@@ -140,6 +140,13 @@ class Migration(unittest.TestCase):
         self.assertEqual((result["accepted"], result["created"]), (4, 0))
         self.assertEqual([entry["line"] for entry in result["ignored"]], [2, 3, 5])
 
+    def test_csv_names_every_ignored_and_refused_line_in_order(self) -> None:
+        rows = ["start_token,language,token,topics", *(f"{n:064x},?" for n in range(1100)), "aa,,x:y", "bb,,,[a"]
+        command = [BINARY, "import", "-", "--format", "csv", "--dry-run"]
+        result = subprocess.run(command, input="\n".join(rows), capture_output=True, text=True, check=False)
+        named = [line.split(":")[0] for line in result.stderr.splitlines() if line.startswith("line ")]
+        self.assertEqual((result.returncode, named), (65, [f"line {n}" for n in range(2, 1104)]))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -3,7 +3,7 @@ package import Codes
 /// Which column of a CSV file holds which field of a device.
 package struct CSVColumns {
     package enum Field: String, CaseIterable {
-        case user, device, token, kind, language, topics, platform, environment
+        case user, device, token, kind, language, topics, platform, environment, active, inactive
         case startToken = "start_token", ordinaryToken = "ordinary_token"
         case attributesType = "attributes_type", osVersion = "os_version"
         case optedIn = "opted_in", optedOut = "opted_out", updatedAt = "updated_at"
@@ -18,13 +18,15 @@ package struct CSVColumns {
             case .language: ["lang", "locale", "localeidentifier", "demographiclocale"]
             case .environment: ["apnsenvironment", "apsenvironment"]
             case .topics: ["topic"]
-            case .platform: ["channeltype", "devicetype", "os", "osname", "deviceplatform"]
+            case .platform: ["devicetype", "os", "osname", "deviceplatform", "channeltype"]
             case .startToken: ["pushtostarttoken", "pushtostart", "liveactivitypushtostarttoken"]
             case .ordinaryToken: ["notificationtoken"]
             case .attributesType: ["activitytype", "activityattributes"]
             case .osVersion: ["iosversion", "deviceos", "systemversion", "demographicplatformversion"]
-            case .optedIn: ["optin", "subscribed", "pushenabled", "enabled", "active", "isactive", "endpointstatus"]
-            case .optedOut: ["optout", "unsubscribed", "invalididentifier", "disabled", "uninstalled", "deleted"]
+            case .optedIn: ["optin", "subscribed", "pushenabled"]
+            case .active: ["enabled", "isactive", "endpointstatus"]
+            case .optedOut: ["optout", "unsubscribed", "invalididentifier"]
+            case .inactive: ["disabled", "uninstalled", "deleted"]
             case .updatedAt: ["lastactive", "lastseen", "lastseenat", "lastregistration", "effectivedate"]
             }
         }
@@ -40,7 +42,8 @@ package struct CSVColumns {
     let header: [String]
     /// Whether platforms are numbered as by OneSignal. Elsewhere a number may mean anything.
     let isOneSignal: Bool
-    private let expectsUser: Bool
+    /// The fields that `--column` names. The others are guessed from the header.
+    let mapped: Set<Field>
 
     var hasToken: Bool { [Field.token, .startToken, .ordinaryToken].contains { positions[$0] != nil } }
 
@@ -48,7 +51,7 @@ package struct CSVColumns {
         self.header = header
         let names = header.map(Self.normalized)
         isOneSignal = names.contains("devicetype") && names.contains("identifier")
-        expectsUser = mapping[.user] == nil
+        mapped = Set(mapping.keys)
         for field in Field.allCases {
             guard let name = mapping[field], !name.isEmpty else { continue }
             positions[field] = Int(name).map { $0 - 1 } ?? find(Self.normalized(name), in: names, for: field)
@@ -63,6 +66,9 @@ package struct CSVColumns {
             // Only in Pinpoint's export is an address a token.
             if field == .token, names.contains("channeltype") { candidates.append("address") }
             guard let name = candidates.first(where: free.contains) else { continue }
+            // Joined tables repeat these headers, and a file can be imported without them.
+            let isDispensable: Bool = [.active, .inactive, .optedIn, .optedOut, .updatedAt].contains(field)
+            if isDispensable, free.firstIndex(of: name) != free.lastIndex(of: name) { continue }
             positions[field] = find(name, in: free, for: field)
         }
     }
@@ -88,7 +94,7 @@ package struct CSVColumns {
     }
 
     package var warning: String? {
-        guard expectsUser, positions[.user] == nil else { return nil }
+        guard !mapped.contains(.user), positions[.user] == nil else { return nil }
         return "Warning: found no user column, so starts by user will not reach these devices. "
             + "Name it with --column user=HEADER, or confirm with --column user=."
     }

@@ -15,13 +15,25 @@ struct CSVConflicts {
         var rival: UInt32 = 0
     }
 
-    private var newest: [Int: Claim] = [:]
+    private struct OptOut {
+        let updatedAt: Int?
+        let line: UInt32
+        let isInactive: Bool
+    }
 
-    /// An opted-out row claims its token for nobody, so that an older row does not bring it back.
-    mutating func note(_ record: CSVRecord, line: Int, isOptedOut: Bool = false) {
-        var record = record
-        if isOptedOut { (record.device.user, record.device.device) = ("\n", "") }
-        for (key, claim, _) in Self.claims(of: record, line: line) {
+    /// One token of a row: its claims, and the keys under which they meet those of other rows.
+    private struct Entry {
+        let isStart: Bool
+        let owner: (key: Int, claim: Claim)
+        let purpose: (key: Int, claim: Claim)
+        var optOutKey: Int { [owner.key, owner.claim.party].hashValue }
+    }
+
+    private var newest: [Int: Claim] = [:]
+    private var optOuts: [Int: OptOut] = [:]
+
+    mutating func note(_ record: CSVRecord, line: Int) {
+        for (key, claim) in Self.entries(of: record, line: line).flatMap({ [$0.owner, $0.purpose] }) {
             var held: Claim = newest[key] ?? claim
             if let old = held.updatedAt, let new = claim.updatedAt, old != new {
                 if new > old { held = claim }
@@ -34,37 +46,69 @@ struct CSVConflicts {
         }
     }
 
-    /// Marks the record if another row wins, and throws if none does.
-    func resolve(_ record: inout CSVRecord, line: Int) throws(Fault) {
-        for (key, claim, difference) in Self.claims(of: record, line: line) {
-            guard let held = newest[key] else { continue }
-            guard held.rival == 0 else {
-                let detail =
-                    "line \(held.party == claim.party ? held.rival : held.line) has \(difference); remove the obsolete "
-                    + "row, or import a file with ISO 8601 dates in an updated_at column"
-                throw Fault(.badField, detail, at: "token")
-            }
-            guard held.value != claim.value else { continue }
-            let detail = "the row is superseded by line \(held.line), which has \(difference)"
-            (record.isSuperseded, record.ignored) = (true, [Fault(.badField, detail, at: "token")])
-            return
+    /// Keeps an older row of the same user from bringing a token back.
+    mutating func noteOptOut(_ record: CSVRecord, line: Int, isInactive: Bool) {
+        guard record.updatedAt != 0 else { return }
+        let optOut = OptOut(updatedAt: record.updatedAt, line: UInt32(clamping: line), isInactive: isInactive)
+        for entry in Self.entries(of: record, line: line) where isInactive || !entry.isStart {
+            if let held = optOuts[entry.optOutKey], held.updatedAt ?? .max >= optOut.updatedAt ?? .max { continue }
+            optOuts[entry.optOutKey] = optOut
         }
     }
 
-    private static func claims(of record: CSVRecord, line: Int) -> [(key: Int, claim: Claim, difference: String)] {
+    /// Removes from the record what other rows supersede, and throws if no row wins.
+    func resolve(_ record: inout CSVRecord, line: Int) throws(Fault) {
+        let (moved, replaced) = ("the same token with another user or device", "another token for the same device")
+        for entry in Self.entries(of: record, line: line) {
+            // The row's other token leads to the same phone, so it must not stay with a former user.
+            if let winner = try winner(over: entry.owner, moved) { return record.supersede(by: winner, moved) }
+            if let optOut = try optOut(over: entry) {
+                record.removeToken(isStart: entry.isStart, by: optOut.line, "an opt-out")
+                if optOut.isInactive || !record.hasToken { return record.supersede(by: optOut.line, "an opt-out") }
+            } else if let winner = try winner(over: entry.purpose, replaced) {
+                record.removeToken(isStart: entry.isStart, by: winner, replaced)
+                // Rows are stored in file order, so an old OS version could overwrite the winner's.
+                if winner < line { record.device.traits = DeviceTraits() }
+            }
+        }
+        record.isSuperseded = !record.hasToken && record.device.addTopics.isEmpty
+    }
+
+    private func winner(over own: (key: Int, claim: Claim), _ difference: String) throws(Fault) -> UInt32? {
+        guard let held = newest[own.key] else { return nil }
+        guard held.rival == 0 else {
+            throw Self.tie(with: held.party == own.claim.party ? held.rival : held.line, difference)
+        }
+        return held.value == own.claim.value ? nil : held.line
+    }
+
+    private func optOut(over entry: Entry) throws(Fault) -> OptOut? {
+        guard let optOut = optOuts[entry.optOutKey] else { return nil }
+        guard let other = optOut.updatedAt, let own = entry.owner.claim.updatedAt, other != own else {
+            throw Self.tie(with: optOut.line, "an opt-out")
+        }
+        return other > own ? optOut : nil
+    }
+
+    private static func tie(with line: UInt32, _ difference: String) -> Fault {
+        let advice = "remove the obsolete row, or import a file with ISO 8601 dates in an updated_at column"
+        return Fault(.badField, "line \(line) has \(difference); \(advice)", at: "token")
+    }
+
+    private static func entries(of record: CSVRecord, line: Int) -> [Entry] {
         func claim(_ value: Int, party: Int) -> Claim {
             Claim(value: value, party: party, updatedAt: record.updatedAt, line: UInt32(clamping: line))
         }
         let device: DeviceRegistration = record.device
         let name: Int = [device.user, device.device].hashValue
-        var claims: [(key: Int, claim: Claim, difference: String)] = []
+        var entries: [Entry] = []
         for case (let kind, let given?) in [device.startToken, device.ordinaryToken].enumerated() {
             let token: Int = [kind, given.hashValue].hashValue
             let purpose: Int = [kind, name, kind == 0 ? device.attributesType.hashValue : 0].hashValue
             let owner: Claim = claim(name, party: device.user.hashValue)
-            claims.append((token, owner, "the same token with another user, device or opt-out"))
-            claims.append((purpose, claim(token, party: token), "another token for the same device"))
+            let use: Claim = claim(token, party: token)
+            entries.append(Entry(isStart: kind == 0, owner: (token, owner), purpose: (purpose, use)))
         }
-        return claims
+        return entries
     }
 }

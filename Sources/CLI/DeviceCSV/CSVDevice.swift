@@ -8,48 +8,66 @@ struct CSVDevice {
     /// The kind of the `token` column, unless the row has its own.
     let kind: String?
 
-    /// Nil if the row is to be imported.
-    func exclusion() throws(Fault) -> CSVExclusion? {
+    func status() throws(Fault) -> CSVStatus {
         let width = columns.header.count
         guard width == 0 || cells.dropFirst(width).allSatisfy(\.isEmpty) else {
             let detail = "the row has \(cells.count) columns and the header \(width); quote cells that have a delimiter"
             throw Fault(.malformed, detail)
         }
-        guard try isIOS() else { return .otherPlatform }
-        let (optedIn, optedOut) = (try flag(.optedIn), try flag(.optedOut))
-        return optedIn == false || optedOut == true ? .optedOut : nil
+        var unreadable: [Fault] = []
+        func passes(_ field: CSVColumns.Field) throws(Fault) -> Bool {
+            do { return try field == .platform ? isIOS() : allows(field) } catch {
+                if columns.mapped.contains(field) { throw error }
+                unreadable.append(error)
+                return true
+            }
+        }
+        guard try passes(.platform) else { return CSVStatus(isIOS: false) }
+        guard try passes(.active), try passes(.inactive) else { return CSVStatus(isActive: false) }
+        let allowsAlerts: Bool = try passes(.optedIn) ? passes(.optedOut) : false
+        return CSVStatus(allowsAlerts: allowsAlerts, unreadable: unreadable)
+    }
+
+    /// Nil if the row is to be imported.
+    func exclusion(_ status: CSVStatus) throws(Fault) -> CSVExclusion? {
+        guard status.isIOS else { return .otherPlatform }
+        guard status.isActive else { return .optedOut }
+        guard !status.allowsAlerts, try text(.startToken) == nil else { return nil }
+        guard try text(.token) != nil, try isStartKind() else { return .optedOut }
+        return nil
     }
 
     func record() throws(Fault) -> CSVRecord {
         var ignored: [Fault] = []
-        func optional<Value>(_ field: CSVColumns.Field, _ read: (CSVColumns.Field) throws(Fault) -> Value?) -> Value? {
-            do { return try read(field) } catch { ignored.append(error) }
+        func trait(_ field: CSVColumns.Field) -> String? {
+            do { return try text(field) } catch { ignored.append(error) }
             return nil
         }
-        var (start, ordinary) = (optional(.startToken, token), optional(.ordinaryToken, token))
-        if let token = optional(.token, token) {
-            switch CSVColumns.normalized(try text(.kind) ?? kind ?? "") {
-            case "start", "pushtostart": start = start ?? token
-            case "ordinary", "notification", "alert": ordinary = ordinary ?? token
-            default: throw fault(.kind, "must be start or ordinary")
-            }
+        var (start, ordinary) = (try token(.startToken), try token(.ordinaryToken))
+        if let token = try token(.token) {
+            if try isStartKind() { start = start ?? token } else { ordinary = ordinary ?? token }
         }
-        guard let first = start ?? ordinary else {
-            throw ignored.first ?? Fault(.badField, "the row has no token", at: "token")
-        }
+        guard let first = start ?? ordinary else { throw Fault(.badField, "the row has no token", at: "token") }
         var device = DeviceRegistration(
             user: try name(.user) ?? "",
             device: try name(.device) ?? "csv-" + String(EventID.mark(of: first.digits), radix: 16),
-            osVersion: optional(.osVersion, text), language: optional(.language, text),
-            addTopics: optional(.topics, list) ?? [], startToken: start,
+            osVersion: trait(.osVersion), language: trait(.language),
+            addTopics: try list(.topics) ?? [], startToken: start,
             attributesType: try text(.attributesType) ?? "", ordinaryToken: ordinary, environment: try environment())
         // Reading it as a node does lets a dry run show what would be stored.
         let line: DeviceLine
         do throws(WireFault) { line = try DeviceLine(device.line) } catch { throw error.fault }
         device.traits = line.traits
-        if line.addedTopics.isEmpty { device.addTopics = [] }
         let time: Int? = if let date = try? text(.updatedAt) { CSVValue.seconds(date) } else { 0 }
         return CSVRecord(device: device, ignored: ignored + line.ignored.map(\.fault), updatedAt: time)
+    }
+
+    private func isStartKind() throws(Fault) -> Bool {
+        switch CSVColumns.normalized(try text(.kind) ?? kind ?? "") {
+        case "start", "pushtostart": return true
+        case "ordinary", "notification", "alert": return false
+        default: throw fault(.kind, "must be start or ordinary")
+        }
     }
 
     private func isIOS() throws(Fault) -> Bool {
@@ -59,9 +77,9 @@ struct CSVDevice {
         return isIOS
     }
 
-    private func flag(_ field: CSVColumns.Field) throws(Fault) -> Bool? {
-        guard let text = try text(field) else { return nil }
-        guard let flag = CSVValue.flag(text) else { throw unknown(field, text, "true or false") }
+    private func allows(_ field: CSVColumns.Field) throws(Fault) -> Bool {
+        guard let text = try text(field) else { return true }
+        guard let flag = CSVValue.allows(text, in: field) else { throw unknown(field, text, "true or false") }
         return flag
     }
 
@@ -115,7 +133,9 @@ struct CSVDevice {
         // Apps have long logged tokens as <0123abcd 4567…>, and databases print binary columns with a prefix.
         let digits = text.utf8.dropFirst(["0x", "\\x", "\\\\x"].first(where: text.hasPrefix)?.count ?? 0)
         guard let token = PushToken(digits.filter { $0 > 0x3E || !" <>'".utf8.contains($0) }) else {
-            throw fault(field, "is not an APNs token: expected an even number of hexadecimal digits, at most 512")
+            let detail = "is not an APNs token: expected an even number of hexadecimal digits, at most 512"
+            let isSecond: Bool = field != .startToken && columns.positions[.startToken] != nil
+            throw fault(field, detail + (isSecond ? "; to ignore the column, add --column \(field.rawValue)=" : ""))
         }
         let zero = UInt8(ascii: "0")
         if token.digits.count > 32, token.digits[0] != zero, token.digits.allSatisfy({ $0 <= zero + 9 }),

@@ -10,6 +10,7 @@ package final class CSVDeviceReader {
     package private(set) var skipped: [CSVExclusion: Int] = [:]
     private var conflicts: CSVConflicts = CSVConflicts()
     private var hasSurveyed: Bool = false
+    private var warnedFields: Set<String> = []
     private let lines: CSVLines
     private let delimiter: UInt8
     private let kind: String?
@@ -33,10 +34,13 @@ package final class CSVDeviceReader {
     package func survey(_ copy: CSVDeviceReader) throws(Fault) {
         hasSurveyed = true
         while let (number, row) = try copy.nextRow() {
-            guard let (device, exclusion) = try? row.get(), exclusion != .otherPlatform,
-                let record = try? device.record(), exclusion == nil || record.updatedAt != 0
+            guard let (device, status) = try? row.get(), status.isIOS, var record = try? device.record()
             else { continue }
-            conflicts.note(record, line: number, isOptedOut: exclusion != nil)
+            if !status.isActive || !status.allowsAlerts {
+                conflicts.noteOptOut(record, line: number, isInactive: !status.isActive)
+                record.device.ordinaryToken = nil
+            }
+            if status.isActive { conflicts.note(record, line: number) }
         }
     }
 
@@ -44,24 +48,29 @@ package final class CSVDeviceReader {
     package func next() throws(Fault) -> (line: Int, record: Result<CSVRecord, Fault>)? {
         while let (number, row) = try nextRow() {
             do throws(Fault) {
-                let (device, exclusion) = try row.get()
-                if let exclusion {
+                let (device, status) = try row.get()
+                if let exclusion = try device.exclusion(status) {
                     skipped[exclusion, default: 0] += 1
                     continue
                 }
                 var record: CSVRecord = try device.record()
+                if !status.allowsAlerts { record.device.ordinaryToken = nil }
                 if !hasSurveyed {
                     record.updatedAt = 0
                     conflicts.note(record, line: number)
                 }
                 try conflicts.resolve(&record, line: number)
+                for fault in status.unreadable where warnedFields.insert(fault.place).inserted {
+                    let detail: String = fault.detail + " (reported once; all such cells count as empty)"
+                    record.ignored.append(Fault(.badField, detail, at: fault.place))
+                }
                 return (number, .success(record))
             } catch { return (number, .failure(error)) }
         }
         return nil
     }
 
-    private func nextRow() throws(Fault) -> (Int, Result<(CSVDevice, CSVExclusion?), Fault>)? {
+    private func nextRow() throws(Fault) -> (Int, Result<(CSVDevice, CSVStatus), Fault>)? {
         while try lines.peek() != nil {
             let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
             lines.skip(row.lineCount)
@@ -69,7 +78,7 @@ package final class CSVDeviceReader {
             // Files that were joined repeat their header.
             if row.isBlank || row.cells == columns.header { continue }
             let device = CSVDevice(cells: row.cells, columns: columns, kind: kind)
-            do { return (number, .success((device, try device.exclusion()))) } catch {
+            do { return (number, .success((device, try device.status()))) } catch {
                 return (number, .failure(error))
             }
         }

@@ -4,12 +4,37 @@ package import Wire
 /// What one row says about a device.
 package struct CSVRecord {
     package var device: DeviceRegistration
-    /// Invalid cells that were left out so that the row's token is not lost.
+    /// What was left out: unreadable descriptive cells, and what other rows supersede.
     package var ignored: [Fault] = []
     /// Whether the row is left out in favor of another, which `ignored` names.
     package var isSuperseded: Bool = false
     /// In seconds since 1970; 0 if the row has no date, and nil if it cannot be read.
     var updatedAt: Int? = 0
+
+    var hasToken: Bool { device.startToken != nil || device.ordinaryToken != nil }
+
+    mutating func supersede(by line: UInt32, _ difference: String) {
+        (isSuperseded, ignored) = (true, [Self.loss(of: "row", to: line, difference)])
+    }
+
+    mutating func removeToken(isStart: Bool, by line: UInt32, _ difference: String) {
+        if isStart { device.startToken = nil } else { device.ordinaryToken = nil }
+        ignored.append(Self.loss(of: isStart ? "push-to-start token" : "ordinary token", to: line, difference))
+    }
+
+    private static func loss(of part: String, to line: UInt32, _ difference: String) -> Fault {
+        Fault(.badField, "the \(part) is superseded by line \(line), which has \(difference)", at: "token")
+    }
+}
+
+/// What the platform and status cells of a row say.
+struct CSVStatus {
+    var isIOS: Bool = true
+    var isActive: Bool = true
+    /// Live Activities need no permission for alerts, so this concerns only the ordinary token.
+    var allowsAlerts: Bool = true
+    /// Cells of guessed columns that count as empty.
+    var unreadable: [Fault] = []
 }
 
 /// Why a row is only counted. The raw value completes "because they are".

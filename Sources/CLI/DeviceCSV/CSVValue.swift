@@ -3,7 +3,7 @@ enum CSVValue {
     private static let otherPlatforms: [String] = [
         "android", "amazon", "fire", "huawei", "baidu", "windows", "linux", "mac", "osx", "tv", "watch", "vision",
         "web", "chrome", "safari", "edge", "browser", "desktop", "mail", "sms", "voice", "voip", "gcm", "fcm", "adm",
-        "hms", "wns", "inapp",
+        "hms", "wns", "inapp", "appletv", "mobileweb", "imac",
     ]
     /// A form factor leaves it to the token to tell.
     private static let ownPlatforms: [String] = [
@@ -13,14 +13,25 @@ enum CSVValue {
     static func isIOS(_ platform: String) -> Bool? {
         let word: String = CSVColumns.normalized(platform)
         if word == "ios" { return true }
-        if otherPlatforms.contains(where: { word.contains($0) }) { return false }
+        // Short names occur by chance, as "adm" does in "iPad mini".
+        let words: [Substring] = platform.lowercased().split { !$0.isLetter } + [word[...]]
+        for name in otherPlatforms {
+            if name.count > 3 ? word.contains(name) : words.contains(where: { $0.hasPrefix(name) }) { return false }
+        }
         return ownPlatforms.contains(where: word.hasPrefix) ? true : nil
     }
 
-    static func flag(_ text: String) -> Bool? {
-        switch withoutZeroFraction(text).lowercased() {
-        case "true", "t", "yes", "y", "1", "on", "all", "active": true
-        case "false", "f", "no", "n", "0", "off", "none", "inactive": false
+    /// Whether a cell of one of the four status fields lets the device have pushes.
+    static func allows(_ text: String, in field: CSVColumns.Field) -> Bool? {
+        let isNegated: Bool = field == .optedOut || field == .inactive
+        return switch withoutZeroFraction(text).lowercased() {
+        case "true", "t", "yes", "y", "1", "on", "all": !isNegated
+        case "false", "f", "no", "n", "0", "off", "none": isNegated
+        case "subscribed": true
+        case "unsubscribed": false
+        // Under "opt-out" these describe the opt-out, and elsewhere the device.
+        case "enabled", "active": field != .optedOut
+        case "disabled", "inactive": field == .optedOut
         default: nil
         }
     }

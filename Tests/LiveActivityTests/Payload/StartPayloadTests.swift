@@ -1,5 +1,6 @@
-import LiveActivity
 import Testing
+
+@testable import LiveActivity
 
 /// The push that is built for a device from a start, the newest update and a translated alert.
 struct StartPayloadTests {
@@ -51,12 +52,19 @@ struct StartPayloadTests {
         ("zh_CN", "zh-Hant zh zh-Hans", "zh-Hans"), ("zh-Hans-HK", "zh-HK", nil), ("zh_TW", "zh-Hans", nil),
         ("sr-RS", "sr-Latn sr-Cyrl", "sr-Cyrl"), ("nb-NO", "no", "no"), ("nb", "no nb", "nb"), ("he-IL", "iw", "iw"),
         ("es-MX", "es es-419", "es-419"), ("es-ES", "es-419 es", "es"), ("ca-ES", "ca-ES-valencia ca", "ca"),
-        ("ca-ES-valencia", "ca-ES ca-ES-valencia", "ca-ES-valencia"),
+        ("ca-ES-valencia", "ca-ES ca-ES-valencia", "ca-ES-valencia"), ("en-US", "en-GB", "en-GB"),
+        ("en-US", "en-GB en", "en"),
     ]
 
     @Test(arguments: languages) func languageAndScriptComeBeforeRegion(device: String, tags: String, best: String?) {
         let offers: [String] = tags.split(separator: " ").map(String.init)
         let index = LanguageTag(Array(device.utf8)).bestMatch(among: offers.map { LanguageTag(Array($0.utf8)) })
         #expect(index.map { offers[$0] } == best)
+    }
+
+    @Test func matchesAndMissesAreCached() {
+        var chooser = TranslationChooser(languages: [Array("fr".utf8), Array("de".utf8)])
+        let found: [Int?] = ["de-AT", "ja", "fr", "de-AT", "ja"].map { chooser.index(for: Array($0.utf8)) }
+        #expect(found == [1, nil, 0, 1, nil] && chooser.choices.count == 3)
     }
 }

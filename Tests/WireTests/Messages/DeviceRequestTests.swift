@@ -68,19 +68,21 @@ import Wire
         }
     }
 
-    @Test(arguments: [
-        "os_version", "language", "activities_enabled", "frequent_updates", "cards", "ordinary_token", "add_topics",
-        "remove_topics", "topic_prefixes",
-    ])
-    func aBadOptionalFieldCostsNoToken(name: String) throws {
+    @Test(arguments: ["os_version", "language", "activities_enabled", "frequent_updates"])
+    func aBadTraitCostsNoToken(name: String) throws {
         let line = try DeviceLine(Array(#"{"device":"d","\#(name)":"?","start_token":"ab","topics":[]}"#.utf8))
         #expect(line.tokens.map(\.digits) == [Array("ab".utf8)] && line.ignored.map(\.field) == [name])
-        #expect((line.topics == nil) == name.contains("topic"))
+        #expect(line.topics == [])
     }
 
-    @Test(arguments: ["user", "environment", "attributes_type", "usr"]) func aTokenIsNotStoredOnAGuess(name: String) {
-        let line = Array(#"{"device":"d","\#(name)":[],"start_token":"ab"}"#.utf8)
-        #expect(throws: WireFault.self) { try DeviceLine(line) }
+    @Test(arguments: [
+        "user", "environment", "attributes_type", "usr", "cards", "start_token", "ordinary_token", "topics",
+        "add_topics", "remove_topics", "topic_prefixes",
+    ])
+    func anyOtherBadFieldRefusesTheLine(name: String) {
+        let line = Array(#"{"device":"d","\#(name)":{},"tokens":[{"kind":"start","token":"ab"}]}"#.utf8)
+        let fault = #expect(throws: WireFault.self) { try DeviceLine(line) }
+        #expect(fault?.field == name)
     }
 
     @Test func requestsSurviveForwarding() throws {

@@ -31,6 +31,10 @@ struct FileUpload: Sendable {
             console.say(Printable.text("line \(entry.line): ignored: \(entry.fault.detail)"))
         }
         if result.ignored.count == BulkResult.errorsMax { console.say("Later lines may have ignored data too.") }
+        showCounts(result, console)
+    }
+
+    static func showCounts(_ result: BulkResult, _ console: Console) {
         let cells: [Table.Cell] = [result.accepted, result.created, result.refused].map { Table.Cell("\($0)") }
         console.show(
             Table([.number("ACCEPTED"), .number("CREATED"), .number("REFUSED")]).with([cells]), json: result.json)

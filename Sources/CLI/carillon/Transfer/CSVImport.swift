@@ -59,7 +59,7 @@ final class CSVImport {
             }
         }
         guard result.accepted + result.refused > 0 else { throw Fault(.badCSV, "the file has no active iOS devices") }
-        FileUpload.show(result, console)
+        FileUpload.showCounts(result, console)
         return result.refused == 0 ? .success : .data
     }
 
@@ -108,7 +108,7 @@ final class CSVImport {
             total.accepted += result.accepted
             total.created += result.created
             for entry in result.ignored where numbers.indices.contains(entry.line - 1) {
-                total.ignore(line: numbers[entry.line - 1], entry.fault)
+                ignore(numbers[entry.line - 1], entry.fault)
                 superseded += 1
             }
             for error in result.errors where numbers.indices.contains(error.line - 1) {
@@ -124,7 +124,7 @@ final class CSVImport {
         while let (number, row) = try reader.next() {
             do throws(Fault) {
                 let record: CSVRecord = try row.get()
-                for fault in record.ignored { total.ignore(line: number, fault) }
+                for fault in record.ignored { ignore(number, fault) }
                 guard record.isSuperseded else { return (number, record.device) }
                 total.accepted += 1
                 superseded += 1
@@ -145,6 +145,11 @@ final class CSVImport {
     private func refuse(_ line: Int, _ fault: Fault) {
         total.refuse(line: line, fault)
         say("line \(line): \(fault.detail)")
+    }
+
+    private func ignore(_ line: Int, _ fault: Fault) {
+        total.ignore(line: line, fault)
+        say("line \(line): ignored: \(fault.detail)")
     }
 
     private func say(_ text: String) { console.say((progress.finish() ?? "") + Printable.text(text)) }

@@ -4,12 +4,11 @@ public import Wire
 
 /// Devices, topics, batches of update tokens and sign-out.
 extension CarillonProducer {
-    /// Creates or changes one device, and returns whether it is new. An invalid optional field throws even though a
-    /// valid token beside it is stored.
+    /// Creates or changes one device, and returns whether it is new.
     @discardableResult
     public func register(device: DeviceRegistration, app: String) async throws(Refusal) -> Bool {
         let result = try await register(devices: [device], app: app)
-        if let fault = (result.errors + result.ignored).first?.fault { throw Refusal(Nack(line: fault)) }
+        if let fault = result.errors.first?.fault { throw Refusal(Nack(line: fault)) }
         return result.created > 0
     }
 

@@ -78,8 +78,7 @@ class Operations:
             if isinstance(response, RefusedError):
                 errors.update(dict.fromkeys(chunk, response))
             else:
-                for line in response.get("ignored", []) + response.get("errors", []):
-                    errors[chunk[0] + line["line"] - 1] = read_error(line)
+                errors.update({chunk[0] + line["line"] - 1: read_error(line) for line in response.get("errors", [])})
         if errors:
             raise _batch_error("devices", len(lines), errors, {})
 

@@ -105,10 +105,7 @@ export class Carillon {
         break;
       }
       if (result instanceof RefusedError) for (const { index } of chunk) errors.set(index, result);
-      else {
-        const { ignored = [], errors: refused = [] } = result as LineErrors & { ignored?: LineErrors["errors"] };
-        for (const line of [...ignored, ...refused]) errors.set(first + line.line - 1, readError(line));
-      }
+      else for (const line of (result as LineErrors).errors ?? []) errors.set(first + line.line - 1, readError(line));
       first += chunk.length;
     }
     if (errors.size > 0) throw batchError("devices", items.length, errors, new Map());

@@ -25,63 +25,41 @@ package struct DeviceLine: Hashable, Sendable {
     package private(set) var removedTopics: [[UInt8]] = []
     package private(set) var tokens: [Token] = []
     package private(set) var environment: TokenEnvironment?
-    /// Invalid fields that were left out so that the line's token is not lost. A line without a token is refused.
+    /// Invalid traits that were left out so that the line's token is not lost. A line without a token is refused.
     package private(set) var ignored: [WireFault] = []
 
     package init(_ line: [UInt8]) throws(WireFault) {
         var start = Token(isStart: true, digits: [])
-        var hasBadTopics = false
         try LineField.each(in: line) { field throws(WireFault) in
-            do throws(WireFault) {
-                if try readOptional(field, start: &start) { return }
-            } catch { return ignore(error) }
-            do throws(WireFault) {
-                if try readTopics(field) { return }
-            } catch {
-                hasBadTopics = true
-                return ignore(error)
-            }
-            // These say whose token it is and where it works, so it cannot be stored without them.
             switch field {
             case "user": user = try field.subject()
             case "device": device = try field.subject()
+            case _ where readTrait(field): break
+            case "cards": cards = try ReportedCard.list(field)
+            case "topic_prefixes": topicPrefixes = try field.list(Self.topicPrefix)
+            case "topics": topics = try field.list(Self.topic)
+            case "start_token": start.digits = try field.token()
             case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
+            case "ordinary_token": tokens.append(Token(isStart: false, digits: try field.token()))
             case "environment": environment = try field.environment()
+            case "add_topics": addedTopics = try field.list(Self.topic)
+            case "remove_topics": removedTopics = try field.list(Self.topic)
             case "tokens": tokens += try field.list(Self.token)
             case "token", "kind": throw field.fault("is not a device field: use `start_token` or `ordinary_token`")
             default: throw field.unknown(among: Self.names)
             }
         }
+        guard !device.isEmpty else { throw WireFault(.badField, "`device` is required", field: "device") }
         if !start.digits.isEmpty { tokens.append(start) }
         if tokens.isEmpty, let fault = ignored.first { throw fault }
-        guard !device.isEmpty else { throw WireFault(.badField, "`device` is required", field: "device") }
-        // The lists are one change: without its prefixes, `topics` would replace too much.
-        if hasBadTopics { (topicPrefixes, topics, addedTopics, removedTopics) = (nil, nil, [], []) }
     }
 
-    private mutating func ignore(_ fault: WireFault) {
-        if ignored.count < Self.names.count { ignored.append(fault) }
-    }
-
-    private mutating func readOptional(_ field: LineField, start: inout Token) throws(WireFault) -> Bool {
-        switch field {
-        case "start_token": start.digits = try field.token()
-        case "ordinary_token": tokens.append(Token(isStart: false, digits: try field.token()))
-        case "cards": cards = try ReportedCard.list(field)
-        default: return try traits.read(field)
+    /// Returns false if the field is not a trait.
+    private mutating func readTrait(_ field: LineField) -> Bool {
+        do { return try traits.read(field) } catch {
+            if ignored.count < DeviceTraits.fields.count { ignored.append(error) }
+            return true
         }
-        return true
-    }
-
-    private mutating func readTopics(_ field: LineField) throws(WireFault) -> Bool {
-        switch field {
-        case "topic_prefixes": topicPrefixes = try field.list(Self.topicPrefix)
-        case "topics": topics = try field.list(Self.topic)
-        case "add_topics": addedTopics = try field.list(Self.topic)
-        case "remove_topics": removedTopics = try field.list(Self.topic)
-        default: return false
-        }
-        return true
     }
 
     private static func topic(_ field: LineField) throws(WireFault) -> [UInt8] {

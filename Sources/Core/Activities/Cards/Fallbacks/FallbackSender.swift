@@ -58,7 +58,7 @@ final class FallbackSender {
             defer { close(event, as: nil) }
             guard let request = event.request, request.plan.isCurrent else { continue }
             records.flush(request.plan)
-            let composer = StartComposer(
+            var composer = StartComposer(
                 request, update: nil, storedSeconds: context.settings.storedSeconds, now: context.now)
             var groups: LargeMap<StartComposer.Variant, [Destination]> = LargeMap()
             for (device, token) in devices where registry.table.owner(of: token.destination) != nil {

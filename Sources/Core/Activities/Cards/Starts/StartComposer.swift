@@ -37,7 +37,7 @@ struct StartComposer {
     private let request: StartRequest
     private let update: StoredEvent?
     private let channel: [UInt8]?
-    private let languages: [LanguageTag]
+    private var translations: TranslationChooser
     private let timestamp: Int64
     private let now: Moment
     private let storedSeconds: Int64
@@ -50,14 +50,14 @@ struct StartComposer {
         // An older event that the channel still waits for would take the phone back, so the phone gets a token.
         let isBehind = keyState.protected.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
         channel = isBehind ? nil : own?.destination.address
-        languages = request.targets.alerts.map { LanguageTag($0.language) }
+        translations = TranslationChooser(languages: request.targets.alerts.map(\.language))
         timestamp = keyState.startTimestamp(now: now)
         self.now = now
     }
 
     /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
-    func variant(for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true) -> Variant {
-        let alert = languages.isEmpty ? nil : LanguageTag(device.language).bestMatch(among: languages)
+    mutating func variant(for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true) -> Variant {
+        let alert = translations.index(for: device.language)
         var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
         if !hasChannels, request.options.followsChannel { variant.subscription = .token }
         guard !request.choosesSubscription, device.osMajor ?? .max >= Self.channelsSince else { return variant }

@@ -50,7 +50,7 @@ final class StartSender {
         let policy: CardPolicy? = records.policy(of: plan)
         let update: StoredEvent? =
             stateToCarry(of: keyState) ?? (choices.first?.purpose == .first ? nil : lastState(of: keyState))
-        let composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
+        var composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
         var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former key.
