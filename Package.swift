@@ -92,8 +92,8 @@ let cli: [Target] = folder(
 // Optimization takes three quarters of a module's build time, and nothing in these runs per request or per push.
 // A module that a library product needs cannot be listed: SwiftPM may refuse dependencies with unsafe flags.
 #if os(Linux)
-    let unoptimized: [String] = ["Configuration", "LocalCluster", "carillon"]
-    for target in server + simulation + cli where unoptimized.contains(where: target.name.hasSuffix) {
+    let unoptimized: [String] = ["Configuration", "LocalCluster"]
+    for target in server + simulation where unoptimized.contains(where: target.name.hasSuffix) {
         target.swiftSettings?.append(
             .unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
     }
