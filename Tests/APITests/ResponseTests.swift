@@ -73,6 +73,16 @@ import Wire
         #expect(beginning("r-1").hasPrefix("event: gap\n") && !beginning("r-399").contains("gap"))
     }
 
+    @Test func onlyAWrappedBatchGetsOneObjectBack() throws {
+        let event: String = #"{"activity":"m","id":"e","payload":{"aps":{}}}"#
+        let wrapped: [UInt8] = Array(#"{ "events": [\#(event), \#(event)] }"#.utf8)
+        #expect(try BatchBody.events(in: wrapped).map(Array.init) == [Array(event.utf8), Array(event.utf8)])
+        #expect(!BatchBody.isWrapped(Array(event.utf8)) && !BatchBody.isWrapped(Array("[\(event)]".utf8)))
+        for broken in [#"{"events":[\#(event)],"priority":10}"#, #"{"events":[\#(event)"#] {
+            #expect(throws: APIRequest.Refused.self) { try BatchBody.events(in: Array(broken.utf8)) }
+        }
+    }
+
     @Test func theDescriptionNamesEveryRoute() throws {
         let bytes = Description.document
         let document = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))

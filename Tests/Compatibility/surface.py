@@ -67,16 +67,25 @@ def codes(cluster: Cluster) -> Iterator[str]:
 
 
 def routes(cluster: Cluster) -> Iterator[str]:
-    for path, methods in cluster.call("GET /v1/openapi.json")["paths"].items():
+    document = cluster.call("GET /v1/openapi.json")
+
+    def forms(schema: Any) -> list[Any]:
+        if "$ref" in schema:
+            return forms(document["components"]["schemas"][schema["$ref"].rsplit("/", 1)[1]])
+        return [form for choice in schema.get("anyOf", []) for form in forms(choice)] or [schema]
+
+    for path, methods in document["paths"].items():
         for method, operation in methods.items():
             route = f"route {method.upper()} {path}"
             yield from (f"{route} {status}" for status in operation["responses"] if status.startswith("2"))
             inputs = [(f"{p['in']} {p['name']}", p["schema"]) for p in operation.get("parameters", [])]
             for media, content in operation.get("requestBody", {}).get("content", {}).items():
                 yield f"{route} body {media}"
-                inputs += [(f"field {n}", s) for n, s in content.get("schema", {}).get("properties", {}).items()]
+                for body in forms(content.get("schema", {})):
+                    inputs += [(f"field {n}", s) for n, s in body.get("properties", {}).items()]
             for name, schema in inputs:
-                yield from (f"{route} {name}: {form}" for form in [schema.get("type"), *schema.get("enum", [])])
+                for form in forms(schema):
+                    yield from (f"{route} {name}: {value}" for value in [form.get("type"), *form.get("enum", [])])
 
 
 def metrics(source: str, text: str) -> Iterator[str]:

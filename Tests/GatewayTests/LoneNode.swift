@@ -195,6 +195,12 @@ final class LoneNode {
         core.owner.events.keys.states[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
+    /// Hands in a message as if a member still ran release 0.3.
+    func take(beforeUpgrade message: ProducerMessage) -> [String] {
+        core.owner.featureLevel = .release03
+        return take(message)
+    }
+
     func change(_ body: (inout Gateway) -> Void) { body(&gateway) }
 
     private func carryOut() {

@@ -5,6 +5,7 @@
 package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release02 = 2
     case release03 = 3
+    case release04 = 4
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -17,6 +18,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         switch self {
         case .release02: 1
         case .release03: 2
+        case .release04: 4
         }
     }
 
@@ -32,6 +34,8 @@ extension FeatureLevel {
         case audiences
         /// The records of cards, and their renewal.
         case cards
+        /// Statuses in lists of cards, muting, ending and restarting single cards, and former names of devices.
+        case cardControl
         case channelAdoption
         /// Profiles, topics, sign-outs and erasure.
         case deviceProfiles
@@ -52,6 +56,7 @@ extension FeatureLevel {
             case .audiences, .cards, .channelAdoption, .deviceProfiles, .forwardedReload, .lifecycleFields,
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
+            case .cardControl: .release04
             }
         }
     }

@@ -168,7 +168,7 @@ extension WireFinding {
             column: UInt32(clamping: place.column))
     }
 
-    fileprivate init(warning code: Code, at path: String) {
+    init(warning code: Code, at path: String) {
         self.init(
             rule: code.slug, severity: .warning, path: path, text: code.meaning, line: 0, column: 0)
     }

@@ -11,7 +11,7 @@ extension Gateway {
         switch way(of: query, core, now: now) {
         case .here:
             let origin = remember(query.sequence, .document, call)
-            effects.append(.look(query.subject, origin: origin, showsPayloads: query.wantsPayloads))
+            effects.append(.look(query, origin: origin, showsPayloads: query.wantsPayloads))
         case .node(let member):
             let shard = query.name.map { core.shard(of: $0) } ?? nil
             let request = OutgoingRequest(.nodeStatus(query), .document, shard: shard)

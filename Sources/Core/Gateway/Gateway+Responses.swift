@@ -20,6 +20,9 @@ extension Gateway {
         {
             effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
         }
+        if case .acknowledged(let ack) = reply, ack.reopensActivity {
+            counters.warnings[Code.activityReopened.slug, default: 0] += 1
+        }
         finish(request, GatewayMessage(reply, to: request))
     }
 
@@ -62,6 +65,7 @@ extension Gateway {
         case .joint(let joint, let half):
             guard let (whole, reply) = joints.response(joint, half, response.message) else { return }
             finish(whole, reply)
+        case .listing(let call): if let page = call.take(response.message) { finish(call.request, page) }
         case .newChannel(let key): newChannels.answered(key, response.message)
         case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }
@@ -70,7 +74,7 @@ extension Gateway {
     /// Adds warnings to an acknowledgement, and counts them unless the event is a duplicate.
     private mutating func warn(of warnings: [WireFinding], in response: Response) -> Response {
         guard !warnings.isEmpty, case .ack(var ack) = response.message else { return response }
-        ack.warnings = warnings
+        ack.warnings = Array((ack.warnings + warnings).prefix(ProducerProtocol.findingsMax))
         for warning in warnings where !ack.repeated { counters.warnings[warning.rule, default: 0] += 1 }
         return .message(.ack(ack))
     }

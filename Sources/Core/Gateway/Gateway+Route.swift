@@ -317,7 +317,7 @@ extension Gateway {
         case .session(let serial): (serial, nil)
         case .peer(let call): (0, call)
         case .joint(let joint, _): joints.caller(of: joint).map { home(of: $0) } ?? (0, nil)
-        case .newChannel, .movedEvent: (0, nil)
+        case .newChannel, .movedEvent, .listing: (0, nil)
         }
     }
 

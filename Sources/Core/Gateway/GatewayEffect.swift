@@ -28,7 +28,7 @@ package enum GatewayEffect: Sendable {
     /// Write a document about the node for a session.
     indirect case document(DocumentQuery, for: Connection)
     /// Write a document for whoever asked, here or at another node, and give it to `finish`.
-    indirect case look(DocumentQuery.Subject, origin: UInt64, showsPayloads: Bool)
+    indirect case look(DocumentQuery, origin: UInt64, showsPayloads: Bool)
     /// Read the configuration again, and give the report to `finish`.
     case reload(origin: UInt64, isTrial: Bool)
     /// An admin asked to accept data loss or to remove a member. Log it whatever the result.

@@ -150,12 +150,18 @@ extension Code {
         "CRL-P137", "upgrade-incomplete", "The request needs every node to be upgraded.",
         "Finish the rolling upgrade, then send the request again.", retryable: true, exit: .temporary)
 
+    /// A warning: a start without `instance` has begun a new instance shortly after an end.
+    public static let activityReopened: Code = Code(
+        "CRL-P138", "activity-reopened",
+        "The activity ended shortly before this start, which has begun a new instance and shows a new card.",
+        "If the start was only late, end the activity again. Set `instance` so that late starts are refused.")
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
         superseded, ended, unknownKey, unknownCommand, badField, draining, notStored, channelFailed,
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
-        inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete,
+        inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
     ]
 }

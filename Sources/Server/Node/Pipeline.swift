@@ -64,7 +64,7 @@ extension CoreLoop {
             )
         } status: {
             // This needs no authentication, so `DocumentShelf` bounds its cost. It never refuses the status.
-            documents.document(.status, gateway, asker: 0, now: now) ?? []
+            documents.document(DocumentQuery(sequence: 0), gateway, asker: 0, now: now) ?? []
         }
         guard producers.acceptsRequests(now: now), web.hasRequests else { return }
         var budget = IngestBudget()
@@ -186,10 +186,10 @@ extension CoreLoop {
         case .command(let command, let refusal): audit.command(command, refusal: refusal)
         case .overLimit(let user, let limit): producers.noteOverLimit(user, limit)
         case .document(let query, let connection):
-            let document = documents.document(query.subject, gateway, asker: connection.number, now: now)
+            let document = documents.document(query, gateway, asker: connection.number, now: now)
             producers.send(DocumentShelf.response(query, with: document).frames(), to: connection.route)
-        case .look(let subject, let origin, let showsPayloads):
-            if let document = documents.document(subject, gateway, asker: 0, showsPayloads: showsPayloads, now: now) {
+        case .look(let query, let origin, let showsPayloads):
+            if let document = documents.document(query, gateway, asker: 0, showsPayloads: showsPayloads, now: now) {
                 gateway.finish(origin, document: document)
             } else {
                 gateway.refuse(origin, DocumentShelf.noTime)

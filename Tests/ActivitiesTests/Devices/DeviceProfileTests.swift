@@ -69,6 +69,55 @@ import Wire
         #expect(topics("u/d") == ["a"] && topics("w/d") == [])
     }
 
+    @Test(arguments: [("u/old", "u/new"), ("/d", "u/d"), ("/old", "/new")])
+    mutating func aPhoneTakesItsRecordToItsNewName(former: String, name: String) throws {
+        var old = DeviceUpdate(former, token: "s", topics: ["a", "b"])
+        old.tokens.append(DeviceUpdate.Token(Destination(kind: .ordinaryToken, app: 0, address: [1])))
+        (old.traits.osVersion, old.traits.language, old.mutedTopics) = ([49], [100], [[97]])
+        old.cards = [ReportedCard(activity: [97])]
+        var new = DeviceUpdate(name, topics: ["c"])
+        (new.traits.osVersion, new.endedTopics) = ([50], [[98]])
+        send(.updating([old, new, DeviceUpdate(name, token: "s")]))
+        let profile = try #require(table.profile(of: new.name))
+        #expect(topics(name) == ["a", "c"] && profile.mutedTopics == [[97]])
+        #expect(profile.traits.osVersion == [50] && profile.traits.language == [100])
+        #expect(profile.cards.count == (former == "/d" ? 1 : 0))
+        #expect(table.someDevices(9) == [new.name] && table.tokens(of: new.name).count == 2)
+        #expect(table.formerNames(of: new.name) == [old.name] && owner.rows(of: Shard.registry).count == 3)
+    }
+
+    @Test mutating func leftoversOfReinstallsMakeRoomForANewDevice() {
+        send(.updating((2..<DeviceTable.devicesPerUserMax).map { DeviceUpdate("u/d\($0)", token: "s\($0)") }))
+        for name in ["u/oldest", "u/older", "u/new"] {
+            owner.wait(milliseconds: 1_000)
+            #expect(refusals(.updating([DeviceUpdate(name)])) == [])
+        }
+        #expect(topics("u/oldest") == nil && topics("u/older") == [])
+        let more = ["a", "b", "c", "s2"].map { (id: String) in DeviceUpdate("u/\(id)", token: id) }
+        #expect(refusals(.updating(more)) == ["2 bad-field"])
+    }
+
+    @Test mutating func mutedAndEndedTopicsAreBounded() {
+        var updates = [DeviceUpdate](repeating: DeviceUpdate("u/d"), count: 4)
+        updates[0].mutedTopics = (0..<DeviceUpdate.topicsMax).map { Array("\($0)".utf8) }
+        updates[1].mutedTopics = [[97]]
+        updates[2].endedTopics = [[UInt8](repeating: 97, count: 256)]
+        updates[3].unmutedTopics = [[]]
+        #expect(refusals(.updating(updates)) == ["1 bad-field", "2 bad-field", "3 bad-field"])
+    }
+
+    @Test mutating func aProfileHasNoNewFieldsDuringARollingUpgrade() throws {
+        owner.core.featureLevel = .release03
+        var (move, mute) = (DeviceUpdate("u/new", token: "s"), DeviceUpdate("u/new"))
+        (move.traits.muted, move.cards) = (false, [ReportedCard(activity: [97], status: .running)])
+        mute.traits.muted = true
+        let updates = [DeviceUpdate("u/old", token: "s", topics: ["a"]), move, mute]
+        #expect(refusals(.updating(updates)) == ["2 upgrade-incomplete"])
+        let profile = try #require(table.profile(of: move.name))
+        #expect(profile.topics == [[97]] && profile.cards == [ReportedCard(activity: [97])])
+        #expect(profile.traits.muted == nil && profile.formerNames.isEmpty)
+    }
+
     @Test(arguments: [false, true]) mutating func devicesWithoutTokensCountAgainstLimits(isOfProducer: Bool) {
         var settings = OwnerSettings(apps: ["shop"])
         settings.deviceTokensMax = isOfProducer ? 9 : 1

@@ -30,9 +30,12 @@ import Wire
                 return .updating([update])
             }
             let update = DeviceUpdate(text, token: "s\(dice.below(20))")
-            for (holder, token) in tokens where token == update.tokens[0].destination {
-                tokens[holder] = nil
-                if Set([holder.user, name.user, []]).count == 3 { topics[holder] = nil }
+            for (holder, token) in tokens where token == update.tokens[0].destination && holder != name {
+                if holder.user.isEmpty || holder.user == name.user {
+                    let all = Set((topics[name] ?? []) + (topics[holder] ?? []))
+                    topics[name] = all.sorted { $0.lexicographicallyPrecedes($1) }
+                }
+                (tokens[holder], topics[holder]) = (nil, nil)
             }
             tokens[name] = update.tokens[0].destination
             return .updating([update])

@@ -87,6 +87,51 @@ import Wire
         #expect(publish(2).count == 4)
     }
 
+    @Test mutating func aSignOutCoversTokensFromBeforeTheClockWasSetBack() {
+        node.now.wallMilliseconds -= 25 * 3_600_000
+        #expect(addresses(change(.signingOut("u1/phone", ends: true))) == ["u1/phone"])
+        node.send(.register(input("u1/phone", token: "new")))
+        node.commitAll()
+        #expect(node.core.status.tokenCounts(app: 0).all == 4)
+    }
+
+    @Test mutating func aGuestSignsTheFormerUserOut() {
+        #expect(addresses(change(.updating([DeviceUpdate("/new", token: "s-u1/phone")]))) == ["u1/phone"])
+        #expect(publish(2) == ["/phone", "u1/pad", "u2/phone"])
+    }
+
+    @Test(arguments: ["/phone", "u2/phone"], ["device", "user", "switch", "erasure", "renames"])
+    mutating func theTokensOfAFormerNameStopWithThePhone(former: String, way: String) {
+        let token = "s-\(former)"
+        change(.updating([DeviceUpdate("u2/new", token: token)]))
+        #expect(publish(2).contains(former))
+        switch way {
+        case "device": change(.signingOut("u2/new", ends: false))
+        case "user": change(.signingOut("u2/", ends: false))
+        case "switch": change(.updating([DeviceUpdate("u3/new", token: token)]))
+        case "erasure": change(.devices(DeviceInput(origin: 1, .erase(DeviceName("u2/")))))
+        default: change(.updating((1...4).map { DeviceUpdate("u2/new\($0)", token: token) }))
+        }
+        let served = publish(3)
+        #expect(!served.contains(former) && served.contains("u1/phone"))
+    }
+
+    @Test mutating func aFormerNameThatAnotherPhoneHasTakenIsSpared() {
+        change(.updating([DeviceUpdate("u3/phone", token: "s-/phone"), DeviceUpdate("/phone", token: "other")]))
+        change(.signingOut("u3/phone", ends: false))
+        #expect(publish(2).count == 4)
+    }
+
+    @Test mutating func aPhoneRegistersItsUpdateTokenAgainUnderItsNewName() {
+        var again = input("u1/new", token: "u1/phone")
+        again.producer = Array(ProducerProtocol.phoneCaller.utf8)
+        #expect(node.send(.register(again)).refusals == ["phone-not-allowed"])
+        change(.updating([DeviceUpdate("u1/new", token: "s-u1/phone")]))
+        #expect((node.send(.register(again)) + node.commitAll()).refusals == [])
+        change(.signingOut("u1/phone", ends: false))
+        #expect(storedTokens == 4)
+    }
+
     @Test(arguments: [false, true]) mutating func theNextOwnerSendsTheEnd(wasOffered: Bool) {
         if !wasOffered { node.relinquish([node.shard(key)]) }
         change(.signingOut("u1/phone", ends: true))

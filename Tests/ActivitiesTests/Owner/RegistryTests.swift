@@ -45,7 +45,7 @@ import Wire
         reader.core.observe(registry: moved.reversed())
         #expect(reader.core.status.deviceTokenCount == 1)
         reader.core.observe(registry: changes(owner.send(.unregisterDevice(input("pad", "s2")))))
-        #expect(reader.core.status.deviceTokenCount == 0 && reader.endTurn().isEmpty)
+        #expect(reader.core.status.deviceTokenCount == 0 && reader.endTurn().offers.isEmpty)
         // Unreadable rows are left out and reported.
         reader.core.observe(registry: [9, 1].map { RowContent(kind: $0, key: [1], value: [1]) })
         #expect(reader.endTurn().count == 2)

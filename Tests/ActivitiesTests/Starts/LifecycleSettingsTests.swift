@@ -37,7 +37,9 @@ import Wire
         #expect(stadium.driver.core.context.outbox.counters.repeated == 1)
         stadium.add([Stadium.fan("late")])
         stadium.run()
-        #expect(stadium.arrived.last?.has(#""stale-date":\#(zero + 60)"#) == true)
+        // A start gets its date when it leaves, which is in the second after its timestamp.
+        let since: Int64 = kind == .start ? (stadium.arrived.last?.item.timestampSeconds ?? 0) + 1 : zero
+        #expect(stadium.arrived.last?.has(#""stale-date":\#(since + 60)"#) == true)
     }
 
     @Test func aScheduledEventCountsFromItsTime() {

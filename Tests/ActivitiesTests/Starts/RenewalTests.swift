@@ -21,6 +21,27 @@ import Wire
         return stadium
     }
 
+    @Test func aCardIsRenewedAfterTheClockWasSetBack() {
+        var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann")])
+        stadium.deliver(Stadium.start())
+        stadium.driver.now.wallMilliseconds -= 25 * Stadium.hour
+        stadium.deliver(Stadium.event("1"))
+        stadium.run(after: Stadium.renewalAge)
+        #expect(stadium.cards == ["ann1", "ann2"])
+    }
+
+    @Test func aReplacedCardEndsAlthoughItsEnvironmentHasFailed() {
+        var stadium = Stadium(renewAfter: Stadium.renewalAge, fans: [Stadium.fan("ann", os: "17.5")])
+        stadium.deliver(Stadium.start())
+        stadium.report("ann", 1)
+        stadium.run(after: Stadium.renewalAge)
+        stadium.publish(Stadium.event("1"))
+        stadium.respond(.environmentUnavailable)
+        stadium.report("ann", 2)
+        stadium.run()
+        #expect(stadium.receivers(of: "dismissal-date") == ["ann1"])
+    }
+
     @Test func theOldCardIsUpdatedUntilTheNewTokenComesAndThenEnded() {
         var stadium = flight()
         #expect(
@@ -102,7 +123,7 @@ import Wire
         #expect(stadium.starts.suffix(2).allSatisfy { $0.isSilentStart && $0.has(#""seat":"\#($0.address)""#) })
     }
 
-    @Test(arguments: [false, true]) func aMissedStartIsRepeatedOnlyOnceItHasExpired(byTopic: Bool) {
+    @Test(arguments: [false, true]) func aMissedStartIsRepeatedQuietlyAfterAFreshReport(byTopic: Bool) {
         var stadium = Stadium(renewAfter: 0, fans: [Stadium.fan("ann"), Stadium.fan("bob")])
         for start in byTopic ? [Stadium.start()] : ["ann", "bob"].map({ Stadium.start($0, user: $0) }) {
             stadium.deliver(start)
@@ -112,14 +133,15 @@ import Wire
         stadium.crash()
         stadium.deliver(Stadium.event("1"))
         #expect(stadium.cards == ["ann1", "bob1"])
-        for _ in 0..<2 {
+        for _ in 0..<4 {
             stadium.listCards(of: "ann", [1])
             stadium.listCards(of: "bob", [])
             stadium.run()
-            stadium.crash()
         }
+        stadium.crash()
+        stadium.run()
         #expect(stadium.cards == ["ann1", "bob1", "bob2"])
-        #expect(stadium.starts.suffix(1).allSatisfy { $0.has("Go") && $0.has("state-1") })
+        #expect(stadium.starts.suffix(1).allSatisfy { $0.isSilentStart && $0.has("state-1") })
     }
 
     @Test func aStartWithoutRoomForItsLabelIsRefused() {

@@ -112,7 +112,7 @@ struct Stadium {
             inLanes += destinations.map { Push(item: item, destination: $0) }
         }
         for case .channelWanted(let key, let policy, _) in out where createsChannels {
-            driver.makeChannel(key, id: "Q0g=", policy: policy)
+            driver.makeChannel(key, id: key.name.hasSuffix("/muted") ? "TVU=" : "Q0g=", policy: policy)
             take(driver.effects + driver.commit())
         }
     }

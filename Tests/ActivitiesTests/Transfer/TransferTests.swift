@@ -1,4 +1,5 @@
 import CarillonCoreFixtures
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonPrimitives
 import CarillonTransfer
@@ -124,6 +125,42 @@ import Wire
         #expect(page.devices.map(\.traits) == [fan.traits])
     }
 
+    /// One fan is on the muted channel under a new ID, and a producer has ended the card of another.
+    private mutating func playWithControls() {
+        source = Stadium(renewAfter: Stadium.renewalAge, fans: ["aa", "bb", "cc"].map { Stadium.fan($0) })
+        target = Stadium(renewAfter: Stadium.renewalAge, fans: [])
+        var muted = Stadium.fan("cc")
+        (muted.name.device, muted.mutedTopics, muted.endedTopics) = ([110], [Array("red".utf8)], [[120]])
+        source.add([muted])
+        source.deliver(Stadium.start())
+        source.send(.cards(CardInput(origin: 1, .end, key: CoreDriver.activity(), name: DeviceName("bb/"))))
+        source.run()
+    }
+
+    @Test mutating func mutesFormerNamesAndEndedCardsAreRestored() throws {
+        playWithControls()
+        let lines = try export()
+        let text = String(decoding: lines.joined(), as: UTF8.self)
+        for part in ["/muted", "muted_topics", "ended_topics", "former_names", #""fate":"ended-for-user""#] {
+            #expect(text.contains(part), "\(part)")
+        }
+        #expect(try target.restore(lines, resumes: true).errors == [])
+        #expect(try Set(target.export()) == Set(lines))
+        target.crash()
+        target.add([DeviceUpdate("bb/pad", token: "dd", topics: ["red"])])
+        target.deliver(Stadium.start("again"))
+        target.deliver(Stadium.event("1"))
+        target.run(after: Stadium.renewalAge)
+        #expect(target.cards == ["aa2", "cc2"])
+    }
+
+    @Test mutating func linesThatOlderNodesCannotStoreAreRefused() throws {
+        playWithControls()
+        target.driver.core.featureLevel = .release03
+        let codes = try target.restore(try export()).errors.map(\.fault.code)
+        #expect(codes == [Code](repeating: .upgradeIncomplete, count: 4))
+    }
+
     @Test mutating func liveDataWins() throws {
         play()
         let lines = try export()
@@ -221,14 +258,14 @@ extension Stadium {
         return try #require(ExportPage(document: page.document))
     }
 
-    fileprivate mutating func export(from cursor: ExportCursor = ExportCursor()) throws -> [[UInt8]] {
+    mutating func export(from cursor: ExportCursor = ExportCursor()) throws -> [[UInt8]] {
         guard cursor.phase != .finished else { return [] }
         let page = try page(at: cursor)
         return try page.lines.split(separator: 0x0A).map(Array.init) + export(from: page.next)
     }
 
     /// Does what the command does. The result leaves out channels.
-    @discardableResult fileprivate mutating func restore(
+    @discardableResult mutating func restore(
         _ lines: [[UInt8]], resumes: Bool = false, isDryRun: Bool = false, opens: Bool = true
     ) throws -> BulkResult {
         var options = ImportOptions()

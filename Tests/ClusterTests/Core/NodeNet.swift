@@ -46,7 +46,7 @@ struct NodeNet {
     /// Nodes that are started as restored from a backup.
     var restored: Set<String> = []
     /// Nodes that start with the previous mesh protocol.
-    var speaksPrevious: Set<String> = []
+    var olderMinors: [String: UInt8] = [:]
     /// The `lease_ms` with which a node starts, if it is not the default.
     var leaseMilliseconds: [String: Int64] = [:]
     var leases: [String: Int64] = [:]
@@ -124,7 +124,7 @@ struct NodeNet {
         var description = NodeDescription(
             name: names[name] ?? name, weight: weightless.contains(name) ? 0 : 100, control: Self.control(name),
             data: "tcp://\(name):2", producers: "tcp://\(name):3")
-        if speaksPrevious.contains(name) { description.minor = MeshHeader.previousMinor }
+        if let minor = olderMinors[name] { description.minor = minor }
         let core = NodeCore(
             settings: settings(name), description: description,
             random: number &+ UInt64(bitPattern: now.bootMilliseconds))

@@ -7,7 +7,7 @@ import Wire
 @testable import CarillonCluster
 @testable import CarillonCoordination
 
-/// Features of mesh 2.2 wait until every member speaks it, and then stay on.
+/// New features wait until every member speaks their protocol, and then stay on.
 @Suite struct UpgradeGateTests {
     private let names: [String] = ["n1", "n2", "n3"]
 
@@ -26,21 +26,21 @@ import Wire
         #expect(upgraded(net) == ["n1"])
     }
 
-    @Test func theLastOldMemberHoldsTheUpgradeAndCannotReturnAfterIt() {
+    @Test(arguments: [1, 2] as [UInt8]) func theLastOldMemberHoldsTheUpgradeAndCannotReturnAfterIt(minor: UInt8) {
         var net = NodeNet([], voters: names, placedOnly: [0])
-        net.speaksPrevious = ["n3"]
+        net.olderMinors = ["n3": minor]
         for name in names { net.start(name) }
         let isServing = net.until(20_000) { $0.up.allSatisfy($0.maySend) }
         net.kill("n3")
         net.advance(12_000)
-        #expect(isServing && upgraded(net).isEmpty)
+        #expect(isServing && net.up.allSatisfy { net.nodes[$0]!.core.featureLevel == FeatureLevel(meshMinor: minor) })
 
-        net.speaksPrevious = []
+        net.olderMinors = [:]
         net.start("n3")
         let isUpgraded = net.until(20_000) { upgraded($0) == names }
         #expect(isUpgraded)
 
-        net.speaksPrevious = ["n3"]
+        net.olderMinors = ["n3": minor]
         net.start("n3")
         let isKeptOut = net.until(20_000) { $0.nodes["n3"]!.core.isLeftBehind }
         #expect(isKeptOut && !net.maySend("n3") && upgraded(net).starts(with: ["n1", "n2"]))
@@ -57,12 +57,13 @@ import Wire
         #expect(ClusterCommand.decode([2] + entry.dropFirst()) == nil)
     }
 
-    @Test func onlyTheUpgradeChangesTheStoredVersions() {
+    @Test(arguments: FeatureLevel.allCases.dropFirst()) func onlyTheUpgradeChangesTheStoredVersions(level: FeatureLevel)
+    {
         var state = ClusterState()
         #expect(state.encode().first == 2 && ClusterCommand.encode([.remove(.none)]).first == 2)
-        let entry = ClusterCommand.encode([.upgrade(.release03)])
+        let entry = ClusterCommand.encode([.upgrade(level)])
         _ = state.apply(entry)
-        #expect(entry.first == 3 && state.encode().first == 3)
-        #expect(ClusterState(bytes: state.encode())?.featureLevel == .release03)
+        #expect(entry.first == level.rawValue && state.encode().first == level.rawValue)
+        #expect(ClusterState(bytes: state.encode())?.featureLevel == level)
     }
 }

@@ -60,8 +60,8 @@ struct ImportTable: Sendable {
     /// What is wrong with importing `module` in `target`; nil when it is right.
     func problem(importing module: String, in target: String) -> String? {
         if target == "CarillonKit" {
-            return ["Foundation", "FoundationNetworking", "ActivityKit"].contains(module)
-                ? nil : "CarillonKit may import only Foundation and ActivityKit, not \(module)"
+            return ["Foundation", "FoundationNetworking", "ActivityKit", "UIKit"].contains(module)
+                ? nil : "CarillonKit may import only Foundation, ActivityKit and UIKit, not \(module)"
         }
         let isC =
             module.hasPrefix("C") && module.dropFirst().first?.isUppercase == true && layers[module] == nil
@@ -130,7 +130,7 @@ extension Check {
                 }
             },
             bad: [
-                SourceFile("Sources/Clients/CarillonKit/Sample.swift", "import UIKit"),
+                SourceFile("Sources/Clients/CarillonKit/Sample.swift", "import SwiftUI"),
                 SourceFile("Sources/Formats/Wire/Sample.swift", "import Loops"),
                 SourceFile("Sources/Formats/Wire/Sample.swift", "import Glibc"),
                 SourceFile("Sources/Formats/Wire/Sample.swift", "import Dispatch"),

@@ -35,6 +35,7 @@ import Testing
         case .language: try check(\.language, { $0.language }, "de")
         case .activitiesEnabled: try check(\.activitiesEnabled, { $0.activitiesEnabled }, false)
         case .frequentUpdates: try check(\.frequentUpdates, { $0.frequentUpdates }, true)
+        case .muted: try check(\.muted, { $0.muted }, true)
         }
         let traits: DeviceTraits = device.traits
         #expect(DeviceTraits.fields.filter { traits[$0] != nil } == [field])

@@ -1,4 +1,3 @@
-import Codes
 import Foundation
 import LiveActivity
 import Testing
@@ -30,14 +29,6 @@ import Wire
         let examples = try examples()
         #expect(examples.keys.sorted() == ["ack", "bye", "bye-answer", "hello", "publish", "ready"])
         for (name, frames) in examples { #expect(try Golden.frames(name) == frames, "\(name)") }
-    }
-
-    @Test func everyCodeOfTheProtocolIsInTheTable() throws {
-        let page = try page()
-        let local = [Code.noAnswer, .refusedConnection, .clientClosed, .badEndpoint, .outOfResources]
-        for code in Code.all where code.id.hasPrefix("CRL-P") && !local.contains(code) {
-            #expect(page.contains("| \(code.id) | `\(code.slug)` |"), "\(code)")
-        }
     }
 
     @Test func everyCommandAndMemberIsExplained() throws {

@@ -30,7 +30,7 @@ extension CarillonProducer {
     public func removeDevices(
         app: String, user: String = "", device: String? = nil, end: Bool = false
     ) async throws(Refusal) -> RemovedDevices {
-        RemovedDevices(try await deviceDocument(try removal(.remove(ends: end), app, user, device)))
+        RemovedDevices(try await deviceDocument(try selecting(.remove(ends: end), app, user, device)))
     }
 
     /// Permanently removes a user's devices, tokens and start records, and the activities that were for that user
@@ -46,7 +46,7 @@ extension CarillonProducer {
         activity: Target, user: String = "", device: String? = nil, reason: Registration.Reason? = nil
     ) async throws(Refusal) -> Registered {
         let response = try await send(
-            try removal(.removeUpdateTokens(activity, reason), activity.name.app, user, device))
+            try selecting(.removeUpdateTokens(activity, reason), activity.name.app, user, device))
         guard case .registered(let registered) = response else { throw unexpected(response) }
         return registered
     }
@@ -58,7 +58,7 @@ extension CarillonProducer {
         attributesType: String = ""
     ) async throws(Refusal) -> RemovedDevices {
         let action = DeviceRequest.Action.removeDeviceTokens(kind, attributesType: attributesType)
-        return RemovedDevices(try await deviceDocument(try removal(action, app, user, device)))
+        return RemovedDevices(try await deviceDocument(try selecting(action, app, user, device)))
     }
 
     /// One page of up to 1,000 devices. Pass its `next` as `cursor` until that is nil. Empty filters match all.
@@ -96,21 +96,21 @@ extension CarillonProducer {
         }
     }
 
-    private func removal(
+    func selecting(
         _ action: DeviceRequest.Action, _ app: String, _ user: String, _ device: String?
     ) throws(Refusal) -> DeviceRequest {
-        // An ID that is empty by mistake must not widen the removal to all devices of the user.
+        // An ID that is empty by mistake must not widen the request to all devices of the user.
         guard device != "" else { throw Refusal(Fault(.badField, "must not be empty", at: "device")) }
         return DeviceRequest(app: app, action, user: user, device: device ?? "")
     }
 
-    private func deviceDocument(_ request: DeviceRequest) async throws(Refusal) -> JSONValue {
+    func deviceDocument(_ request: DeviceRequest) async throws(Refusal) -> JSONValue {
         let response = try await send(request)
         guard let document = response.devicesDocument else { throw unexpected(response) }
         return document
     }
 
-    private func send(_ request: DeviceRequest) async throws(Refusal) -> GatewayMessage {
+    func send(_ request: DeviceRequest) async throws(Refusal) -> GatewayMessage {
         try await ask { sequence in
             var request = request
             request.sequence = sequence

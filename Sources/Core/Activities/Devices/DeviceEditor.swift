@@ -40,45 +40,40 @@ final class DeviceEditor {
     /// Returns whether the device is new, and whether its tokens have changed.
     func apply(_ update: DeviceUpdate, by caller: Caller) throws(Fault) -> (isNew: Bool, changesTokens: Bool) {
         try update.validate(appCount: context.settings.apps.count)
-        let (name, slot) = (update.name, table.slot(of: update.name))
-        let held = slot.map { table.tokens(at: $0) } ?? []
-        let wanted = update.tokens(replacing: held).map { withEnvironment($0, after: update) }
-        let stored = slot.flatMap { table.profile(at: $0) }
-        var profile = stored ?? DeviceProfile()
-        profile.apply(update, topicScope: caller.topicScope)
+        let update: DeviceUpdate =
+            context.featureLevel.supports(.cardControl) ? update : try update.withoutCardControl()
+        let own: DeviceRecord = DeviceRecord(of: update.name, in: table)
+        let holders: [DeviceRecord] = try otherHolders(of: update, by: caller)
+        var merged: DeviceRecord = own
+        for holder in holders where movesRecords && !holder.name.isOtherPerson(than: own.name) { merged.merge(holder) }
+        let wanted = update.tokens(replacing: merged.tokens).map { withEnvironment($0, after: update) }
+        var profile: DeviceProfile = merged.profile ?? DeviceProfile()
+        profile.apply(update, topicScope: caller.topicScope, now: context.now.wallMilliseconds)
         if let cards = update.cards { (profile.cards, profile.cardsReportedAt) = (cards, context.now.wallMilliseconds) }
-        let moving: [(token: Destination, holder: DeviceName)] = wanted.compactMap { token in
-            table.owner(of: token.destination).flatMap { $0 == name ? nil : (token.destination, $0) }
-        }
-        for move in moving { try checkMove(from: move.holder, to: name, by: caller) }
-        try checkSize(of: name, isNew: slot == nil, tokens: wanted.count, topics: profile.topics.count)
-        // A device that keeps its profile still counts after its token has left.
-        let freed = moving.count { isSwitch(from: $0.holder, to: name) || !table.hasProfile($0.holder) }
-        try checkRoom(for: max(1, wanted.count) - (slot == nil ? 0 : max(1, held.count)), freed: freed, by: caller)
-        // A token that moves must be followed, or a former user would go on getting pushes. A phone's later requests
-        // would wait behind a refused topic, so it may have a few.
-        let mayAddTopics: Bool =
-            (caller.producer.isOfPhones || !moving.isEmpty) && profile.topics.count <= Self.fewTopics
-        let addsTopics: Bool = profile.topics.count > stored?.topics.count ?? 0 && !mayAddTopics
-        let grows: Bool = addsTopics || moving.isEmpty && (slot == nil || wanted.count > held.count)
-        if grows, let fault = context.memoryRoom.refusal { throw fault }
 
-        for (token, holder) in moving where table.token(token) != nil {
-            if isSwitch(from: holder, to: name) {
-                registry.noteSignOut(of: holder, ends: true)
-                remove(holder)
-            } else {
-                registry.removeDeviceToken(token)
-                if holder.user != name.user { lost.append(token) }
-            }
+        try checkSize(of: profile, tokens: wanted.count)
+        let evicted: DeviceName? = own.isNew ? try deviceToEvict(for: own.name, leaving: holders) : nil
+        let carried: [DeviceToken] = holders.flatMap(\.tokens).filter { token in
+            wanted.contains { $0.destination == token.destination } && !update.names(token.destination)
         }
-        let changesTokens = replace(held, with: wanted, for: update, by: caller)
-        let isDue = stored.map { isOld($0.updatedAtMilliseconds, caller) } ?? wanted.isEmpty
-        if isDue || profile != stored ?? DeviceProfile() {
+        let freed: Int = holders.reduce(evicted == nil ? 0 : 1) { $0 + $1.load } - carried.count
+        try checkRoom(for: max(1, wanted.count) - carried.count - own.load, freed: freed, by: caller)
+        try checkMemory(from: merged, to: profile, tokens: wanted.count, isMove: !holders.isEmpty, by: caller)
+
+        if let evicted { registry.removeProfile(of: evicted) }
+        for holder in holders { release(holder, to: update) }
+        // Tokens that only come along keep their times and faults.
+        let changesTokens = replace(
+            own.tokens, with: wanted.filter { token in !carried.contains { $0.destination == token.destination } },
+            for: update, by: caller)
+        for token in carried { registry.add(token, to: own.name, producer: caller.producer) }
+        if !holders.isEmpty { trimFormerNames(of: &profile, app: own.name.app) }
+        let isDue = own.profile.map { isOld($0.updatedAtMilliseconds, caller) } ?? wanted.isEmpty
+        if isDue || profile != own.profile ?? DeviceProfile() {
             profile.updatedAtMilliseconds = context.now.wallMilliseconds
-            registry.setProfile(profile, of: name, producer: caller.producer)
+            registry.setProfile(profile, of: own.name, producer: caller.producer)
         }
-        return (slot == nil, changesTokens)
+        return (own.isNew, changesTokens)
     }
 
     /// Why an import must skip the update: its file may be older than what the cluster knows.
@@ -100,6 +95,7 @@ final class DeviceEditor {
         let known = try devices(matching: pattern)
         try checkRoomForSignOut(of: pattern)
         registry.noteSignOut(of: pattern, ends: ends)
+        signOut(formerNames: formerNames(of: known, beyond: pattern), ends: ends)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
@@ -107,6 +103,7 @@ final class DeviceEditor {
         let known = try devices(matching: user)
         guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
         registry.noteErasure(of: user)
+        signOut(formerNames: formerNames(of: known, beyond: user), ends: false)
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 
@@ -127,7 +124,7 @@ final class DeviceEditor {
         return removed.count
     }
 
-    @discardableResult private func remove(_ name: DeviceName) -> Int {
+    private func remove(_ name: DeviceName) -> Int {
         registry.removeProfile(of: name)
         return removeTokens(of: name) { _ in true }
     }
@@ -145,7 +142,7 @@ final class DeviceEditor {
         var missing = wanted
         var hasRemoved = false
         for token in held {
-            let isNamed = update.tokens.contains { $0.destination == token.destination }
+            let isNamed = update.names(token.destination)
             let place = missing.firstIndex(of: .init(token.destination, attributesType: token.attributesType))
             guard let place, token.fault == nil || !isNamed,
                 missing[place].destination.environment == token.destination.environment
@@ -165,7 +162,7 @@ final class DeviceEditor {
 
     /// A known token keeps its environment unless the update gives one, also when it moves to another device.
     private func withEnvironment(_ token: DeviceUpdate.Token, after update: DeviceUpdate) -> DeviceUpdate.Token {
-        guard update.tokens.isEmpty || update.tokens.contains(where: { $0.destination == token.destination }) else {
+        guard update.tokens.isEmpty || update.names(token.destination) else {
             return token
         }
         let environment = update.environment ?? table.token(token.destination)?.destination.environment
@@ -176,34 +173,106 @@ final class DeviceEditor {
         context.now.age(ofStored: milliseconds) >= caller.renewsAfterMilliseconds
     }
 
-    /// Whether a token's move is an account switch. Only a token identifies a phone: many users may give theirs the
-    /// same device name.
-    private func isSwitch(from holder: DeviceName, to name: DeviceName) -> Bool {
-        context.featureLevel.supports(.deviceProfiles) && !holder.user.isEmpty && !name.user.isEmpty
-            && holder.user != name.user
-    }
+    // MARK: Phones that change their names
 
-    // MARK: Permissions and limits
+    /// Older nodes know only single tokens.
+    private var movesRecords: Bool { context.featureLevel.supports(.deviceProfiles) }
 
-    private func checkMove(from holder: DeviceName, to name: DeviceName, by caller: Caller) throws(Fault) {
-        guard holder.user == name.user || context.mayManage(holder, producer: caller.producer) else {
-            throw Fault(.notAllowed, "the token belongs to a user of another producer", at: "token")
+    /// The other devices that have one of the update's tokens. Only a token identifies a phone: many users may give
+    /// theirs the same device name.
+    private func otherHolders(of update: DeviceUpdate, by caller: Caller) throws(Fault) -> [DeviceRecord] {
+        var found: [DeviceRecord] = []
+        for token in update.tokens {
+            guard let holder = table.owner(of: token.destination), holder != update.name,
+                !found.contains(where: { $0.name == holder })
+            else { continue }
+            guard holder.user == update.name.user || context.mayManage(holder, producer: caller.producer) else {
+                throw Fault(.notAllowed, "the token belongs to a user of another producer", at: "token")
+            }
+            if holder.isOtherPerson(than: update.name) { try checkRoomForSignOut(of: holder) }
+            found.append(DeviceRecord(of: holder, in: table))
         }
-        if isSwitch(from: holder, to: name) { try checkRoomForSignOut(of: holder) }
+        return found
     }
 
-    private func checkSize(of name: DeviceName, isNew: Bool, tokens: Int, topics: Int) throws(Fault) {
-        let (tokensMax, devicesMax) = (DeviceTable.tokensPerDeviceMax, DeviceTable.devicesPerUserMax)
+    /// Removes the record that a phone had before the update, and signs another person out.
+    private func release(_ holder: DeviceRecord, to update: DeviceUpdate) {
+        let isSwitch: Bool = holder.name.isOtherPerson(than: update.name)
+        if isSwitch, movesRecords {
+            registry.noteSignOut(of: holder.name, ends: true)
+            signOut(formerNames: table.formerNames(of: holder.name), ends: true)
+        }
+        registry.removeProfile(of: holder.name)
+        for token in holder.tokens where movesRecords || update.names(token.destination) {
+            registry.removeDeviceToken(token.destination)
+            if isSwitch { lost.append(token.destination) }
+        }
+    }
+
+    /// A name that is forgotten is signed out now, because no later sign-out would find its update tokens.
+    private func trimFormerNames(of profile: inout DeviceProfile, app: UInt16) {
+        guard context.featureLevel.supports(.cardControl) else { return profile.formerNames = [] }
+        let forgotten: [StartTargets.Recipient] = profile.formerNames.dropLast(DeviceProfile.formerNamesMax)
+        profile.formerNames.removeFirst(forgotten.count)
+        guard registry.signOuts.all.count < context.settings.deviceTokensMax else { return }
+        signOut(formerNames: StartTargets(recipients: forgotten).names(app: app), ends: true)
+    }
+
+    /// A name that has tokens again is another phone's by now.
+    private func signOut(formerNames: [DeviceName], ends: Bool) {
+        for name in formerNames where table.tokens(of: name).isEmpty { registry.noteSignOut(of: name, ends: ends) }
+    }
+
+    /// The devices' former names that `pattern` does not cover.
+    private func formerNames(of devices: [DeviceName], beyond pattern: DeviceName) -> [DeviceName] {
+        devices.flatMap(table.formerNames).filter { pattern.isNamed || $0.user != pattern.user }
+    }
+
+    // MARK: Limits
+
+    /// Makes room for a user's new device. Reinstalls leave profiles without tokens behind, and the oldest goes.
+    private func deviceToEvict(for name: DeviceName, leaving: [DeviceRecord]) throws(Fault) -> DeviceName? {
+        let (slots, most): ([Int], Int) = (table.slots(ofUser: name.user, app: name.app), DeviceTable.devicesPerUserMax)
+        guard slots.count >= most, !movesRecords || !leaving.contains(where: { $0.name.user == name.user }) else {
+            return nil
+        }
+        let unused: [(time: Int64, slot: Int)] = slots.filter { table.tokens(at: $0).isEmpty }.map {
+            (table.profileWithoutTopics(at: $0)?.updatedAtMilliseconds ?? 0, $0)
+        }
+        guard let oldest = unused.min(by: <) else {
+            throw Fault(.badField, "the user has the maximum of \(most) devices; unregister one", at: "device")
+        }
+        return table.name(at: oldest.slot)
+    }
+
+    private func checkSize(of profile: DeviceProfile, tokens: Int) throws(Fault) {
+        let (tokensMax, topicsMax) = (DeviceTable.tokensPerDeviceMax, DeviceUpdate.topicsMax)
         guard tokens <= tokensMax else {
             throw Fault(.badField, "the device has the maximum of \(tokensMax) tokens; unregister one", at: "device")
         }
-        guard topics <= DeviceUpdate.topicsMax else {
-            let detail = "the device would follow \(topics) topics; the maximum is \(DeviceUpdate.topicsMax)"
+        guard profile.topics.count <= topicsMax else {
+            let detail = "the device would follow \(profile.topics.count) topics; the maximum is \(topicsMax)"
             throw Fault(.badField, detail, at: "topics")
         }
-        guard !isNew || table.slots(ofUser: name.user, app: name.app).count < devicesMax else {
-            throw Fault(.badField, "the user has the maximum of \(devicesMax) devices; unregister one", at: "device")
+        let bytesMax: Int = DeviceProfile.mutedBytesMax
+        guard profile.mutedTopics.count <= topicsMax, profile.mutedTopics.reduce(0, { $0 + $1.count }) <= bytesMax
+        else {
+            let detail = "a device can mute \(topicsMax) topics with \(bytesMax) bytes in all; unmute some"
+            throw Fault(.badField, detail, at: "mute_topics")
         }
+    }
+
+    private func checkMemory(
+        from old: DeviceRecord, to new: DeviceProfile, tokens: Int, isMove: Bool, by caller: Caller
+    ) throws(Fault) {
+        guard let fault = context.memoryRoom.refusal else { return }
+        // A token that moves must be followed, or a former user would go on getting pushes. A phone's later requests
+        // would wait behind a refused topic, so it may have a few.
+        let mayAddTopics: Bool =
+            (caller.producer.isOfPhones || isMove)
+            && max(new.topics.count, new.mutedTopics.count, new.endedTopics.count) <= Self.fewTopics
+        let addsTopics: Bool = new.listedTopicCount > old.profile?.listedTopicCount ?? 0 && !mayAddTopics
+        if addsTopics || !isMove && (old.isNew || tokens > old.tokens.count) { throw fault }
     }
 
     private func checkRoom(for growth: Int, freed: Int, by caller: Caller) throws(Fault) {
@@ -224,6 +293,11 @@ final class DeviceEditor {
     private func limitFault(_ things: String) -> Fault {
         .limit(of: "the cluster", "\(context.settings.deviceTokensMax) \(things)", setting: "device_tokens")
     }
+}
+
+extension DeviceName {
+    /// Whether a phone that goes from this name to `next` changes hands. A guest who signs in is the same person.
+    func isOtherPerson(than next: DeviceName) -> Bool { !user.isEmpty && user != next.user }
 }
 
 extension OwnerContext {

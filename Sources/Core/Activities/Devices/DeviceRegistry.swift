@@ -10,6 +10,8 @@ package import Wire
 package final class DeviceRegistry {
     /// The pause before a refused device token is tried again, by number of refusals, in milliseconds.
     private static let deviceTrialPauses: [Int64] = [60_000, 300_000, 3_600_000]
+    /// How far the clocks of two owners may differ.
+    private static let skewMilliseconds: Int64 = 4_000
     private static let freedPerTurn = 2_000
     private static let erasureKeepMilliseconds: Int64 = 86_400_000
 
@@ -61,6 +63,12 @@ package final class DeviceRegistry {
 
     /// The devices that have got a usable start token or a topic, or may need a start again, since the last call.
     package func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
+
+    /// The devices that have listed a card since the last call.
+    package func takeReporters() -> [DeviceName] { table.takeReporters().compactMap { table.name(at: $0) } }
+
+    /// The topics that devices have left since the last call.
+    package func takeDepartures() -> [TopicDeparture] { table.takeDepartures() }
 
     /// Forgets a device's token and its row; nothing when it is not known.
     func removeDeviceToken(_ destination: Destination) {
@@ -131,12 +139,20 @@ package final class DeviceRegistry {
         erasures.time(of: Erasures.pseudonym(of: name.user, app: name.app, seed: context.shards.shardSeed))
     }
 
+    /// Whether a sign-out or erasure covers what was stored at `time`. A time far ahead of both it and the clock dates
+    /// from before the clock was set back.
+    package func precedes(_ time: Int64, signOutAt signOut: Int64?) -> Bool {
+        guard let signOut else { return false }
+        return time <= signOut
+            || signOut <= now.wallMilliseconds + Self.skewMilliseconds && now.isFarBefore(stored: time)
+    }
+
     package func hasSignedOut(_ device: DeviceName, since time: Int64) -> Bool {
-        signOuts.covering(device)?.stopsUpTo ?? .min >= time || wasErased(device, since: time)
+        precedes(time, signOutAt: signOuts.covering(device)?.stopsUpTo) || wasErased(device, since: time)
     }
 
     package func wasErased(_ device: DeviceName, since time: Int64) -> Bool {
-        erasures.count > 0 && erasureTime(of: device) ?? .min >= time
+        erasures.count > 0 && precedes(time, signOutAt: erasureTime(of: device))
     }
 
     package func takeNewSignOut() -> DeviceName? { signOuts.takeNew() }
@@ -313,7 +329,7 @@ package final class DeviceRegistry {
 
     /// Whether a token is no longer its user's. One that was only replaced by the device's next one keeps its starts.
     private func hasLost(_ former: Registration, written keys: some Sequence<[UInt8]>) -> Bool {
-        if let owner = table.owner(of: former.token) { return owner.user != former.device.user }
+        if let owner = table.owner(of: former.token) { return former.device.isOtherPerson(than: owner) }
         guard table.token(of: former.device, former.token.kind, former.type) == nil else { return false }
         guard former.token.kind == .startToken,
             table.token(of: former.device, .startToken, DeviceToken.anyType) != nil
@@ -401,7 +417,7 @@ package final class DeviceRegistry {
 
     /// Call it after loading rows.
     package func finishLoading() {
-        if isReplaced { _ = table.takeChanged() }
+        if isReplaced { _ = (table.takeChanged(), table.takeDepartures(), table.takeReporters()) }
         isReplaced = false
     }
 

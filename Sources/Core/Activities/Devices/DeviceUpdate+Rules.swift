@@ -9,6 +9,22 @@ extension DeviceUpdate {
     /// The entries of all its lists of topics and prefixes.
     var listedTopicCount: Int {
         (topics?.count ?? 0) + addedTopics.count + removedTopics.count + (topicPrefixes?.count ?? 0)
+            + endedTopics.count + mutedTopics.count + unmutedTopics.count
+    }
+
+    func names(_ token: Destination) -> Bool { tokens.contains { $0.destination == token } }
+
+    /// The update for a cluster without `FeatureLevel.Feature.cardControl`, in which nothing is muted.
+    func withoutCardControl() throws(Fault) -> DeviceUpdate {
+        guard traits.muted != true, mutedTopics.isEmpty, endedTopics.isEmpty else {
+            throw Fault(.upgradeIncomplete, "muting and `end_topics` need every node to be upgraded")
+        }
+        var update: DeviceUpdate = self
+        update.traits.muted = nil
+        update.cards = cards?.map {
+            ReportedCard(activity: $0.activity, instance: $0.instance, generation: $0.generation)
+        }
+        return update
     }
 
     package func validate(appCount: Int) throws(Fault) {
@@ -20,6 +36,9 @@ extension DeviceUpdate {
         }
         for topic in topics ?? [] { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
         for topic in addedTopics { try Self.check(topic, 1...Self.topicBytesMax, "topics") }
+        try Self.check(topics: endedTopics, "end_topics")
+        try Self.check(topics: mutedTopics, "mute_topics")
+        try Self.check(topics: unmutedTopics, "unmute_topics")
         guard tokens.count <= DeviceTable.tokensPerDeviceMax else {
             throw Fault(.badField, "a device can have at most \(DeviceTable.tokensPerDeviceMax) tokens", at: "token")
         }
@@ -51,6 +70,13 @@ extension DeviceUpdate {
             result.append(Token(new.destination, attributesType: type))
         }
         return result
+    }
+
+    private static func check(topics: [[UInt8]], _ field: String) throws(Fault) {
+        guard topics.count <= topicsMax else {
+            throw Fault(.badField, "the list has \(topics.count) topics; the maximum is \(topicsMax)", at: field)
+        }
+        for topic in topics { try check(topic, 1...topicBytesMax, field) }
     }
 
     private static func check(_ value: [UInt8], _ sizes: ClosedRange<Int>, _ field: String) throws(Fault) {

@@ -10,6 +10,7 @@ package final class EventLayer {
     package let writer: KeyWriter
     package let tokens: UpdateTokens
     package let idleEnds: IdleEnds = IdleEnds()
+    package let mutes: MuteFilter
     package let signOutEnds: SignOutEnds
     package let monitor: DeliveryMonitor
     package let scheduler: SendScheduler
@@ -26,13 +27,14 @@ package final class EventLayer {
         keys = KeyStore(context: context)
         writer = keys.writer
         tokens = UpdateTokens(context: context, registry: registry)
+        mutes = MuteFilter(registry: registry)
         signOutEnds = SignOutEnds(context: context)
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)
         settler = Settler(context: context, writer: writer, tokens: tokens, monitor: monitor, scheduler: scheduler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers: OfferBuilder = OfferBuilder(
-            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler)
+            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes)
         dispatcher = Dispatcher(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler, offers: offers)
         rejections = TokenRejections(context: context, keys: keys, registry: registry, tokens: tokens, settler: settler)
@@ -58,6 +60,7 @@ package final class EventLayer {
         scheduler.remove(keyState)
         monitor.remove(keyState)
         idleEnds.remove(keyState)
+        mutes.setTopics([], of: keyState)
         settler.unwatchExpiry(of: keyState)
         keys.remove(keyState)
         keyState.vacate()

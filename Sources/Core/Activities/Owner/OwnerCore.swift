@@ -41,6 +41,7 @@ package final class OwnerCore {
     private let remover: TokenRemover
     private let channels: ChannelUpdater
     private let queries: KeyQueries
+    private let lister: ActivityLister
     private let eraser: UserEraser
     private let transfers: Transfers
     private var replicaExport: ReplicaExport
@@ -68,6 +69,7 @@ package final class OwnerCore {
         status = OwnerStatus(context: context, registry: registry, events: events, cards: cards)
         inspector = KeyInspector(context: context, registry: registry, events: events, cards: cards)
         queries = KeyQueries(context: context, keys: events.keys, cards: cards, inspector: inspector)
+        lister = ActivityLister(context: context, keys: events.keys, cards: cards)
         lookup = PhoneLookup(
             context: context, registry: registry, tokens: events.tokens, cards: cards, inspector: inspector)
         eraser = UserEraser(
@@ -105,8 +107,11 @@ package final class OwnerCore {
         case .deviceTokenRefused(let destination, let fault): registry.hearRefusal(of: destination, fault)
         case .deviceTokenUsed(let destination): registry.noteUse(of: destination)
         case .showActivity(let origin, let key): queries.showActivity(origin, key)
+        case .listActivities(let origin, let app, let listing, let scope): lister.serve(origin, app, listing, scope)
         case .forget(let origin, let key): retention.forget(origin, key.base)
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
+        case .cards(let request): cards.requests.serve(request)
+        case .schedule(let request): cards.schedules.serve(request)
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
@@ -168,6 +173,7 @@ package final class OwnerCore {
         context.buffer.closeBatch()
         replicaExport.expire(now: now.bootMilliseconds)
         transfers.endTurn()
+        lister.endTurn()
     }
 
     /// When a turn is due even if nothing happens, in milliseconds since boot.
@@ -201,10 +207,13 @@ package final class OwnerCore {
         case .register(let input), .unregister(let input, _): (input.origin, context.shards.shard(of: input.key), nil)
         case .registerDevice(let input), .unregisterDevice(let input): (input.origin, Shard.registry, nil)
         case .registerAll(let origin, let key, _): (origin, context.shards.shard(of: key), nil)
+        case .cards(let input): (input.origin, context.shards.shard(of: input.key), nil)
+        case .schedule(let input): (input.origin, context.shards.shard(of: input.key), nil)
         case .transfer(let input): (input.origin, input.shard, nil)
         case .devices(let input): (input.origin, Shard.registry, nil)
         case .get(let origin, let key, _), .showActivity(let origin, let key), .forget(let origin, let key):
             (origin, context.shards.shard(of: key), nil)
+        case .listActivities(let origin, _, let listing, _): listing.partOf.map { (origin, $0, nil) }
         case .status(let origin, _, let key, _): key.map { (origin, context.shards.shard(of: $0), nil) }
         case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
             .report, .tick:

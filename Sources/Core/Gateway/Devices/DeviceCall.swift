@@ -26,7 +26,7 @@ final class DeviceCall {
         var query = DeviceQuery(app: app)
         let operation: DeviceInput.Operation
         switch request.action {
-        case .transfer: preconditionFailure("TransferCall handles exports and imports")
+        case .transfer, .operate, .listActivities: preconditionFailure("the request is not about devices")
         case .tokens(let target, let lines):
             return .registerAll(
                 origin: origin, key: target.name, tokens(in: lines, like: tokenless(origin, target, name)))
@@ -92,6 +92,8 @@ final class DeviceCall {
             (update.traits, update.topics) = (line.traits, line.topics)
             (update.cards, update.topicPrefixes) = (line.cards, line.topicPrefixes)
             (update.addedTopics, update.removedTopics) = (line.addedTopics, line.removedTopics)
+            (update.mutedTopics, update.unmutedTopics) = (line.mutedTopics, line.unmutedTopics)
+            update.endedTopics = line.endedTopics
             update.environment = Destination.Environment(line.environment)
             update.tokens = line.tokens.map {
                 let destination = Destination(
@@ -149,6 +151,7 @@ final class DeviceCall {
         ]
         let topics: [JSONValue] = device.topics.filter(rights.covers).map(text)
         let lists: [JSONValue.Member] = [.init("topics", .array(topics)), .init("tokens", .array(tokens))]
-        return .object(name + device.traits.listed(around: lists))
+        let muted: [JSONValue] = device.mutedTopics.filter(rights.covers).map(text)
+        return .object(name + device.traits.listed(around: lists) + [.init("muted_topics", .array(muted))])
     }
 }

@@ -22,14 +22,14 @@ struct DeviceRights {
             // The registry hides the devices of other users.
             let isWholeTopic = user.isEmpty && request.device.isEmpty && !users.isEmpty
             return refusal(topic: Array(topic.utf8), field: "topic") ?? (isWholeTopic ? nil : refusal(user: user))
-        case .list, .remove, .erase, .removeDeviceTokens, .tokens, .removeUpdateTokens: return refusal(user: user)
+        case .list, .remove, .erase, .removeDeviceTokens, .tokens, .removeUpdateTokens, .operate, .listActivities:
+            return refusal(user: user)
         }
     }
 
     func refusal(of line: DeviceLine) -> Fault? {
-        refusal(user: line.user) ?? refusal(topics: line.topics ?? [], field: "topics")
-            ?? refusal(topics: line.addedTopics, field: "add_topics")
-            ?? refusal(topics: line.removedTopics, field: "remove_topics")
+        refusal(user: line.user)
+            ?? line.firstTopic(failing: covers).flatMap { refusal(topic: $0.topic, field: $0.field) }
     }
 
     private func refusal(user: [UInt8]) -> Fault? {
@@ -37,10 +37,6 @@ struct DeviceRights {
         let whose = user.isEmpty ? "all users" : "this user"
         return Fault(
             .notAllowed, "\(caller) may not manage the devices of \(whose): check `devices` and `apps`", at: "user")
-    }
-
-    private func refusal(topics: [[UInt8]], field: String) -> Fault? {
-        topics.first { !covers(topic: $0) }.flatMap { refusal(topic: $0, field: field) }
     }
 
     private func refusal(topic: [UInt8], field: String) -> Fault? {

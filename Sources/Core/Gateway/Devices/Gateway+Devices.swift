@@ -11,6 +11,10 @@ extension Gateway {
         if let transfer = request.transfer { return carry(transfer, in: request, call, core, now: now) }
         var request = request
         if case .session(let serial) = call.caller { request.isFromAdmin = sessions[serial]?.role == .admin }
+        if case .operate(let target, let operation) = request.action {
+            return carry(operation, on: target, in: request, app, call, core, now: now)
+        }
+        if let listing = request.listing { return carry(listing, in: request, app, call, core, now: now) }
         let rights = settings.access.deviceRights(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
@@ -20,7 +24,25 @@ extension Gateway {
             let nack = Nack(.upgradeIncomplete, sequence: request.sequence)
             return finish(pending(request.sequence, .devices(state), call), .nack(nack))
         }
+        if !core.featureLevel.supports(.cardControl), let fault = Self.refusal(beforeCardControl: request) {
+            return refuseBeforeUpgrade(request, fault, call, way)
+        }
         direct(.devices(request), .devices(state), call, way, core, now: now) { .request(state.input(origin: $0)) }
+    }
+
+    /// Statuses get the same error as from a node of 0.3, after which the kit sends its list without them.
+    private static func refusal(beforeCardControl request: DeviceRequest) -> Fault? {
+        guard case .update(let lines) = request.action else { return nil }
+        for index in 0..<lines.count {
+            guard let bytes = lines[index], let line = try? DeviceLine(bytes) else { continue }
+            if line.controlsCards {
+                return Fault(.upgradeIncomplete, "Muting and `end_topics` need every node to be newer than 0.3")
+            }
+            if line.cards?.contains(where: { $0.status != nil }) == true {
+                return Fault(.badField, "Omit `status` in `cards` until every node is newer than 0.3", at: "status")
+            }
+        }
+        return nil
     }
 
     /// Why a session may not make this request; nil if it may.
@@ -30,6 +52,10 @@ extension Gateway {
         guard let app = appIndex(Array(request.app.utf8)[...]) else {
             return Nack(unknownApp: request.app, sequence: request.sequence)
         }
+        if let fault = refusal(ofActivities: request, by: session.user, isAdmin: session.role == .admin) {
+            return Nack(fault.code, sequence: request.sequence, detail: fault.detail, field: fault.place)
+        }
+        if request.listing != nil { return nil }
         if let target = request.target { return refusal(of: target.name, app, session, request.sequence) }
         let rights = settings.access.deviceRights(user: session.user, isAdmin: session.role == .admin, app: request.app)
         return rights.refusal(of: request).map {

@@ -80,7 +80,9 @@ extension Gateway {
         case .register(let registration), .unregister(let registration):
             registration.target.map { core.shard(of: $0.name) } ?? Shard.registry
         case .devices(let request):
-            request.transfer?.shard(by: core.shard) ?? request.target.flatMap { core.shard(of: $0.name) }
+            request.transfer?.shard(by: core.shard) ?? request.listing?.partOf ?? request.target.flatMap {
+                core.shard(of: $0.name)
+            }
                 ?? Shard.registry
         case .nodeStatus(let query): query.name.map { core.shard(of: $0) } ?? nil
         case .publish, .channel, .recover, .remove, .reload, .placement, .hello, .batch, .ping, .bye: nil
@@ -231,6 +233,8 @@ extension Gateway {
         case .devices(let request):
             if settings.access.isReadersExport(.devices(request), user: user, role: nil) { return true }
             if request.transfer != nil { return refusal(ofTransferBy: user, sequence: request.sequence) == nil }
+            guard refusal(ofActivities: request, by: user, isAdmin: request.isFromAdmin) == nil else { return false }
+            if let listing = request.listing { return listing.partOf != nil }
             if let target = request.target { return mayUse(target, user) }
             let rights = settings.access.deviceRights(user: user, isAdmin: request.isFromAdmin, app: request.app)
             return rights.refusal(of: request) == nil

@@ -45,11 +45,14 @@ package struct DocumentShelf {
         return subject == .status || reserve > 0
     }
 
+    /// Charges the time for a document that is not cached.
+    package mutating func charge(_ nanoseconds: Int64) { reserve = max(reserve - nanoseconds, -Self.reserveMax) }
+
     /// Charges the writing time to the budget, and caches the document if its subject allows.
     package mutating func wrote(_ subject: DocumentQuery.Subject, _ document: [UInt8], from start: Int64, to end: Int64)
     {
         let took = max(0, end - start)
-        reserve = max(reserve - took, -Self.reserveMax)
+        charge(took)
         switch subject {
         case .status, .waiting, .shards, .names, .phone: break
         case .trace, .keys, .name: return

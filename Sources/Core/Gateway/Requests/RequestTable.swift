@@ -13,6 +13,8 @@ enum Caller: Hashable {
     case newChannel(Key)
     /// The gateway itself, which asks what became of this one of its `MovedEvents`.
     case movedEvent(UInt64)
+    /// The gateway itself, which asks one owner for its part of a page of activities.
+    case listing(ListingCall)
 
     enum Half: Hashable {
         case channel
@@ -57,6 +59,8 @@ struct PendingRequest {
         case register(instance: UInt32?)
         case activity
         case forget
+        case cards
+        case schedule
         indirect case channel(ChannelRequest)
         case recovery
         case reload
@@ -71,14 +75,14 @@ struct PendingRequest {
             case .devices(let call): call.isReadOnly
             case .transfer(let call): call.isReadOnly
             case .channel(let request): request.action == .list || request.action == .show
-            case .publish, .register, .forget, .recovery, .reload: false
+            case .publish, .register, .forget, .cards, .schedule, .recovery, .reload: false
             }
         }
 
         /// Whether its answer waits until the shard's changes are on enough disks, which may never happen.
         var waitsForReplicas: Bool {
             switch self {
-            case .publish, .get, .status, .register, .activity, .forget, .devices, .transfer: true
+            case .publish, .get, .status, .register, .activity, .forget, .cards, .schedule, .devices, .transfer: true
             case .channel, .recovery, .reload, .document: false
             }
         }

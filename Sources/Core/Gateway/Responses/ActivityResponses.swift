@@ -17,6 +17,7 @@ extension ActivityReport {
             tokenCount: UInt32(clamping: response.tokenCount), tokens: response.tokens.map { TokenView($0) },
             starts: response.starts.map { StartView($0) })
         funnel = response.funnel.map { FunnelView($0) }
+        (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
     }
 }
 
@@ -45,5 +46,29 @@ extension StartView {
             user: String(decoding: start.name.user, as: UTF8.self),
             device: String(decoding: start.name.device, as: UTF8.self), instance: start.instance,
             state: start.state.name, sinceMilliseconds: start.sinceMilliseconds, reason: start.reason)
+        card = start.card?.rawValue ?? ""
+    }
+}
+
+extension GatewayMessage {
+    init(card response: CardResponse, to request: PendingRequest) {
+        var json: JSONWriter = JSONWriter()
+        json.beginObject()
+        switch response {
+        case .changed(let count):
+            let name: String = if case .schedule = request.kind { "starts" } else { "devices" }
+            json.member(name, Int64(count))
+        case .remove(let reason):
+            json.member("keep", false)
+            json.member("reason", reason.rawValue)
+        case .keep(let state):
+            json.member("keep", true)
+            guard let state else { break }
+            json.member("timestamp", state.timestampSeconds)
+            json.name("payload")
+            json.raw(state.payload)
+        }
+        json.endObject()
+        self = .devices(sequence: request.sequence, document: json.bytes)
     }
 }

@@ -38,6 +38,8 @@ extension GatewayMessage {
         case .placement(let report): self = .nodeStatus(sequence: sequence, document: report.document)
         case .activity(let activity): self = .activity(ActivityReport(activity, sequence: sequence))
         case .channel, .channelDeleted, .channels, .compared: self = Self.channels(reply, to: request)
+        case .cards(let response): self = GatewayMessage(card: response, to: request)
+        case .activities(let part): self = GatewayMessage(devices: part.json, sequence: sequence)
         case .transfer(let response):
             if case .transfer(let call) = request.kind {
                 self = call.response(to: response, sequence: sequence)
@@ -101,6 +103,7 @@ extension Ack {
         self.init(
             sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
             version: Int64(clamping: ack.version.sequence), copies: ack.replicaCount, repeated: ack.isRepeated)
+        if ack.reopensActivity { warnings = [WireFinding(warning: .activityReopened, at: "instance")] }
     }
 }
 

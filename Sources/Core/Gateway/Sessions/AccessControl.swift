@@ -113,6 +113,13 @@ package struct AccessControl: CallerRights {
         return DeviceRights(caller: user, users: grant.devices, topics: grant.managedTopics)
     }
 
+    /// The prefixes of the names that a producer or admin may use in an app.
+    func prefixes(user: String, isAdmin: Bool, app: String) -> [[UInt8]] {
+        if insecure { return [[]] }
+        guard let grant = isAdmin ? admins[user] : producers[user], grant.covers(app: app) else { return [] }
+        return grant.prefixes
+    }
+
     /// Whether an event of this user makes the channel that it is for.
     func makesChannels(user: String, role: Role?) -> Bool {
         role == .producer && producers[user]?.makesChannels == true

@@ -11,6 +11,7 @@ extension ProducerMessage {
         case .placement: 2_500
         case .activity: 10
         case .publish(let publish): 1 + (publish.audience?.count ?? 0) / 10
+        case .devices(let request) where request.listing != nil: 1_000
         case .devices(let request):
             if case .list(_, _, let limit) = request.action { 1 + limit / 10 } else { 1 + lineCount / 25 }
         default: 1

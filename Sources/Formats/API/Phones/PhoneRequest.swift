@@ -12,6 +12,8 @@ package struct PhoneRequest {
         case signOut = "POST /v1/apps/{app}/devices/remove"
         case register = "POST /v1/apps/{app}/activities/{activity}/tokens"
         case report = "POST /v1/apps/{app}/activities/{activity}/tokens/remove"
+        case restart = "POST /v1/apps/{app}/activities/{activity}/cards/restart"
+        case check = "POST /v1/apps/{app}/activities/{activity}/cards/check"
         case findChannel = "GET /v1/apps/{app}/channels/{channel}"
     }
 
@@ -30,6 +32,7 @@ package struct PhoneRequest {
     }
 
     package var registersUpdateToken: Bool { action == .register }
+    package var isAboutCard: Bool { action == .restart || action == .check }
     package var signsOut: Bool { action == .signOut }
 
     /// The request for the core.
@@ -78,12 +81,10 @@ package struct PhoneRequest {
         do throws(WireFault) { line = try DeviceLine(bytes) } catch {
             throw Self.refusal(error.code, error.detail, field: error.field)
         }
-        let lists: [(String, [[UInt8]]?)] = [
-            ("topics", line.topics), ("add_topics", line.addedTopics), ("remove_topics", line.removedTopics),
-            (scope.name, line.topicPrefixes),
-        ]
-        for (field, topics) in lists {
-            for topic in topics ?? [] { try Self.require(topic, in: claims.topics, claim: "topics", field: field) }
+        let foreign = line.firstTopic { topic in claims.topics.contains { topic.starts(with: $0.utf8) } }
+        if let foreign { try Self.require(foreign.topic, in: claims.topics, claim: "topics", field: foreign.field) }
+        for prefix in line.topicPrefixes ?? [] {
+            try Self.require(prefix, in: claims.topics, claim: "topics", field: scope.name)
         }
         var lines = JSONLines()
         lines.append(bytes)
@@ -114,7 +115,7 @@ package struct PhoneRequest {
     }
 
     /// The response for the phone.
-    package static func response(_ message: GatewayMessage) -> HTTPResponse {
+    package static func response(_ message: GatewayMessage, isAboutCard: Bool = false) -> HTTPResponse {
         // A phone drops a request that is refused for good, and nobody would send it again once there is room.
         if let limit = sharedLimit(in: message) {
             return HTTPResponse(
@@ -130,6 +131,7 @@ package struct PhoneRequest {
             // The details of server errors name nodes.
             return response.status < 500 || nack.field == "instance"
                 ? response : HTTPResponse(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
+        case .devices(_, let document) where isAboutCard: return HTTPResponse(200, document)
         case .channel(let found):
             guard let channel = found.channels.first, channel.state == .active else {
                 guard found.channels.first?.state == .creating else { return HTTPResponse(refusing: .unknownChannel) }

@@ -21,8 +21,8 @@ extension APIRequest {
         }
     }
 
-    /// The response to many events: a line for each, in their order.
-    public func response(_ responses: [(item: Item, response: HTTPResponse)]) -> HTTPResponse {
+    /// The response to many events: a result for each, in their order, as lines or in one object.
+    public func response(_ responses: [(item: Item, response: HTTPResponse)], isWrapped: Bool = false) -> HTTPResponse {
         if let refusal = refusal(ofBatch: responses) { return refusal }
         var body: [UInt8] = []
         for (item, response) in responses {
@@ -30,11 +30,12 @@ extension APIRequest {
             json.beginObject()
             if case .success(.publish(let publish)) = item { json.member("id", publish.id.description) }
             json.member("status", Int64(response.status))
-            json.name("answer")
+            json.name(!isWrapped ? "answer" : response.status == route.success ? "ack" : "error")
             json.raw(response.body)
             json.endObject()
-            body += json.bytes + [UInt8(ascii: "\n")]
+            body += json.bytes + [UInt8(ascii: isWrapped ? "," : "\n")]
         }
+        if isWrapped { return HTTPResponse(route.success, Array(#"{"results":["#.utf8) + body.dropLast() + "]}".utf8) }
         return HTTPResponse(route.success, body, contentType: "application/x-ndjson")
     }
 

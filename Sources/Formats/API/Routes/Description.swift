@@ -1,5 +1,4 @@
 internal import LiveActivity
-internal import Wire
 
 /// The OpenAPI 3.1 document, generated from the route table so that the two cannot disagree.
 enum Description {
@@ -28,23 +27,16 @@ enum Description {
             "paths": .object(paths),
             "components": [
                 "securitySchemes": ["token": ["type": "http", "scheme": "bearer"]],
-                "schemas": ["Problem": problem],
+                "schemas": definitions,
             ],
         ]
     }
 
-    private static let problem: JSONValue = [
-        "type": "object", "required": ["type", "title", "status", "detail", "code"],
-        "properties": [
-            "type": ["type": "string", "description": "Path that explains the code."], "title": ["type": "string"],
-            "status": ["type": "integer"], "detail": ["type": "string"], "code": ["type": "string"],
-            "field": ["type": "string", "description": "The invalid field, or the limit that was reached."],
-            "retry_ms": [
-                "type": "integer", "description": "Milliseconds until a retry. Absent if retrying cannot help.",
-            ],
-            "findings": ["type": "array", "items": ["type": "object"]],
-        ],
-    ]
+    private static var definitions: JSONValue {
+        let used: [Schema] = [.problem] + Route.all.flatMap { $0.requestContent + $0.responseContent }.map(\.schema)
+        var seen: Set<JSONValue.Member> = []
+        return .object(used.flatMap(\.definitions).filter { seen.insert($0).inserted }.sorted { $0.name < $1.name })
+    }
 
     private static func operation(_ route: Route) -> JSONValue {
         var members: [JSONValue.Member] = [
@@ -88,124 +80,38 @@ enum Description {
         if route.publishes {
             all += (APNsHeaders.members + [WaitPreference.member]).map { parameter($0, in: "header") }
         }
-        return all + route.query.map { parameter($0, in: "query") }
+        return all
+            + route.query.map {
+                parameter($0, in: "query", repeats: route.takesEventID && ["user", "device"].contains($0.name))
+            }
     }
 
-    private static func parameter(_ member: Member, in place: String) -> JSONValue {
-        [
-            "name": .string(member.name), "in": .string(place), "required": .bool(member.isRequired),
-            "description": .string(member.meaning), "schema": schema(member.kind),
-        ]
-    }
-
-    private static func schema(_ kind: Member.Kind) -> JSONValue {
-        switch kind {
-        case .text(let most): ["type": "string", "maxLength": .count(most)]
-        case .integer(let range):
-            ["type": "integer", "minimum": .integer(range.lowerBound), "maximum": .integer(range.upperBound)]
-        case .flag: ["type": "boolean"]
-        case .array(let element): ["type": "array", "items": schema(element)]
-        case .object(let members): object(members)
-        case .word(let words): ["type": "string", "enum": .array(words.map { .string($0) })]
-        }
-    }
-
-    private static func object(_ members: [Member]) -> JSONValue {
-        let properties = members.map { member in
-            JSONValue.Member(
-                member.name,
-                .object((schema(member.kind).object ?? []) + [.init("description", .string(member.meaning))]))
-        }
+    private static func parameter(_ member: Member, in place: String, repeats: Bool = false) -> JSONValue {
+        let one: Schema = Schema(member.kind)
         return [
-            "type": "object", "additionalProperties": false,
-            "required": .array(members.filter(\.isRequired).map { .string($0.name) }),
-            "properties": .object(properties),
+            "name": .string(member.name), "in": .string(place), "required": .bool(member.isRequired),
+            "description": .string(member.meaning), "schema": (repeats ? .either(.list(one), one) : one).json,
         ]
     }
 
     private static func body(_ route: Route) -> JSONValue? {
+        let note: String
         switch route.body {
-        case .none: nil
-        // Lint routes take any JSON, because their purpose is to diagnose bad payloads.
-        case .payload where !route.takesEventID: content("application/json", .object([]))
-        case .payload:
-            content(
-                "application/json", ["type": "object", "required": ["aps"], "properties": ["aps": ["type": "object"]]])
-        case .members(let members): content("application/json", object(members))
-        case .source: content("text/plain", ["type": "string", "description": "Swift source."])
-        case .lines: batch
-        case .envelope: content(FrameEnvelope.contentType, ["type": "string", "format": "binary"])
-        case .records(let members): records(object(members))
+        case .none: return nil
+        case .records: note = "Objects succeed or fail independently: check `refused` and `errors` in the response."
+        case .lines: note = "Events succeed or fail independently. NDJSON, or a bare array of events, gets NDJSON back."
+        default: return ["required": true, "content": content(route.requestContent)]
         }
+        return ["required": true, "description": .string(note), "content": content(route.requestContent)]
     }
 
-    private static func records(_ record: JSONValue) -> JSONValue {
-        [
-            "required": true,
-            "description": "Objects succeed or fail independently: check `refused` and `errors` in the response.",
-            "content": [
-                "application/json": ["schema": record],
-                "application/x-ndjson": ["schema": ["type": "string", "description": "One object per line."]],
-            ],
-        ]
-    }
-
-    private static var batch: JSONValue {
-        let event: JSONValue = ["type": "object", "required": ["id", "payload"]]
-        let fields = Route.lineMembers.map { "`\($0.name)`" }.joined(separator: ", ")
-        return [
-            "required": true,
-            "description": .string("An event has `payload` and the fields \(fields). The body may be gzipped."),
-            "content": [
-                "application/x-ndjson": ["schema": ["type": "string", "description": "One event per line."]],
-                "application/json": ["schema": ["type": "array", "items": event]],
-            ],
-        ]
-    }
-
-    private static let acknowledgement: JSONValue = [
-        "type": "object",
-        "properties": [
-            "warnings": [
-                "type": "array", "items": ["type": "object"],
-                "description": "Why the accepted event may not do what you intend: `rule`, `path` and `text`.",
-            ],
-            "outcome": outcome("The final outcome, if `Prefer: wait` was sent and it was known in time."),
-            "reason": ["type": "string", "description": "Why the outcome is `failed`."],
-            "activity_outcome": outcome("The activity's outcome, for an event to a channel and an activity."),
-        ],
-    ]
-
-    private static func outcome(_ description: String) -> JSONValue {
-        let words: [JSONValue] = Outcome.allCases.filter(\.isFinal).map { .string($0.rawValue) }
-        return ["type": "string", "enum": .array(words), "description": .string(description)]
-    }
-
-    private static func content(_ type: String, _ schema: JSONValue) -> JSONValue {
-        ["required": true, "content": .object([.init(type, ["schema": schema])])]
+    private static func content(_ forms: Route.Content) -> JSONValue {
+        .object(forms.map { JSONValue.Member($0.type, ["schema": $0.schema.json]) })
     }
 
     private static func responses(_ route: Route) -> JSONValue {
-        let type: String
-        let schema: JSONValue
-        switch route.work {
-        case .events: (type, schema) = ("application/x-ndjson", ["type": "string"])
-        case .envelope: (type, schema) = (FrameEnvelope.contentType, ["type": "string", "format": "binary"])
-        case .receipts, .changes: (type, schema) = ("text/event-stream", ["type": "string"])
-        case .command("publish", _): (type, schema) = ("application/json", acknowledgement)
-        case .command, .lint, .schema, .description, .code, .budget:
-            (type, schema) = ("application/json", ["type": "object"])
-        }
-        return .object([
-            .init(
-                "\(route.success)",
-                ["description": .string(route.summary), "content": .object([.init(type, ["schema": schema])])]),
-            .init(
-                "default",
-                [
-                    "description": "Error",
-                    "content": ["application/problem+json": ["schema": ["$ref": "#/components/schemas/Problem"]]],
-                ]),
-        ])
+        let success: JSONValue = ["description": .string(route.summary), "content": content(route.responseContent)]
+        let error: JSONValue = ["description": "Error", "content": content([("application/problem+json", .problem)])]
+        return .object([.init("\(route.success)", success), .init("default", error)])
     }
 }

@@ -21,6 +21,8 @@ struct Member: Sendable, Hashable {
     let meaning: String
     var isRequired = false
 
+    var required: Member { Member(name: name, kind: kind, meaning: meaning, isRequired: true) }
+
     static func text(_ name: String, _ bytesMax: Int, _ meaning: String, required: Bool = false) -> Member {
         Member(name: name, kind: .text(bytesMax), meaning: meaning, isRequired: required)
     }

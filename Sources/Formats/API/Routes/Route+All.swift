@@ -6,7 +6,7 @@ extension Route {
     private static let channel = app + "/channels/{channel}"
     private static let activity = app + "/activities/{activity}"
 
-    private static let instance = Member.integer(
+    static let instance = Member.integer(
         "instance", 1...Int64(UInt32.max), "The instance number. Default: the latest.")
 
     /// What an event may say besides its payload.
@@ -69,7 +69,7 @@ extension Route {
     ]
 
     /// All routes, in the order of the OpenAPI document.
-    static let all: [Route] = events + channels + activities + devices + administration + placement + others
+    static let all: [Route] = events + channels + activities + cards + devices + administration + placement + others
 
     private static let events: [Route] = [
         Route(

@@ -3,8 +3,8 @@ import Wire
 /// The routes for devices and topics.
 extension Route {
     private static let base: String = "/v1/apps/{app}"
-    private static let user: Member = .text("user", 128, "Your ID for the user.")
-    private static let device: Member = .text("device", 128, "Your ID for the device, unique for its user.")
+    static let user: Member = .text("user", 128, "Your ID for the user.")
+    static let device: Member = .text("device", 128, "Your ID for the device, unique for its user.")
     private static let type: Member = .text(
         "attributes_type", 128, "The type that the push-to-start token starts. Default: all types.")
 
@@ -18,6 +18,7 @@ extension Route {
     private static let cardEntry: [Member] = [
         .text("activity", 200, "The activity.", required: true),
         .integer("instance", 1...Int64(UInt32.max), "The instance number. Default: 1."), generation,
+        .word("status", ReportedCard.Status.allCases.map(\.name), "What has become of the card."),
     ]
 
     private static let identity: [Member] = [user, .text("device", 128, device.meaning, required: true)]
@@ -38,10 +39,18 @@ extension Route {
         Member(name: "topics", kind: .array(.text(128)), meaning: "Replaces the topics that the device follows."),
         Member(name: "add_topics", kind: .array(.text(128)), meaning: "Topics to follow as well."),
         Member(name: "remove_topics", kind: .array(.text(128)), meaning: "Topics to stop following."),
+        Member(name: "end_topics", kind: .array(.text(128)), meaning: "Topics to stop following; their cards end."),
+        Member(name: "mute_topics", kind: .array(.text(128)), meaning: "Topics whose cards update without alerts."),
+        Member(name: "unmute_topics", kind: .array(.text(128)), meaning: "Topics that alert again."),
         .text("start_token", 512, "The push-to-start token, in hexadecimal digits."), type,
         .text("ordinary_token", 512, "The token for ordinary notifications, in hexadecimal digits."),
         Member(name: "tokens", kind: .array(.object(tokenEntry)), meaning: "Several tokens to register."),
         tokenEnvironment,
+    ]
+
+    static let paging: [Member] = [
+        .text("cursor", 512, "The `next` of the previous page."),
+        .integer("limit", 1...1000, "The page size. Default: 100."),
     ]
 
     static let devices: [Route] = [
@@ -60,11 +69,7 @@ extension Route {
             body: .members([.text("user", 128, user.meaning, required: true)])),
         Route(
             .get, base + "/devices", "List devices", .command("devices", ["action": "list"]),
-            query: [
-                user, device, .text("topic", 128, "Only devices that follow this topic."),
-                .text("cursor", 512, "The `next` of the previous page."),
-                .integer("limit", 1...1000, "The page size. Default: 100."),
-            ]),
+            query: [user, device, .text("topic", 128, "Only devices that follow this topic.")] + paging),
         Route(.get, base + "/topics/{topic}", "Get the size of a topic", .command("devices", ["action": "topic"])),
     ]
 

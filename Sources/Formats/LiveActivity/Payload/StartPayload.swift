@@ -6,6 +6,8 @@ package struct StartPayload: Hashable, Sendable {
         /// As the producer's payload says.
         case unchanged
         case token
+        /// For iOS 17, which knows no such key and always issues a token.
+        case neither
         /// Apple's channel ID.
         case channel([UInt8])
     }
@@ -45,6 +47,9 @@ package struct StartPayload: Hashable, Sendable {
         if let alert { aps["alert"] = alert }
         switch subscription {
         case .unchanged: break
+        case .neither:
+            aps[channelKey] = nil
+            aps[tokenKey] = nil
         case .token:
             aps[channelKey] = nil
             aps[tokenKey] = Array("1".utf8)

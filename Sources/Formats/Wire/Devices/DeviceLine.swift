@@ -12,7 +12,7 @@ package struct DeviceLine: Hashable, Sendable {
         ["user", "device"] + DeviceTraits.fields.map(\.name.description) + otherNames
     private static let otherNames: [String] = [
         "topics", "add_topics", "remove_topics", "start_token", "attributes_type", "ordinary_token", "tokens", "cards",
-        "topic_prefixes", "environment",
+        "topic_prefixes", "environment", "end_topics", "mute_topics", "unmute_topics",
     ]
 
     package private(set) var user: [UInt8] = []
@@ -23,10 +23,15 @@ package struct DeviceLine: Hashable, Sendable {
     package private(set) var topics: [[UInt8]]?
     package private(set) var addedTopics: [[UInt8]] = []
     package private(set) var removedTopics: [[UInt8]] = []
+    package private(set) var endedTopics: [[UInt8]] = []
+    package private(set) var mutedTopics: [[UInt8]] = []
+    package private(set) var unmutedTopics: [[UInt8]] = []
     package private(set) var tokens: [Token] = []
     package private(set) var environment: TokenEnvironment?
     /// Invalid traits that were left out so that the line's token is not lost. A line without a token is refused.
     package private(set) var ignored: [WireFault] = []
+    /// Whether it has `muted` or a list for muting or ending, even an empty one. Nodes of 0.3 refuse those.
+    package private(set) var controlsCards: Bool = false
 
     package init(_ line: [UInt8]) throws(WireFault) {
         var start = Token(isStart: true, digits: [])
@@ -44,14 +49,29 @@ package struct DeviceLine: Hashable, Sendable {
             case "environment": environment = try field.environment()
             case "add_topics": addedTopics = try field.list(Self.topic)
             case "remove_topics": removedTopics = try field.list(Self.topic)
+            case "end_topics": (endedTopics, controlsCards) = (try field.list(Self.topic), true)
+            case "mute_topics": (mutedTopics, controlsCards) = (try field.list(Self.topic), true)
+            case "unmute_topics": (unmutedTopics, controlsCards) = (try field.list(Self.topic), true)
             case "tokens": tokens += try field.list(Self.token)
             case "token", "kind": throw field.fault("is not a device field: use `start_token` or `ordinary_token`")
             default: throw field.unknown(among: Self.names)
             }
         }
         guard !device.isEmpty else { throw WireFault(.badField, "`device` is required", field: "device") }
+        if traits.muted != nil { controlsCards = true }
         if !start.digits.isEmpty { tokens.append(start) }
         if tokens.isEmpty, let fault = ignored.first { throw fault }
+    }
+
+    /// The first topic in any list for which `isAllowed` is false.
+    package func firstTopic(failing isAllowed: ([UInt8]) -> Bool) -> (topic: [UInt8], field: String)? {
+        func first(_ list: [[UInt8]], _ field: String) -> (topic: [UInt8], field: String)? {
+            list.first { !isAllowed($0) }.map { ($0, field) }
+        }
+        let followed = first(topics ?? [], "topics") ?? first(addedTopics, "add_topics")
+        let left = first(removedTopics, "remove_topics") ?? first(endedTopics, "end_topics")
+        let muted = first(mutedTopics, "mute_topics") ?? first(unmutedTopics, "unmute_topics")
+        return followed ?? left ?? muted
     }
 
     /// Returns false if the field is not a trait.

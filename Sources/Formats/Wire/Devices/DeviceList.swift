@@ -27,6 +27,8 @@ public struct DeviceList: Hashable, Sendable {
         package let traits: DeviceTraits
         /// The topics that the device follows and the caller may see.
         public let topics: [String]
+        /// The topics that the device has muted and the caller may see.
+        public let mutedTopics: [String]
         /// The device's tokens, abbreviated.
         public let tokens: [Token]
     }
@@ -51,7 +53,8 @@ public struct DeviceList: Hashable, Sendable {
             }
             return Entry(
                 user: entry.word("user"), device: entry.word("device"), traits: DeviceTraits(listed: entry),
-                topics: (entry["topics"]?.array ?? []).compactMap(\.string), tokens: tokens)
+                topics: (entry["topics"]?.array ?? []).compactMap(\.string),
+                mutedTopics: (entry["muted_topics"]?.array ?? []).compactMap(\.string), tokens: tokens)
         }
     }
 }

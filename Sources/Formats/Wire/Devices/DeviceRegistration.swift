@@ -11,6 +11,12 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var addTopics: [String]
     /// Topics to stop following.
     public var removeTopics: [String]
+    /// Topics to stop following, and whose cards end.
+    public var endTopics: [String] = []
+    /// Topics whose cards update without alerts.
+    public var muteTopics: [String] = []
+    /// Topics that alert again.
+    public var unmuteTopics: [String] = []
     /// The push-to-start token.
     public var startToken: PushToken?
     /// The type that `startToken` starts; empty for all types.
@@ -41,6 +47,9 @@ public struct DeviceRegistration: Hashable, Sendable {
         if let topics { json.strings("topics", topics, omitsEmpty: false) }
         json.strings("add_topics", addTopics)
         json.strings("remove_topics", removeTopics)
+        json.strings("end_topics", endTopics)
+        json.strings("mute_topics", muteTopics)
+        json.strings("unmute_topics", unmuteTopics)
         if let startToken { json.string("start_token", startToken.digits) }
         json.text("attributes_type", attributesType)
         if let ordinaryToken { json.string("ordinary_token", ordinaryToken.digits) }

@@ -1,4 +1,5 @@
-/// `devices`: a request about devices, topics or many update tokens. It also represents `unregister` without a token.
+/// `devices`: a request about devices, topics or many update tokens. It also represents `cards`, `schedule`,
+/// `activities`, and `unregister` without a token.
 public struct DeviceRequest: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
         /// Creates or changes a device for each line.
@@ -13,6 +14,8 @@ public struct DeviceRequest: Hashable, Sendable {
         case topic(String)
         case removeUpdateTokens(Target, Registration.Reason?)
         case removeDeviceTokens(Registration.TokenKind, attributesType: String)
+        case operate(Target, ActivityOperation)
+        case listActivities(ActivityListing)
     }
 
     package static let pageMax: Int = 1_000
@@ -38,26 +41,29 @@ public struct DeviceRequest: Hashable, Sendable {
     /// The activity whose owner responds; nil if the owner of the device registry does.
     package var target: Target? {
         switch action {
-        case .transfer: nil
-        case .tokens(let target, _), .removeUpdateTokens(let target, _): target
+        case .transfer, .listActivities: nil
+        case .tokens(let target, _), .removeUpdateTokens(let target, _), .operate(let target, _): target
         case .update, .remove, .erase, .list, .topic, .removeDeviceTokens: nil
         }
     }
 
     package var transfer: TransferRequest? { if case .transfer(let transfer) = action { transfer } else { nil } }
 
+    package var listing: ActivityListing? { if case .listActivities(let listing) = action { listing } else { nil } }
+
     package var lines: JSONLines? {
         switch action {
         case .transfer(let transfer): transfer.lines
         case .update(let lines), .tokens(_, let lines): lines
-        case .remove, .erase, .list, .topic, .removeUpdateTokens, .removeDeviceTokens: nil
+        case .remove, .erase, .list, .topic, .removeUpdateTokens, .removeDeviceTokens, .operate, .listActivities: nil
         }
     }
 
     package var isReadOnly: Bool {
         switch action {
         case .transfer: lines == nil
-        case .list, .topic: true
+        case .list, .topic, .listActivities: true
+        case .operate(_, let operation): operation.isCheck
         case .update, .tokens, .remove, .erase, .removeUpdateTokens, .removeDeviceTokens: false
         }
     }
@@ -119,6 +125,24 @@ extension DeviceRequest {
         }
     }
 
+    /// Reads `cards` or `schedule`.
+    init(_ header: inout HeaderReader, isAboutCards: Bool) throws(WireFault) {
+        sequence = try header.requireSequence()
+        let target: Target = try Self.activity(&header)
+        (app, user, device) = (target.name.app, try header.subject("user"), try header.subject("device"))
+        isFromAdmin = try header.flag("from_admin")
+        action = .operate(
+            target, try isAboutCards ? ActivityOperation(cards: &header) : ActivityOperation(schedule: &header))
+    }
+
+    /// Reads `activities`.
+    init(listing header: inout HeaderReader) throws(WireFault) {
+        sequence = try header.requireSequence()
+        (app, user, device) = (try header.requireText("app", limit: Key.appBytesMax), "", "")
+        isFromAdmin = try header.flag("from_admin")
+        action = .listActivities(try ActivityListing(&header))
+    }
+
     private static func activity(_ header: inout HeaderReader) throws(WireFault) -> Target {
         _ = try header.requireName("activity", limit: Key.nameBytesMax)
         return try Target(&header)
@@ -126,7 +150,7 @@ extension DeviceRequest {
 
     /// The header, followed by the frames of the lines.
     var frames: [[UInt8]] {
-        var header = HeaderWriter(command: word == nil ? "unregister" : "devices")
+        var header = HeaderWriter(command: command)
         header.integer("seq", sequence)
         header.text("action", word?.rawValue ?? "")
         if let target { target.write(&header) } else { header.string("app", app) }
@@ -143,6 +167,8 @@ extension DeviceRequest {
             header.text("cursor", cursor == 0 ? "" : String(cursor))
             header.integer("limit", Int64(limit))
         case .transfer(let transfer): transfer.write(&header)
+        case .operate(_, let operation): operation.write(&header)
+        case .listActivities(let listing): listing.write(&header)
         case .topic(let topic): header.string("topic", topic)
         case .removeUpdateTokens(_, let reason): header.text("reason", reason?.rawValue ?? "")
         case .removeDeviceTokens(let kind, let type):
@@ -151,6 +177,14 @@ extension DeviceRequest {
         }
         header.finish()
         return [header.bytes] + (lines?.frames ?? [])
+    }
+
+    private var command: StaticString {
+        switch action {
+        case .operate(_, let operation): operation.words.command
+        case .listActivities: "activities"
+        default: word == nil ? "unregister" : "devices"
+        }
     }
 
     private var word: Word? {
@@ -162,7 +196,7 @@ extension DeviceRequest {
         case .erase: .erase
         case .list: .list
         case .topic: .topic
-        case .removeUpdateTokens, .removeDeviceTokens: nil
+        case .removeUpdateTokens, .removeDeviceTokens, .operate, .listActivities: nil
         }
     }
 }

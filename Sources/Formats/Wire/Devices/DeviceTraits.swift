@@ -7,12 +7,13 @@ package struct DeviceTraits: Hashable, Sendable {
     package var language: [UInt8]?
     package var activitiesEnabled: Bool?
     package var frequentUpdates: Bool?
+    package var muted: Bool?
 
     package init() {}
 
     /// The fields, in the order in which they are written.
     package enum Field: CaseIterable, Sendable {
-        case osVersion, language, activitiesEnabled, frequentUpdates
+        case osVersion, language, activitiesEnabled, frequentUpdates, muted
 
         package var name: StaticString {
             switch self {
@@ -20,6 +21,7 @@ package struct DeviceTraits: Hashable, Sendable {
             case .language: "language"
             case .activitiesEnabled: "activities_enabled"
             case .frequentUpdates: "frequent_updates"
+            case .muted: "muted"
             }
         }
 
@@ -27,7 +29,7 @@ package struct DeviceTraits: Hashable, Sendable {
             switch self {
             case .osVersion: .text(.version, bytesMax: 32)
             case .language: .text(.languageTag, bytesMax: 64)
-            case .activitiesEnabled, .frequentUpdates: .flag
+            case .activitiesEnabled, .frequentUpdates, .muted: .flag
             }
         }
 
@@ -40,6 +42,7 @@ package struct DeviceTraits: Hashable, Sendable {
                     column: "LANGUAGE")
             case .activitiesEnabled: Help("Whether the user allows Live Activities.")
             case .frequentUpdates: Help("Whether the user allows frequent updates.")
+            case .muted: Help("Whether the device gets its cards without alerts.")
             }
         }
     }
@@ -52,6 +55,7 @@ package struct DeviceTraits: Hashable, Sendable {
             case .language: language.map(Value.text)
             case .activitiesEnabled: activitiesEnabled.map(Value.flag)
             case .frequentUpdates: frequentUpdates.map(Value.flag)
+            case .muted: muted.map(Value.flag)
             }
         }
         set {
@@ -60,6 +64,7 @@ package struct DeviceTraits: Hashable, Sendable {
             case .language: language = newValue?.bytes
             case .activitiesEnabled: activitiesEnabled = newValue?.bool
             case .frequentUpdates: frequentUpdates = newValue?.bool
+            case .muted: muted = newValue?.bool
             }
         }
     }
@@ -88,6 +93,11 @@ extension DeviceRegistration {
         get { traits.frequentUpdates }
         set { traits.frequentUpdates = newValue }
     }
+    /// Whether the device gets its cards without alerts.
+    public var muted: Bool? {
+        get { traits.muted }
+        set { traits.muted = newValue }
+    }
 }
 
 extension DeviceList.Entry {
@@ -99,4 +109,6 @@ extension DeviceList.Entry {
     public var activitiesEnabled: Bool? { traits.activitiesEnabled }
     /// Whether the user allows frequent updates: `ActivityAuthorizationInfo.frequentPushesEnabled`.
     public var frequentUpdates: Bool? { traits.frequentUpdates }
+    /// Whether the device gets its cards without alerts.
+    public var muted: Bool { traits.muted == true }
 }

@@ -1,13 +1,41 @@
 /// A Live Activity that a device reports it has, or recently had.
 package struct ReportedCard: Hashable, Sendable {
+    /// What has become of a card. Raw values are on disk.
+    package enum Status: UInt8, CaseIterable, Sendable {
+        case running = 1
+        /// The user swiped it away.
+        case dismissed
+        /// The app ended it on purpose.
+        case closed
+        /// iOS says that it has ended: by a push, by the app or at the eight-hour limit.
+        case ended
+        /// It disappeared while the app was not running.
+        case vanished
+        /// It went without the user's choice: at the eight-hour limit, with a setting, or at Carillon's request.
+        case removed
+
+        package var name: String {
+            switch self {
+            case .running: "running"
+            case .dismissed: "dismissed"
+            case .closed: "closed"
+            case .ended: "ended"
+            case .vanished: "vanished"
+            case .removed: "removed"
+            }
+        }
+    }
+
     package static let countMax: Int = 64
 
     package var activity: [UInt8]
     package var instance: UInt32
     package var generation: UInt16
+    /// Nil if the list says only that the card has arrived.
+    package var status: Status?
 
-    package init(activity: [UInt8] = [], instance: UInt32 = 1, generation: UInt16 = 0) {
-        (self.activity, self.instance, self.generation) = (activity, instance, generation)
+    package init(activity: [UInt8] = [], instance: UInt32 = 1, generation: UInt16 = 0, status: Status? = nil) {
+        (self.activity, self.instance, self.generation, self.status) = (activity, instance, generation, status)
     }
 
     /// Reads the `cards` of a device.
@@ -17,6 +45,14 @@ package struct ReportedCard: Hashable, Sendable {
         return all
     }
 
+    private static func status(_ field: LineField) throws(WireFault) -> Status {
+        let word: [UInt8] = try field.subject()
+        guard let status = Status.allCases.first(where: { word.elementsEqual($0.name.utf8) }) else {
+            throw field.fault("must be one of " + Status.allCases.map(\.name).joined(separator: ", "))
+        }
+        return status
+    }
+
     private static func entry(_ element: LineField) throws(WireFault) -> ReportedCard {
         var card = ReportedCard()
         try element.each { field throws(WireFault) in
@@ -24,7 +60,8 @@ package struct ReportedCard: Hashable, Sendable {
             case "activity": card.activity = try field.text(1...Key.nameBytesMax)
             case "instance": card.instance = try field.integer(1...UInt32.max)
             case "generation": card.generation = try field.integer(0...UInt16.max)
-            default: throw field.unknown(among: ["activity", "instance", "generation"])
+            case "status": card.status = try status(field)
+            default: throw field.unknown(among: ["activity", "instance", "generation", "status"])
             }
         }
         guard !card.activity.isEmpty else { throw element.fault("needs an `activity` in each entry") }

@@ -162,6 +162,14 @@ struct HeaderReader {
         return result
     }
 
+    /// Reads a list as trees; empty when it is not there.
+    mutating func trees(_ name: StaticString, entries: Int) throws(WireFault) -> [JSONValue] {
+        try elements(name, entries: entries).compactMap { element in
+            let json: [UInt8] = Array(bytes[element.value])
+            return try? JSONValue(parsing: json.span, limits: JSONLimits(bytesMax: json.count))
+        }
+    }
+
     /// Reads a list of objects, each with `body`; empty when it is not there.
     mutating func objects<Element>(
         _ name: StaticString, entries: Int, _ body: (inout HeaderReader) throws(WireFault) -> Element

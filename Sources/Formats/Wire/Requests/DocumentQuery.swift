@@ -24,6 +24,15 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case phone(String)
     }
 
+    /// What a query for names lists instead of all names. The document repeats it, since older nodes ignore it.
+    package enum List: String, CaseIterable, Sendable {
+        /// The names that have this status.
+        case live, scheduled, ended, failing
+        case topics
+        /// The scheduled starts.
+        case starts
+    }
+
     private enum What: String, CaseIterable {
         case status, shards, trace, keys, waiting, names, name, phone
     }
@@ -36,6 +45,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
     public var node: String?
     /// Whether to include payloads. Nodes ignore this for callers that may not see them.
     public var wantsPayloads = false
+    package var list: List?
 
     /// Makes the message.
     public init(sequence: Int64, _ subject: Subject = .status, of node: String? = nil) {
@@ -62,6 +72,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
             subject = .keys(of: String(decoding: try header.requireName("name", limit: 64), as: UTF8.self))
         case .waiting: subject = .waiting
         case .names:
+            list = try header.text("list").isEmpty ? nil : header.requireWord("list", List.self)
             let text = try header.text("text", limit: Key.nameBytesMax)
             subject = .names(holding: text, after: try header.integer("after", in: 0...Int64(Int32.max)) ?? 0)
         case .name:
@@ -94,6 +105,7 @@ public struct DocumentQuery: Hashable, Sendable, HeaderCoded {
         case .waiting: header.string("what", What.waiting.rawValue)
         case .names(let text, let after):
             header.string("what", What.names.rawValue)
+            if let list { header.string("list", list.rawValue) }
             header.text("text", text)
             header.integer("after", after)
         case .name(let target, let time, let text, let after):

@@ -36,7 +36,7 @@ public enum ProducerMessage: Hashable, Sendable {
     indirect case placement(PlacementRequest)
     /// Admin: asks the node to read its configuration again.
     case reload(Reload)
-    /// Changes or lists devices and topics, or registers many update tokens.
+    /// Changes or lists devices and topics, registers many update tokens, or manages cards and schedules.
     indirect case devices(DeviceRequest)
 
     /// The request's sequence number.
@@ -108,6 +108,9 @@ extension ProducerMessage {
         case "unregister":
             if let request = try DeviceRequest(unregistering: &header) { return .devices(request) }
             return .unregister(try Registration(&header))
+        case "cards": return .devices(try DeviceRequest(&header, isAboutCards: true))
+        case "schedule": return .devices(try DeviceRequest(&header, isAboutCards: false))
+        case "activities": return .devices(try DeviceRequest(listing: &header))
         case "channel": return .channel(try ChannelRequest(&header))
         case "ping": return .ping(sequence: try header.requireSequence())
         case "bye": return .bye(sequence: try header.requireSequence())

@@ -20,6 +20,10 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var starts: [StartView]
     /// The counts of all starts; nil if the latest instance has had none, or if the node runs release 0.2.
     public var funnel: FunnelView?
+    /// How many starts are not due yet.
+    public var scheduledCount: Int = 0
+    /// The earliest 20 of them.
+    public var scheduled: [ScheduledStartView] = []
 
     /// Makes the message.
     public init(
@@ -44,6 +48,9 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         tokens = try header.objects("tokens", entries: ProducerProtocol.activityEntriesMax, TokenView.init)
         starts = try header.objects("starts", entries: ProducerProtocol.activityEntriesMax, StartView.init)
         funnel = try header.tree("funnel").map(FunnelView.init(json:))
+        scheduledCount = Int(try header.count("scheduled_count"))
+        scheduled = try header.trees("scheduled", entries: ProducerProtocol.activityEntriesMax)
+            .map(ScheduledStartView.init)
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -53,6 +60,8 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         header.text("event", event)
         header.count("token_count", Int64(tokenCount))
         if let funnel { header.json("funnel", funnel.json.line) }
+        header.count("scheduled_count", Int64(scheduledCount))
+        if !scheduled.isEmpty { header.json("scheduled", JSONValue.array(scheduled.map(\.json)).line) }
         if !tokens.isEmpty { header.objects("tokens", tokens) { $1.write(&$0) } }
         if !starts.isEmpty { header.objects("starts", starts) { $1.write(&$0) } }
     }
@@ -133,6 +142,8 @@ public struct StartView: Hashable, Sendable {
     public var sinceMilliseconds: Int64
     /// Why it failed; empty otherwise.
     public var reason: String
+    /// Why the device has, gets or lacks the card now, such as `shown` or `dismissed`; empty if that is not known.
+    public var card: String = ""
 
     /// Makes a view.
     public init(
@@ -153,6 +164,7 @@ public struct StartView: Hashable, Sendable {
         state = try header.text("state", limit: 32)
         sinceMilliseconds = try header.time("since_ms")
         reason = try header.text("reason", limit: 64)
+        card = try header.text("card", limit: 64)
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -162,5 +174,6 @@ public struct StartView: Hashable, Sendable {
         header.string("state", state)
         header.count("since_ms", sinceMilliseconds)
         header.text("reason", reason)
+        header.text("card", card)
     }
 }

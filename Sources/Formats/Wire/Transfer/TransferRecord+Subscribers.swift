@@ -79,6 +79,9 @@ extension TransferRecord {
         package var device: [UInt8] = []
         package var traits: DeviceTraits = DeviceTraits()
         package var topics: [[UInt8]] = []
+        package var mutedTopics: [[UInt8]] = []
+        package var endedTopics: [EndedTopic] = []
+        package var formerNames: [Recipient] = []
         /// Nil if the device has only tokens.
         package var updatedAt: Int64?
         package var tokens: [DeviceToken] = []
@@ -91,8 +94,27 @@ extension TransferRecord {
             coder.text("device", &device, 1...ProducerProtocol.subjectBytesMax)
             traits.code(&coder)
             coder.texts("topics", &topics, 1...DeviceRequest.topicBytesMax)
+            coder.texts("muted_topics", &mutedTopics, 1...DeviceRequest.topicBytesMax)
+            coder.objects("ended_topics", &endedTopics, atMost: EndedTopic.countMax)
+            coder.objects("former_names", &formerNames)
             coder.optional("updated_at_ms", &updatedAt, LineCoder.times)
             coder.objects("tokens", &tokens)
+        }
+    }
+
+    /// A topic that a device has left together with its cards.
+    package struct EndedTopic: LineCoded, Hashable, Sendable {
+        /// A line has room for only the latest.
+        package static let countMax: Int = 64
+
+        package var topic: [UInt8] = []
+        package var endedAt: Int64 = 0
+
+        package init() {}
+
+        mutating func code(_ coder: inout LineCoder) {
+            coder.text("topic", &topic, 1...DeviceRequest.topicBytesMax)
+            coder.time("ended_at_ms", &endedAt)
         }
     }
 

@@ -14,6 +14,7 @@ final class PhoneSite: HTTPHandler {
         let charged: PhoneClaims?
         /// The device that was charged for a sign-out.
         let signingOut: PhoneClaims?
+        let isAboutCard: Bool
     }
 
     /// Requests are spread over gateway sessions, because each takes only 256 at a time.
@@ -81,7 +82,8 @@ final class PhoneSite: HTTPHandler {
         exchange.isCharged = true
         let deadline: Int64 = now + APICall.patienceMilliseconds
         pending[lastNumber] = Pending(
-            exchange: exchange, deadline: deadline, charged: charged, signingOut: call.signsOut ? claims : nil)
+            exchange: exchange, deadline: deadline, charged: charged, signingOut: call.signsOut ? claims : nil,
+            isAboutCard: call.isAboutCard)
         return nil
     }
 
@@ -93,7 +95,7 @@ final class PhoneSite: HTTPHandler {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
         if let charged = request.charged, !Self.mayHaveAddedToken(response) { newTokens.refund(charged) }
         if let phone = request.signingOut, case .nack = response { signOuts.refund(phone) }
-        let reply: HTTPResponse = PhoneRequest.response(response)
+        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.isAboutCard)
         if reply.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
             request.exchange.noteTurnedAway(limit.detail)
         }

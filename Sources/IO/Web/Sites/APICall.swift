@@ -14,6 +14,8 @@ final class APICall {
     /// Takes the place of `items` for many devices or update tokens.
     var upload: BulkUpload?
     var items: [APIRequest.Item] = []
+    /// See `BatchBody.isWrapped`.
+    var isWrapped: Bool = false
     var responses: [HTTPResponse?] = []
     /// Answers that are missing.
     var left = 0
@@ -53,7 +55,9 @@ final class APICall {
     var response: HTTPResponse {
         if let upload { return upload.response }
         let responses = responses.map { $0 ?? HTTPResponse(refusing: .noAnswer) }
-        if call.hasLines { return call.response(Array(zip(items, responses)).map { (item: $0, response: $1) }) }
+        if call.hasLines {
+            return call.response(Array(zip(items, responses)).map { (item: $0, response: $1) }, isWrapped: isWrapped)
+        }
         return responses.first ?? HTTPResponse(refusing: .noAnswer)
     }
 }

@@ -291,6 +291,7 @@ final class APISite: HTTPHandler {
         let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
         (work.items, work.caller, work.askedAt) = (items, caller, arrivals.turnBegan)
         if work.call.hasLines { batches.begin(lines: items.count, of: owner.name) }
+        work.isWrapped = work.call.hasLines && BatchBody.isWrapped(exchange.request.body)
         work.preference = WaitPreference(exchange.request)
         work.first = lastNumber + 1
         lastNumber += Int64(items.count)

@@ -42,6 +42,11 @@ struct TextForm: Sendable {
         return prefix.accepts(String(text[..<sign])) && isTypeName(text[text.index(after: sign)...])
     }
 
+    /// A property of an attributes type, or nothing.
+    static let cardAttribute: TextForm = TextForm(description: "a property name other than carillon, or empty") {
+        $0.isEmpty || isTypeName($0[...]) && $0 != "carillon"
+    }
+
     /// A Swift identifier, at most 128 bytes.
     private static func isTypeName(_ text: Substring) -> Bool {
         (1...128).contains(text.utf8.count)

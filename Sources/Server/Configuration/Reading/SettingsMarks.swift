@@ -20,9 +20,8 @@ extension Settings {
                 "\(app.deleteChannelsAfterMilliseconds)",
             ]
             said += app.lifecycleValues.map { "\($0)" }
-            if app.identifyCards || app.renewAfterMilliseconds > 0 {
-                said.append("cards \(app.renewAfterMilliseconds)")
-            }
+            if app.tracksCards { said.append("cards \(app.renewAfterMilliseconds)") }
+            if !app.cardAttribute.isEmpty { said.append("attribute \(app.cardAttribute)") }
             let ceiling: [String] = clusterPerSecond(of: app) > 0 ? ["\(clusterPerSecond(of: app))"] : []
             return ("app.\(app.name)", Self.mark([said + ceiling, app.attributesTypes]))
         }

@@ -46,6 +46,10 @@ public struct AppSettings: Sendable, Hashable {
     package var phoneKeys: [String] = []
     /// Whether starts get `attributes.carillon`.
     public var identifyCards: Bool = false
+    /// A string attribute that also gets the card's identity; empty: none.
+    package var cardAttribute: String = ""
+    /// Whether `identifyCards` is set or implied.
+    package var tracksCards: Bool { identifyCards || renewAfterMilliseconds > 0 || !cardAttribute.isEmpty }
     /// The age in milliseconds at which a card is renewed; 0: never.
     public var renewAfterMilliseconds: Int = 0
     /// Whether every channel of the app at APNs is this cluster's.
@@ -131,6 +135,12 @@ extension AppSettings: NamedSection {
             """
             Add a `carillon` object with the activity's name, instance and generation to the attributes of each start, \
             and start a phone again if it reports that it never got the card. CarillonKit needs this.
+            """),
+        .text(
+            "card_attribute", \.cardAttribute, .cardAttribute,
+            """
+            Also append the card's identity to this string attribute of each start, for plugins with a fixed \
+            attributes type (Docs/Guides/Plugins.md). Implies identify_cards.
             """),
         .integer(
             "renew_after_ms", \.renewAfterMilliseconds, 0...28_800_000,

@@ -74,6 +74,12 @@ extension DeviceRequest {
         case .erase: "user erase"
         case .list: "device list"
         case .topic: "topic show"
+        case .listActivities: "activity list"
+        case .operate(_, .restartCards): "card restart"
+        case .operate(_, .endCards): "card end"
+        case .operate(_, .checkCard): "card check"
+        case .operate(_, .moveStarts): "schedule move"
+        case .operate(_, .cancelStarts): "schedule cancel"
         case .removeUpdateTokens, .removeDeviceTokens: "unregister"
         }
     }

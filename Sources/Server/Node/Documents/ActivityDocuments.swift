@@ -65,17 +65,22 @@ struct ActivityDocuments {
         }
         json.array("busiest", rows) { row, json in
             write(row.view.row, &json)
-            json.count("tokens", row.view.activity.tokenCount)
             json.count("events", row.events)
             json.member("window_ms", busiest.windowMilliseconds)
         }
     }
 
-    /// One page of the keys that contain `text`; the member `next` is the cursor for the following page.
-    func keyListDocument(holding text: String, after: Int64, now: Moment) -> [UInt8] {
-        let found = core.owner.inspector.keyRows(
-            holding: Array(text.utf8), from: Int(clamping: after), atMost: Self.keysShown, now: now)
+    /// One page of the keys, topics or starts that contain `text`; the member `next` is the cursor for the next page.
+    func listDocument(_ list: DocumentQuery.List?, holding text: String, after: Int64, now: Moment) -> [UInt8] {
+        let (text, first): ([UInt8], Int) = (Array(text.utf8), Int(clamping: after))
         return document { json in
+            if let list { json.member("list", list.rawValue) }
+            if list == .topics { return devices.writeTopics(holding: text, after: first, &json) }
+            if list == .starts {
+                return devices.write(core.owner.inspector.schedule(holding: text, atMost: Self.keysShown), &json)
+            }
+            let found = core.owner.inspector.keyRows(
+                holding: text, in: list, from: first, atMost: Self.keysShown, now: now)
             json.array("names", found.rows) { write($0, &$1) }
             if let next = found.next { json.count("next", next) }
             json.count("known", core.owner.status.keyCount)
@@ -89,9 +94,9 @@ struct ActivityDocuments {
         document { json in
             guard let view = core.owner.inspector.view(of: name, now: now) else { return }
             let starts = core.owner.inspector.startCounts(of: name)
-            json.object("name") { json in writeJudged(view.row, starts: starts, &json) }
+            json.object("name") { json in writeJudged(view.row, starts: starts, now: now, &json) }
             writeMembers(of: name, &json)
-            write(startCounts: starts, &json)
+            json.tally("start_counts", starts)
             if let record = view.record {
                 json.object("newest") { json in write(record, showsPayloads, &json) }
             }
@@ -120,21 +125,32 @@ struct ActivityDocuments {
     func phoneDocument(of text: String, now: Moment) -> [UInt8] {
         let found = core.owner.lookup.phones(text, now: now)
         // Counting scans a key's starts, and many rows may have the same key.
-        var startCounts: [Key: [String: Int]] = [:]
-        func writeKey(_ row: KeyRow, _ json: inout JSONWriter) {
-            let starts = startCounts[row.key] ?? core.owner.inspector.startCounts(of: row.key)
-            startCounts[row.key] = starts
-            writeJudged(row, starts: starts, &json)
+        var written: [Key: [UInt8]] = [:]
+        func judged(_ row: KeyRow) -> [UInt8] {
+            if let known = written[row.key] { return known }
+            var json = JSONWriter()
+            json.beginObject()
+            writeJudged(row, starts: core.owner.inspector.startCounts(of: row.key), now: now, &json)
+            json.endObject()
+            written[row.key] = json.bytes
+            return json.bytes
         }
         return document { json in
             json.member("time_ms", now.wallMilliseconds)
             json.member("is_whole", found.isWhole)
             // A node searches only the shards that it serves, so the reader must see whether any were left out.
             Metrics.shards.write(ClusterView(core, settings, nodeName, now: now), &json)
-            json.array("names", core.owner.inspector.keyRows(called: text, now: now)) { writeKey($0, &$1) }
+            json.array("names", core.owner.inspector.keyRows(called: text, now: now)) {
+                writeJudged($0, starts: core.owner.inspector.startCounts(of: $0.key), now: now, &$1)
+            }
+            devices.write(found.devices, &json)
             json.array("found", found.rows) { row, json in
                 json.member("app", settings.apps[Int(row.app)].name)
-                if let name = row.name { json.object("name") { json in writeKey(name, &json) } }
+                if let name = row.name {
+                    json.name("name")
+                    json.raw(judged(name))
+                }
+                if let card = row.card { json.object("card") { json in devices.write(card, &json) } }
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
@@ -142,6 +158,8 @@ struct ActivityDocuments {
     }
 
     // MARK: Parts
+
+    private var devices: DeviceDocuments { DeviceDocuments(topics: core.owner.inspector.topics, settings: settings) }
 
     private func document(_ body: (inout JSONWriter) -> Void) -> [UInt8] {
         var json = JSONWriter()
@@ -166,6 +184,11 @@ struct ActivityDocuments {
         if !row.deferral.isEmpty { json.member("deferral", row.deferral) }
         if let id = row.newChannelID { json.member("new_channel_id", String(decoding: id, as: UTF8.self)) }
         json.member("is_tokenless", row.isTokenless)
+        json.count("tokens", row.tokenCount)
+        json.count("on_channel", row.onChannelCount)
+        json.count("refused", row.refusedCount)
+        if row.isCancelled { json.member("is_cancelled", true) }
+        if let time = row.startsAt { json.member("starts_at_ms", time) }
         guard let outcome = row.outcome else { return }
         json.member("outcome", outcome.name)
         json.member("reason", outcome.reason)
@@ -173,13 +196,13 @@ struct ActivityDocuments {
     }
 
     /// A key, and whether the app's type decodes its newest state.
-    private func writeJudged(_ row: KeyRow, starts: [String: Int], _ json: inout JSONWriter) {
+    private func writeJudged(_ row: KeyRow, starts: [String: Int], now: Moment, _ json: inout JSONWriter) {
         writeFields(of: row, &json)
         if let record = core.owner.inspector.newestRecord(of: row.key) {
             json.member("event_id", String(decoding: record.eventID, as: UTF8.self))
             json.count("priority", record.priority)
         }
-        writeAudience(of: row, starts: starts, &json)
+        writeAudience(of: row, starts: starts, now: now, &json)
         guard let linter = gateway.currentLinter(of: row.key), let schema = linter.onlyType,
             let record = core.owner.inspector.newestRecord(of: row.key)
         else { return }
@@ -194,23 +217,19 @@ struct ActivityDocuments {
         json.member("undecodable", words)
     }
 
-    private func write(startCounts: [String: Int], _ json: inout JSONWriter) {
-        json.object("start_counts") { json in
-            for (state, count) in startCounts.sorted(by: { $0.key < $1.key }) { json.count(state, count) }
-        }
-    }
-
     /// The reasons why an activity's devices can lack a state although no event has failed.
-    private func writeAudience(of row: KeyRow, starts: [String: Int], _ json: inout JSONWriter) {
-        write(startCounts: starts, &json)
-        if let fault = core.owner.inspector.tokenFault(of: row.key) { json.member("quarantine", fault.name) }
+    private func writeAudience(of row: KeyRow, starts: [String: Int], now: Moment, _ json: inout JSONWriter) {
+        json.tally("start_counts", starts)
+        let diagnosis: KeyDiagnosis = core.owner.inspector.diagnosis(of: row.key, now: now)
+        devices.write(diagnosis, &json)
+        if let fault = diagnosis.tokenFaults.keys.max() { json.member("quarantine", fault) }
         if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
         if starts["channel", default: 0] > 0,
-            core.owner.inspector.view(of: row.key, now: Moment.now())?.activity.funnel?.channelID != nil
+            core.owner.inspector.view(of: row.key, now: now)?.activity.funnel?.channelID != nil
         {
             json.member("has_automatic_channel", true)
         }
-        guard row.isTokenless, starts.isEmpty, let view = core.owner.inspector.view(of: row.key, now: Moment.now())
+        guard row.isTokenless, starts.isEmpty, let view = core.owner.inspector.view(of: row.key, now: now)
         else {
             return
         }
@@ -300,7 +319,7 @@ struct ActivityDocuments {
         json.member("kind", kind)
         json.member("token", PushToken(token.destination.address)?.description ?? "…")
         json.member("attributes_type", String(decoding: token.attributesType, as: UTF8.self))
-        write(token.name, &json)
+        json.members(of: token.name)
         json.member("registered_at_ms", token.registeredAtMilliseconds)
         json.member("is_behind", token.isBehind)
         if token.isOnChannel { json.member("is_on_channel", true) }
@@ -308,22 +327,29 @@ struct ActivityDocuments {
     }
 
     private func write(_ start: ActivityStart, _ json: inout JSONWriter) {
-        write(start.name, &json)
+        json.members(of: start.name)
         json.count("instance", start.instance)
         json.member("state", start.state.name)
         json.member("since_ms", start.sinceMilliseconds)
         json.member("reason", start.reason)
     }
-
-    private func write(_ device: DeviceName, _ json: inout JSONWriter) {
-        json.member("user", String(decoding: device.user, as: UTF8.self))
-        json.member("device", String(decoding: device.device, as: UTF8.self))
-    }
 }
 
 extension JSONWriter {
+    mutating func members(of device: DeviceName) {
+        member("user", String(decoding: device.user, as: UTF8.self))
+        member("device", String(decoding: device.device, as: UTF8.self))
+    }
+
+    /// An object of counts, sorted by name.
+    mutating func tally(_ name: String, _ counts: [String: Int]) {
+        object(name) { json in
+            for (key, count) in counts.sorted(by: { $0.key < $1.key }) { json.count(key, count) }
+        }
+    }
+
     /// An array of objects.
-    fileprivate mutating func array<Element>(
+    mutating func array<Element>(
         _ name: String, _ elements: [Element], _ body: (Element, inout JSONWriter) -> Void
     ) {
         self.name(name)

@@ -32,28 +32,32 @@ final class Documents {
 
     /// The document for a query from connection `asker`; nil if queries have used up their share of the core's time.
     func document(
-        _ subject: DocumentQuery.Subject, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool = false, now: Moment
+        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool = false, now: Moment
     ) -> [UInt8]? {
         let start = Clock.monotonicNanoseconds()
-        if let recent = shelf.recent(subject, now: start) { return recent }
-        guard shelf.claimTurn(subject, now: start) else { return nil }
-        let document = write(subject, gateway, asker: asker, showsPayloads: showsPayloads, now: now)
-        shelf.wrote(subject, document, from: start, to: Clock.monotonicNanoseconds())
+        if query.list == nil, let recent = shelf.recent(query.subject, now: start) { return recent }
+        guard shelf.claimTurn(query.subject, now: start) else { return nil }
+        let document = write(query, gateway, asker: asker, showsPayloads: showsPayloads, now: now)
+        if query.list == nil {
+            shelf.wrote(query.subject, document, from: start, to: Clock.monotonicNanoseconds())
+        } else {
+            shelf.charge(Clock.monotonicNanoseconds() - start)
+        }
         return document
     }
 
     private func write(
-        _ subject: DocumentQuery.Subject, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool, now: Moment
+        _ query: DocumentQuery, _ gateway: Gateway, asker: UInt64, showsPayloads: Bool, now: Moment
     ) -> [UInt8] {
         let activities = ActivityDocuments(
             core: core, gateway: gateway, history: history, settings: reloader.settings, nodeName: nodeName)
-        return switch subject {
+        return switch query.subject {
         case .status: status.bytes(gateway, now: now)
         case .shards(let target): shardsDocument(of: target, now: now)
         case .trace(let id): history.traceDocument(of: id, nodeName: nodeName)
         case .keys(let name): keys.bytes(of: name, asker: asker, nodeName: nodeName)
         case .waiting: activities.waitingDocument(now: now)
-        case .names(let text, let after): activities.keyListDocument(holding: text, after: after, now: now)
+        case .names(let text, let after): activities.listDocument(query.list, holding: text, after: after, now: now)
         case .name(let target, let time, let text, let after):
             activities.keyDocument(
                 of: target.name, at: time, holding: text, after: after, showsPayloads: showsPayloads, now: now)

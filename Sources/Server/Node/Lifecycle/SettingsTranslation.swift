@@ -28,8 +28,10 @@ extension OwnerSettings {
         startTokenWaitMilliseconds = Int64(settings.delivery.startTokenWaitMilliseconds)
         lateStartMilliseconds = Int64(settings.delivery.lateStartMilliseconds)
         exclusiveApps = Set(settings.apps.indices.filter { settings.apps[$0].exclusiveChannels }.map { UInt16($0) })
-        for (index, app) in settings.apps.enumerated() where app.identifyCards || app.renewAfterMilliseconds > 0 {
-            cardPolicies[UInt16(index)] = CardPolicy(renewAfterMilliseconds: Int64(app.renewAfterMilliseconds))
+        for (index, app) in settings.apps.enumerated() where app.tracksCards {
+            cardPolicies[UInt16(index)] = CardPolicy(
+                renewAfterMilliseconds: Int64(app.renewAfterMilliseconds),
+                attribute: app.cardAttribute.isEmpty ? nil : app.cardAttribute)
         }
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
         for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {

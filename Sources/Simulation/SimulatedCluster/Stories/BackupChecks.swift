@@ -16,8 +16,8 @@ struct BackupChecks {
         for phone in story.phones where !phone.losesAccount {
             if find("device", "user", phone.user) == nil { return "the export lacks the device of \(phone.user)" }
             for card in phone.cards
-            where card.registeredAt ?? .max < time && !card.hasEnded && phone.keeps(card.activity) {
-                guard !story.renews, !phone.mayKeep(card), find("token", "token", card.address) == nil else { continue }
+            where card.registeredAt ?? .max < time && !card.hasEnded && phone.keeps(story.activities[card.activity]) {
+                guard !story.renews, find("token", "token", card.address) == nil else { continue }
                 return "the export lacks an update token of \(phone.user)"
             }
         }

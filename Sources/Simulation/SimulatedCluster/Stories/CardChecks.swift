@@ -14,32 +14,42 @@ struct CardChecks {
         if cards.contains(where: { $0.generation == push.generation }) {
             return "has generation \(push.generation) twice"
         }
-        // A list of cards that is delayed on its way makes the cluster repeat a start that has arrived since.
-        guard push.generation > 1, phone.role != .missesStarts else { return nil }
-        if push.hasAlert { return "is renewed with an alert" }
+        if story.now + story.clockError < activity.dueAt { return "is started before its time" }
+        guard push.generation > 1 else { return nil }
+        if push.hasAlert, !cards.isEmpty || phone.missed.contains(activity.index) {
+            return "is started again with an alert"
+        }
+        // Repeats and restarts may come at any age.
+        guard !phone.listsCards else { return nil }
         let age: Int64 = story.now - activity.events[0].sentAt
         return story.renews && age + story.clockError >= Story.renewalMilliseconds ? nil : "is renewed after \(age) ms"
     }
 
     func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
-        guard activity.course == .continues, phone.keeps(activity.index) else { return nil }
+        guard activity.course == .continues, phone.keeps(activity) else { return nil }
         let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
         guard let newest = cards.max(by: { $0.generation < $1.generation }) else {
             // A start that may have arrived is repeated only for an app that lists its cards.
-            return phone.missed.contains(activity.index) ? "is not started again, though the app lacks it" : nil
+            return phone.missed.contains(activity.index) || phone.hasKit && activity.includes(phone)
+                ? "is not started again, though the app lacks it" : nil
         }
         let settled: Int64 = story.now - Story.latencyMilliseconds
         if newest.hasEnded { return "has ended while the activity runs" }
         if let owed = activity.newest(before: settled), newest.number < owed {
             return "shows \(newest.number), not \(owed)"
         }
-        // After a repeated start, the cluster takes the reported end of the older card for that of the newer one.
-        let mayCountAsEnded: Bool =
-            phone.role == .missesStarts && cards.contains { $0.isOnChannel && phone.mayKeep($0) }
-        if story.renews, !mayCountAsEnded, newest.startedAt < settled - Story.renewalMilliseconds {
+        if phone.role == .isRestarted, phone.actedAt != nil, activity.index == 0, newest.startedAt < phone.actsAt {
+            return "is not restarted"
+        }
+        if phone.role == .mutes, let muted = phone.actedAt,
+            phone.alertedAt > max(muted + Story.latencyMilliseconds, story.calmAt)
+        {
+            return "is on a muted phone that alerted at \(phone.alertedAt) ms"
+        }
+        if story.renews, newest.startedAt < settled - Story.renewalMilliseconds {
             return "has not been renewed since \(newest.startedAt) ms"
         }
-        let shown: [UInt16] = cards.filter { !$0.hasEnded && $0.startedAt < settled && !phone.mayKeep($0) }.map(
+        let shown: [UInt16] = cards.filter { !$0.hasEnded && $0.startedAt < settled }.map(
             \.generation)
         return shown.count > 1 ? "is shown in the generations \(shown)" : nil
     }

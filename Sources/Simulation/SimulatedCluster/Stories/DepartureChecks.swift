@@ -3,24 +3,26 @@ struct DepartureChecks {
     let story: Story
 
     func problem(with push: StoryPush, of activity: StoryActivity, on phone: StoryPhone) -> String? {
-        guard !phone.keeps(activity.index), let left = phone.leftAt,
+        guard !phone.keeps(activity), let left = phone.actedAt,
             story.now > max(left + Story.latencyMilliseconds, story.calmAt)
         else { return nil }
         return "gets a push, though the user left at \(left) ms"
     }
 
     func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
-        guard phone.role == .signsOut, phone.leftAt ?? .max < story.now - Story.latencyMilliseconds else { return nil }
+        guard phone.role == .signsOut || phone.hasKit && !phone.keeps(activity),
+            phone.actedAt ?? .max < story.now - Story.latencyMilliseconds
+        else { return nil }
         let card: StoryPhone.Card? = phone.cards.first {
-            $0.activity == activity.index && $0.registeredAt != nil && !$0.hasEnded
+            $0.activity == activity.index && ($0.registeredAt != nil || phone.hasKit) && !$0.hasEnded
         }
-        return card.map { "has not ended in generation \($0.generation) after the sign-out" }
+        return card.map { "has not ended in generation \($0.generation) after the user left" }
     }
 
     /// Looks for an erased user's ID, tokens and private activity in stored rows.
     func erasedData(in rows: [[UInt8]]) -> String? {
         let erased: [StoryPhone] = story.phones.filter { $0.role == .isErased }
-        guard let activity = story.erasedActivity, erased.allSatisfy({ $0.leftAt != nil }) else { return nil }
+        guard let activity = story.erasedActivity, erased.allSatisfy({ $0.actedAt != nil }) else { return nil }
         let texts: [String] = erased.flatMap { [$0.user] + $0.tokens } + [#"{"a":\#(activity.index),"#]
         return texts.first { text in
             let bytes: [UInt8] = Array(text.utf8)

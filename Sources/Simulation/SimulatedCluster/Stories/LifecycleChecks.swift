@@ -22,8 +22,11 @@ struct LifecycleChecks {
             return "has two fallbacks for event \(number)"
         }
         // In the other environment, a start whose response is lost counts as refused.
-        let hasCard: Bool = phone.cards.contains {
-            $0.activity == activity.index && $0.startedAt < activity.events[number].sentAt
+        let sentAt: Int64 = activity.events[number].sentAt
+        let hasCard: Bool = phone.cards.contains { card in
+            guard card.activity == activity.index, card.startedAt < sentAt else { return false }
+            // A list that crosses the start denies the card, which cannot alert until it has its token.
+            return !phone.listsCards || !card.hasEnded && (card.isOnChannel || card.registeredAt ?? .max < sentAt)
         }
         return hasCard && phone.role != .usesOtherEnvironment
             ? "has a fallback for event \(number) beside its card" : nil
@@ -47,6 +50,8 @@ struct LifecycleChecks {
             return problem(withIdleEnd: push, number, of: activity)
         }
         guard event.ownDate == nil, after != 0 else { return push.date == event.ownDate ? nil : wrongDate }
+        // A start gets its stale date when it leaves.
+        if push.isStart { return isDate(push.date, after, after: event.sentAt...story.now) ? nil : wrongDate }
         guard let date = push.date, isDate(date, after, after: event.sentAt...(event.acknowledgedAt ?? story.now))
         else {
             return wrongDate
@@ -72,9 +77,9 @@ struct LifecycleChecks {
     }
 
     func problemAtRest(with activity: StoryActivity, on phone: StoryPhone) -> String? {
-        guard phone.keeps(activity.index), activity.includes(phone) else { return nil }
+        guard phone.keeps(activity), activity.includes(phone) else { return nil }
         if activity.course != .continues,
-            let card = phone.cards.first(where: { $0.activity == activity.index && !$0.hasEnded && !phone.mayKeep($0) })
+            let card = phone.cards.first(where: { $0.activity == activity.index && !$0.hasEnded })
         {
             return "has not ended in generation \(card.generation)"
         }

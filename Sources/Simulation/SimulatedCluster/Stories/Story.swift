@@ -5,7 +5,7 @@ internal import Wire
 final class Story {
     static let app: String = Seat.apps[0]
     static let topic: String = "news"
-    static let activityCount: Int = 7
+    static let activityCount: Int = 8
     static let renewalMilliseconds: Int64 = 15_000
     static let lifecycle = LifecycleOptions(
         staleAfterSeconds: 600, dismissAfterSeconds: 300, endAfterIdleSeconds: 12, startExpirationSeconds: 6)
@@ -42,11 +42,14 @@ final class Story {
         let leaver: StoryPhone.Role = plan == .erasure ? .isErased : .dismisses
         let roles: [StoryPhone.Role] = [
             leaver, leaver, .plain, .plain, .endsOldCards, .lacksStartToken, .hasActivitiesOff, .usesOtherEnvironment,
-            .missesStarts, .signsOut,
+            .missesStarts, .signsOut, .mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded,
         ]
         for (index, role) in roles.enumerated() {
             let version: String = (index < 4 ? index : dice.below(2)) % 2 == 0 ? "18.2" : "17.5"
-            phones.append(StoryPhone(user: "person-\(index)", role, osVersion: version, apple: &apple, client: client))
+            phones.append(
+                StoryPhone(
+                    user: "person-" + String(index, radix: 16), role, osVersion: version, apple: &apple, client: client)
+            )
         }
         let (followers, listed) = (Audience(topics: [Self.topic]), Audience(users: phones.map(\.user)))
         var casts: [(StoryActivity.Course, Audience)] = [
@@ -58,6 +61,9 @@ final class Story {
             let stop: Int64 = dice.between(chaos / 4, chaos)
             activities.append(StoryActivity(index: index, course, at: stop, audience: audience, client: client))
         }
+        let passengers = Audience(users: phones.filter(\.hasKit).map(\.user))
+        activities.append(StoryActivity(index: casts.count, .continues, at: .max, audience: passengers, client: client))
+        activities[casts.count].schedule(movingTo: dice.between(chaos / 4, chaos))
     }
 
     var now: Int64 { client.now }
@@ -76,17 +82,17 @@ final class Story {
     func step(shards: [UInt16]) {
         guard !isPaused else { return }
         for phone in phones where dice.chance(perMille: 300) {
-            if phone.isLeaving, phone.role == .isErased, erasedActivity?.isPublishing == true { continue }
+            if phone.isActing, phone.role == .isErased, erasedActivity?.isPublishing == true { continue }
             phone.step(clockError: clockError)
         }
         guard phones.allSatisfy({ $0.registeredAt != nil }) else { return }
-        for activity in activities where activity !== erasedActivity || !phones[0].isLeaving { activity.step(&dice) }
+        for activity in activities where activity !== erasedActivity || !phones[0].isActing { activity.step(&dice) }
         guard now >= backupAt, activities.allSatisfy({ $0.newest(before: now - clockError) != nil }) else { return }
         guard let backup else {
-            for phone in phones { phone.planToLeave(at: now + dice.below(min(chaosMilliseconds / 3, 20_000))) }
+            for phone in phones { phone.planToAct(at: now + dice.below(min(chaosMilliseconds / 3, 20_000))) }
             return backup = StoryBackup(of: shards, client: client)
         }
-        let haveLeft: Bool = phones.allSatisfy { !$0.losesAccount || $0.leftAt != nil }
+        let haveLeft: Bool = phones.allSatisfy { !$0.losesAccount || $0.actedAt != nil }
         if plan == .erasure, haveLeft, backup.isComplete, !backup.isImporting { backup.restore(resumes: false) }
     }
 

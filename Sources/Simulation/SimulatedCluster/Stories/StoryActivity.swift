@@ -28,6 +28,8 @@ final class StoryActivity {
     private(set) var events: [Event] = []
     /// Whether an event was refused because the activity had ended.
     private(set) var wasRefused: Bool = false
+    /// When the start is due. A scheduled one is published for an hour later, and then moved.
+    private(set) var dueAt: Int64 = 0
     private let stopsAt: Int64
     private let client: StoryClient
     private var nextAt: Int64 = 0
@@ -51,6 +53,8 @@ final class StoryActivity {
     /// The number of the newest event that was acknowledged before `time`.
     func newest(before time: Int64) -> Int? { events.lastIndex { $0.acknowledgedAt ?? .max < time } }
 
+    func schedule(movingTo time: Int64) { dueAt = time }
+
     func step(_ dice: inout Dice) {
         guard !isPublishing, !wasRefused, client.now >= nextAt, events.last?.kind != .end else { return }
         let kind: EventKind = events.isEmpty ? .start : client.now >= stopsAt ? .end : .update
@@ -60,7 +64,8 @@ final class StoryActivity {
             staleAfterSeconds: dice.chance(perMille: 300) ? Int32(dice.below(2) * 120) : nil,
             dismissAfterSeconds: dice.chance(perMille: 300) ? 1_200 : nil,
             endAfterIdleSeconds: course == .isAbandoned ? nil : Int32(dice.below(2) * 86_400))
-        let ownDate: Int64? = dice.chance(perMille: 150) ? Story.seconds(client.now) + 7_200 : nil
+        // The default dates of a scheduled activity count from its start.
+        let ownDate: Int64? = dice.chance(perMille: 150) || dueAt > 0 ? Story.seconds(client.now) + 7_200 : nil
         let hasAlert: Bool = kind != .update || events.count % 4 == 0
         events.append(Event(kind: kind, hasAlert: hasAlert, overrides: overrides, ownDate: ownDate, sentAt: client.now))
         publish(events.count - 1)
@@ -69,15 +74,24 @@ final class StoryActivity {
     private func publish(_ number: Int) {
         guard let target = Self.target(index), let id = EventID(bytes: Array("e\(number)".utf8)) else { return }
         let (event, payload) = (events[number], payload(number))
+        let notBefore: Int64? = number == 0 && dueAt > 0 ? SimulatedClock.start + dueAt + 3_600_000 : nil
         client.send(expected: course == .isAbandoned ? .ended : nil) { [audience] sequence in
             .publish(
                 Publish(
                     sequence: sequence, target: target, id: id, payload: payload, event: event.kind,
-                    revision: Int64(number + 1), receipts: true, fallback: event.hasAlert,
+                    revision: Int64(number + 1), notBeforeMilliseconds: notBefore, receipts: true,
+                    fallback: event.hasAlert,
                     audience: event.kind == .start ? audience : nil, lifecycle: event.overrides))
         } completion: { [unowned self] response in
             guard case .ack = response else { return wasRefused = true }
             events[number].acknowledgedAt = client.now
+            if notBefore != nil, let latest = Target(app: Story.app, kind: .activity, name: name) {
+                let move: ActivityOperation = .moveStarts(id, toMilliseconds: SimulatedClock.start + dueAt)
+                // A retry may come after the start has left.
+                client.send(expected: .superseded) {
+                    .devices(DeviceRequest(sequence: $0, app: Story.app, .operate(latest, move)))
+                }
+            }
             // The report of subscribers and start records becomes part of the trace.
             if number % 8 == 3 {
                 client.send(expected: .unknownKey) { .activity(ActivityQuery(sequence: $0, target: target)) }

@@ -15,6 +15,12 @@ final class StoryPhone {
         case dismisses
         case signsOut
         case isErased
+        case mutes
+        case endsTopic
+        /// It loses its cards, and registers only its start token under a new device ID.
+        case reinstalls
+        /// The backend restarts or ends its card of the first activity.
+        case isRestarted, isEnded
     }
 
     struct Card {
@@ -28,6 +34,8 @@ final class StoryPhone {
         var timestamp: Int64
         var hasEnded: Bool = false
         var registeredAt: Int64?
+        /// Whether the app has taken it off the screen.
+        var isRemoved: Bool = false
     }
 
     let user: String
@@ -37,11 +45,16 @@ final class StoryPhone {
     private(set) var cards: [Card] = []
     private(set) var missed: Set<Int> = []
     private(set) var registeredAt: Int64?
-    /// When the cluster confirmed the dismissal, sign-out or erasure.
-    private(set) var leftAt: Int64?
+    /// When the cluster confirmed the request that the role is about.
+    private(set) var actedAt: Int64?
+    private(set) var alertedAt: Int64 = 0
+    private var device: String = "d"
+    /// The cards before this index belong to an earlier installation.
+    private var firstCard: Int = 0
+    private var unchecked: [Int] = []
     private let osVersion: String
     private let client: StoryClient
-    private var leavesAt: Int64 = .max
+    private(set) var actsAt: Int64 = .max
     private var listedAt: Int64 = 0
     /// When the last request was completed; nil while one is under way.
     private var idleSince: Int64? = 0
@@ -53,26 +66,30 @@ final class StoryPhone {
 
     var takesCards: Bool { role != .lacksStartToken && role != .hasActivitiesOff }
     var tokens: [String] { [startToken, ordinaryToken] + cards.filter { !$0.isOnChannel }.map(\.address) }
-    var isLeaving: Bool { client.now >= leavesAt }
+    var isActing: Bool { client.now >= actsAt }
     var losesAccount: Bool { role == .signsOut || role == .isErased }
 
-    /// Whether the user keeps the activity throughout. The one that is dismissed is the first.
-    func keeps(_ activity: Int) -> Bool { !losesAccount && (role != .dismisses || activity > 0) }
+    /// Whether the app lists its cards with their statuses and checks them, as CarillonKit does.
+    var hasKit: Bool { [.mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded].contains(role) }
+    var listsCards: Bool { hasKit || role == .missesStarts }
 
-    /// Whether a replaced card may stay on the phone. The cluster does not end it if the other environment fails at
-    /// the time, or if its successor is a repeated start rather than a renewal.
-    func mayKeep(_ card: Card) -> Bool {
-        (role == .usesOtherEnvironment || role == .missesStarts)
-            && card.generation < newestGeneration(of: card.activity)
+    /// Whether the user keeps the activity throughout. The one that is dismissed or ended is the first.
+    func keeps(_ activity: StoryActivity) -> Bool {
+        switch role {
+        case .dismisses, .isEnded: activity.index > 0
+        case .endsTopic: activity.audience.topics.isEmpty
+        default: !losesAccount
+        }
     }
 
-    func planToLeave(at time: Int64) { if !keeps(0) { leavesAt = min(leavesAt, time) } }
+    func planToAct(at time: Int64) { if hasKit || losesAccount || role == .dismisses { actsAt = min(actsAt, time) } }
 
     // MARK: Pushes
 
     func start(_ push: StoryPush, apple: inout AppleSide) {
         guard let activity = push.activity, let number = push.number else { return }
         if role == .missesStarts, missed.insert(activity).inserted { return }
+        if push.hasAlert { alertedAt = client.now }
         cards.append(
             Card(
                 activity: activity, generation: push.generation,
@@ -85,6 +102,7 @@ final class StoryPhone {
             guard push.timestamp >= cards[index].timestamp else { continue }
             (cards[index].timestamp, cards[index].hasEnded) = (push.timestamp, push.isEnd)
             cards[index].number = push.number ?? cards[index].number
+            if push.hasAlert { alertedAt = client.now }
         }
     }
 
@@ -95,20 +113,24 @@ final class StoryPhone {
     func step(clockError: Int64) {
         guard let idleSince else { return }
         guard registeredAt != nil else { return register() }
-        if isLeaving, leftAt == nil, !losesAccount || client.now > idleSince + clockError { return leave() }
-        let open: [Int] = cards.indices.filter { !cards[$0].hasEnded && (!isLeaving || keeps(cards[$0].activity)) }
+        if isActing, actedAt == nil, !losesAccount || client.now > idleSince + clockError { return act() }
+        let open: [Int] = cards.indices.filter {
+            !cards[$0].hasEnded && (!isActing || hasKit || !losesAccount && cards[$0].activity > 0)
+        }
         if let old = open.first(where: { isEndedByApp(cards[$0]) }) {
-            cards[old].hasEnded = true
+            (cards[old].hasEnded, cards[old].isRemoved) = (true, true)
             report(.ended, activity: cards[old].activity, generation: cards[old].generation) {}
         } else if let new = open.first(where: { !cards[$0].isOnChannel && cards[$0].registeredAt == nil }) {
             registerToken(of: new)
-        } else if role == .missesStarts, client.now > listedAt + 5_000 {
+        } else if let index = unchecked.popLast() {
+            check(index)
+        } else if listsCards, client.now > listedAt + 5_000 {
             listCards()
         }
     }
 
     private func isEndedByApp(_ card: Card) -> Bool {
-        (card.isOnChannel || role == .endsOldCards) && card.generation < newestGeneration(of: card.activity)
+        (card.isOnChannel || role == .endsOldCards || hasKit) && card.generation < newestGeneration(of: card.activity)
     }
 
     private func newestGeneration(of activity: Int) -> UInt16 {
@@ -118,18 +140,18 @@ final class StoryPhone {
     private var environment: TokenEnvironment? { role == .usesOtherEnvironment ? .production : nil }
 
     private func register() {
-        var device = DeviceRegistration(
-            user: user, device: "d", osVersion: osVersion, language: "de", topics: [Story.topic],
+        var profile = DeviceRegistration(
+            user: user, device: device, osVersion: osVersion, language: "de", topics: [Story.topic],
             startToken: role == .lacksStartToken ? nil : PushToken(startToken), ordinaryToken: PushToken(ordinaryToken),
             environment: environment)
-        (device.activitiesEnabled, device.frequentUpdates) = (role != .hasActivitiesOff, role == .plain)
-        update(device.line) { [unowned self] in registeredAt = client.now }
+        (profile.activitiesEnabled, profile.frequentUpdates) = (role != .hasActivitiesOff, role == .plain)
+        update(profile.line) { [unowned self] in registeredAt = client.now }
     }
 
     private func registerToken(of index: Int) {
         let card: Card = cards[index]
         guard let target = StoryActivity.target(card.activity), let token = PushToken(card.address) else { return }
-        var registration = Registration(target: target, token: token, user: user, device: "d")
+        var registration = Registration(target: target, token: token, user: user, device: device)
         (registration.generation, registration.environment) = (card.generation, environment)
         send { sequence in
             registration.sequence = sequence
@@ -141,23 +163,63 @@ final class StoryPhone {
 
     private func listCards() {
         listedAt = client.now
-        let list: [String] = Set(cards.map(\.activity)).sorted().map {
-            #"{"activity":"\#(StoryActivity.name($0))","instance":1,"generation":\#(newestGeneration(of: $0))}"#
+        let newest: [Int] = (firstCard..<cards.count).filter {
+            cards[$0].generation == newestGeneration(of: cards[$0].activity)
         }
-        update(Array(#"{"user":"\#(user)","device":"d","cards":[\#(list.joined(separator: ","))]}"#.utf8)) {}
+        // No push can remove a card on a channel.
+        unchecked = newest.filter { hasKit && cards[$0].isOnChannel && !cards[$0].hasEnded }
+        let list: [String] = newest.map { index in
+            let card: Card = cards[index]
+            let status: String = card.isRemoved ? "removed" : card.hasEnded ? "ended" : "running"
+            return #"{"activity":"\#(StoryActivity.name(card.activity))","generation":\#(card.generation)"#
+                + (hasKit ? #","status":"\#(status)"}"# : "}")
+        }
+        update(fields: #""cards":[\#(list.joined(separator: ","))]"#) {}
     }
 
-    private func leave() {
-        let left: () -> Void = { [unowned self] in leftAt = client.now }
-        guard losesAccount else { return report(.dismissed, activity: 0, generation: nil, completion: left) }
-        send(DeviceRequest(app: Story.app, role == .isErased ? .erase : .remove(ends: true), user: user), left)
+    private func check(_ index: Int) {
+        operate(.checkCard(generation: cards[index].generation), on: cards[index].activity) { [unowned self] response in
+            if response?["keep"]?.bool == false { (cards[index].hasEnded, cards[index].isRemoved) = (true, true) }
+        }
+    }
+
+    private func act() {
+        let done: () -> Void = { [unowned self] in actedAt = client.now }
+        switch role {
+        case .mutes: update(fields: #""muted":true"#, completion: done)
+        case .endsTopic: update(fields: #""end_topics":["\#(Story.topic)"]"#, completion: done)
+        case .isRestarted, .isEnded: operate(role == .isEnded ? .endCards : .restartCards, on: 0) { _ in done() }
+        case .reinstalls:
+            for index in cards.indices { cards[index].hasEnded = true }
+            (device, firstCard, unchecked) = ("e", cards.count, [])
+            update(fields: #""start_token":"\#(startToken)""#, completion: done)
+        case .signsOut, .isErased:
+            send(DeviceRequest(app: Story.app, role == .isErased ? .erase : .remove(ends: true), user: user), done)
+        default: report(.dismissed, activity: 0, generation: nil, completion: done)
+        }
+    }
+
+    private func operate(_ operation: ActivityOperation, on activity: Int, completion: @escaping (JSONValue?) -> Void) {
+        guard let target = StoryActivity.target(activity) else { return }
+        idleSince = nil
+        client.send { [user, device] in
+            .devices(
+                DeviceRequest(sequence: $0, app: Story.app, .operate(target, operation), user: user, device: device))
+        } completion: { [unowned self] response in
+            idleSince = client.now
+            completion(response.devicesDocument)
+        }
+    }
+
+    private func update(fields: String, completion: @escaping () -> Void) {
+        update(Array(#"{"user":"\#(user)","device":"\#(device)",\#(fields)}"#.utf8), completion: completion)
     }
 
     private func report(
         _ reason: Registration.Reason, activity: Int, generation: UInt16?, completion: @escaping () -> Void
     ) {
         guard let target = StoryActivity.target(activity) else { return }
-        var request = DeviceRequest(app: Story.app, .removeUpdateTokens(target, reason), user: user, device: "d")
+        var request = DeviceRequest(app: Story.app, .removeUpdateTokens(target, reason), user: user, device: device)
         request.generation = generation
         send(request, completion)
     }

@@ -15,14 +15,18 @@ extension World {
 
     mutating func step(_ story: Story) {
         plan(.story, after: 100)
-        story.client.now = time
-        story.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
+        setTime(of: story)
         if !isHealed || nodes.contains(where: \.loop.isResting) { story.calmAt = time + 25_000 }
         story.step(shards: shards)
         for sequence in story.client.takeDue() {
             let node: SimulatedNode = nodes[dice.below(nodes.count)]
             if node.isUp { post(.client(UInt64(sequence)), to: node) }
         }
+    }
+
+    private func setTime(of story: Story) {
+        story.client.now = time
+        story.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
     }
 
     mutating func ask(_ sequence: Int64, of story: Story, _ node: SimulatedNode, _ now: Moment) {
@@ -61,7 +65,7 @@ extension World {
         let push = StoryPush(to: address, body: accepted.body, expirationSeconds: accepted.item.expirationSeconds)
         var user: String { story.owner(of: address)?.user ?? "channel" }
         trace(node, "pushes to \(user) \(address.prefix(8)) \(Self.text(of: [accepted.body]))")
-        story.client.now = time
+        setTime(of: story)
         if let problem = storyChecks?.problem(with: push) { return fail(problem.0, node, problem.1) }
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }

@@ -19,6 +19,8 @@ package struct ActivityResponse: Hashable, Sendable {
     package var starts: [ActivityStart]
     /// Nil if the newest instance has had no start.
     package var funnel: StartFunnel?
+    package var scheduled: [ScheduledStartView] = []
+    package var scheduledCount: Int = 0
 
     package init(
         key: Key, event: EventKind? = nil, tokenCount: Int, tokens: [ActivityToken], starts: [ActivityStart],
@@ -76,6 +78,7 @@ package struct ActivityStart: Hashable, Sendable {
     package var sinceMilliseconds: Int64
     /// Why it failed; empty otherwise.
     package var reason: String
+    package var card: CardReason?
 
     package init(name: DeviceName, instance: UInt32, state: StartState, sinceMilliseconds: Int64, reason: String) {
         self.name = name

@@ -61,6 +61,7 @@ package struct DeviceSummary: Hashable, Sendable {
     package var traits: DeviceTraits
     /// In byte order.
     package var topics: [[UInt8]]
+    package var mutedTopics: [[UInt8]] = []
     package var tokens: [Token]
 
     package init(name: DeviceName, traits: DeviceTraits, topics: [[UInt8]], tokens: [Token]) {

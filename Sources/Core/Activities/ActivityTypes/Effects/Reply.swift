@@ -21,10 +21,12 @@ package enum Reply: Hashable, Sendable {
     case unregistered(wasKnown: Bool, instance: UInt32, tokens: Int)
     /// The result of a request about devices.
     indirect case devices(DeviceResponse)
+    indirect case cards(CardResponse)
     /// A page of an export, or the result of a batch of an import.
     indirect case transfer(TransferResponse)
     /// An activity's tokens and starts.
     indirect case activity(ActivityResponse)
+    indirect case activities(ActivityListPart)
     /// The channel exists; `isNew` is false when it did before.
     indirect case channel(ChannelSummary, isNew: Bool)
     /// The channel exists no more; `wasKnown` is false when it did not before.
@@ -55,6 +57,8 @@ package struct Acknowledgement: Hashable, Sendable {
     package var replicaCount: Int
     /// Whether the event ID was seen before, so that nothing was done.
     package var isRepeated: Bool
+    /// Whether a start has begun a new instance shortly after an end without asking for one, and so may be a late one.
+    package var reopensActivity: Bool = false
     /// What has become of it so far: `accepted` unless repeated.
     package var outcome: EventOutcome
 

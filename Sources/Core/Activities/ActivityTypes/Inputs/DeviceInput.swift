@@ -59,6 +59,11 @@ package struct DeviceUpdate: Hashable, Sendable {
     package var topics: [[UInt8]]?
     package var addedTopics: [[UInt8]] = []
     package var removedTopics: [[UInt8]] = []
+    /// Removed like `removedTopics`, and their cards end.
+    package var endedTopics: [[UInt8]] = []
+    /// A topic stays muted until it is unmuted, whether the device follows it or not.
+    package var mutedTopics: [[UInt8]] = []
+    package var unmutedTopics: [[UInt8]] = []
     package var tokens: [Token] = []
     /// The environment of `tokens` or, if that is empty, of the tokens that the device has.
     package var environment: Destination.Environment?

@@ -26,6 +26,10 @@ package enum OwnerInput: Sendable {
     indirect case unregisterDevice(DeviceTokenInput)
     /// Updates, removes or lists devices. For the owner of the registry.
     indirect case devices(DeviceInput)
+    /// Restarts, ends or checks the cards of a device or user.
+    indirect case cards(CardInput)
+    /// Moves or cancels scheduled starts.
+    indirect case schedule(ScheduleInput)
     /// Exports or imports records.
     indirect case transfer(TransferInput)
     /// APNs refused a token of a device at another node; nil: it is dead. For the owner of the registry.
@@ -34,6 +38,8 @@ package enum OwnerInput: Sendable {
     case deviceTokenUsed(Destination)
     /// Asks for an activity's tokens and starts.
     case showActivity(origin: UInt64, key: Key)
+    /// Asks for this node's part of a page of the activities whose names have a prefix in `scope`.
+    indirect case listActivities(origin: UInt64, app: UInt16, ActivityListing, scope: [[UInt8]])
     /// Deletes the record, tokens and starts of the key's name.
     case forget(origin: UInt64, key: Key)
     /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every

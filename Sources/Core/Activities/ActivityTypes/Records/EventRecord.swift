@@ -50,6 +50,13 @@ package struct EventRecord: Hashable, Sendable {
     package var expiresAtMilliseconds: Int64? { optional(at: expiryPlace).map(Moment.bounded(milliseconds:)) }
     /// When the event was accepted, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPlace)) }
+    /// The time from which its dates count, in milliseconds since 1970.
+    package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
+    /// The time from then until the automatic end; nil if there is none.
+    package var idleSeconds: Int64? {
+        guard let end = lifecycle?.idleEndSeconds, end > 0 else { return nil }
+        return max(1, end - (dueAtMilliseconds + 999) / 1_000)
+    }
     /// A copy of the caller's event ID, 1…64 bytes.
     package var eventID: [UInt8] { Array(bytes[eventIDPlace]) }
     /// `EventID.mark` of the event's ID.

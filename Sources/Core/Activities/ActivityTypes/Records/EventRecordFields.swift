@@ -42,7 +42,7 @@ package struct EventRecordFields: Hashable {
     package var flags: Flags = []
     package var priority: UInt8 = 0
     var revision: Int64?
-    var notBeforeMilliseconds: Int64?
+    package var notBeforeMilliseconds: Int64?
     package var expiresAtMilliseconds: Int64?
     package var acceptedAtMilliseconds: Int64 = 0
     package var eventID: [UInt8] = []

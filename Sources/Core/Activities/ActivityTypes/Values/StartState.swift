@@ -4,7 +4,7 @@ package enum StartState: UInt8, Hashable, Sendable {
     case sending = 1
     /// APNs accepted the start; the app has not yet registered the activity's update token.
     case pending = 2
-    /// The answer was lost or the node was restarted meanwhile: it may have started. Not sent again.
+    /// The answer was lost or the node was restarted meanwhile: it may have started. A report settles it.
     case unknown = 3
     /// The update token has come.
     case joined = 4
@@ -22,7 +22,7 @@ package enum StartState: UInt8, Hashable, Sendable {
     case ended = 10
     /// No update token came in time.
     case overdue = 11
-    /// A lane gave the start back unsent, and it will be offered again. Stored only in pages.
+    /// A lane gave the start back unsent, and it will be offered again. Stored only in pages, or with a card.
     case wanted = 12
     /// A sign-out has ended the activity on the device. It is started again if the user returns.
     case signedOut = 13

@@ -3,6 +3,7 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
 import Wire
 
@@ -36,7 +37,12 @@ package final class AppReports {
         guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
         let state = plan.ledger.status(at: place).state
         records.scheduleRenewal(at: place, in: plan)
-        guard state.awaitsToken || state == .overdue || isCertain && state == .wanted || state == .sending else {
+        // iOS may list no activities for a moment, which an app takes for an end.
+        let isBack: Bool =
+            state == .ended
+            && plan.ledger.card(at: place).map { $0.fate == .unchanged && $0.generation == input.generation } == true
+        guard isBack || state.awaitsToken || state == .overdue || isCertain && state == .wanted || state == .sending
+        else {
             return
         }
         records.set(.joined, adding: .tokenReported, at: place, in: plan)
@@ -73,7 +79,12 @@ package final class AppReports {
         guard let plan = records[owner.keyState], plan.instance == owner.instance,
             let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
-        if plan.ledger.status(at: place).state == .joined { records.set(.signedOut, at: place, in: plan) }
+        guard plan.ledger.status(at: place).state == .joined else { return }
+        records.set(.signedOut, at: place, in: plan)
+        guard var card = plan.ledger.card(at: place) else { return }
+        card.retire(as: .withdrawn)
+        records.setCard(card, at: place, in: plan)
+        records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
     }
 
     /// Reports a dismissal, unless it is recorded already.

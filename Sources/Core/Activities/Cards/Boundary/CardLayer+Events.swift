@@ -21,7 +21,11 @@ extension CardLayer {
             let detail = "this node holds the producer's maximum of start records (update_tokens = \(event.startsMax))"
             return Fault(.producerLimit, detail, at: "update_tokens")
         }
-        if context.settings.cardPolicies[event.app] != nil, let fault = CardLabel.sizeFault(of: event) { return fault }
+        if let policy = context.settings.cardPolicies[event.app],
+            let fault = CardLabel.fault(of: event, attribute: policy.attribute)
+        {
+            return fault
+        }
         if let fault = context.memoryRoom.refusal(ofStartFor: followerCount(of: event)) { return fault }
         guard let targets = event.targets else { return nil }
         guard context.featureLevel.supports(.audiences) else {
@@ -40,13 +44,15 @@ extension CardLayer {
         return own < 1_000 ? own : own + index.waitingCount(app: event.app, in: table, now: context.now)
     }
 
-    /// The refusal of a start for a running activity; nil if it adds to the audience.
+    /// The refusal of a start for a running activity; nil if it adds to the audience or replaces a scheduled start.
     package func refusal(toAdd event: PublishInput, to keyState: KeyState) -> Fault? {
         let running = Fault(.superseded, "the activity is already running; send an update, or end it first")
         guard let audience = event.audience else { return running }
         let (targets, plan) = (event.targets ?? StartTargets(audience), records[keyState])
+        let former: StartRequest? = schedules.request(replacedBy: event, keyState)
+        if let fault = former.flatMap({ schedules.refusal(toReplace: $0, with: event) }) { return fault }
         if context.featureLevel.supports(.audiences),
-            selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
+            former != nil || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
             guard let plan,
                 plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)
@@ -87,9 +93,7 @@ extension CardLayer {
         records[keyState].map { channels.needsEnd(of: $0) || eventFallbacks.needs($0) } ?? false
     }
 
-    package func hasScheduledStart(_ keyState: KeyState) -> Bool {
-        records[keyState]?.anchor?.storedEvent.isDue(now: context.now) == false
-    }
+    package func hasScheduledStart(_ keyState: KeyState) -> Bool { schedules.count(of: keyState) > 0 }
 
     // MARK: Changes
 
@@ -100,8 +104,14 @@ extension CardLayer {
         let request = StartRequest(stored, options: options, targets: event.targets, in: plan)
         request.channelsMax = event.channelsMax
         if let anchor = plan.anchor, anchor.storage != .ownRow { records.store(anchor) }
+        // A start that is the newest record is always the anchor, so it takes that place from a cancelled one.
+        let former: StartRequest? = keyState.newest === stored ? plan.anchor.take() : nil
         plan.anchor = plan.anchor ?? request
         records.store(request)
+        if let former {
+            records.store(former)
+            context.buffer.write(keyState, .startPlan, StartRowKey(plan, .anchor, former.storedEvent.born).bytes, nil)
+        }
         reconciler.open(request)
     }
 
@@ -122,6 +132,12 @@ extension CardLayer {
         guard let plan = records[keyState] else { return }
         channels.noteEnd(of: keyState)
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
+    }
+
+    /// Settles an end that was just released, if it came before the start and so will find no card.
+    package func settleIfEarly(_ end: StoredEvent, _ keyState: KeyState) {
+        guard let outcome = records[keyState]?.outcome(ofEarlyEnd: end) else { return }
+        events.settler.conclude(end, of: keyState, outcome)
     }
 
     /// Records the producer that created the key, unless one is recorded already.

@@ -66,7 +66,7 @@ extension CardLayer {
     // MARK: Deletion
 
     /// Whether a card of the activity is still to be renewed.
-    package func isRenewing(_ keyState: KeyState) -> Bool { renewer.isRenewing(keyState) }
+    package func isRenewing(_ keyState: KeyState) -> Bool { reviewer.isRenewing(keyState) }
 
     /// Fallback alerts are not kept by key, and may outlast the starts of their instance.
     package func mayHaveOffers(of keyState: KeyState) -> Bool {
@@ -126,7 +126,7 @@ extension CardLayer {
     private func remove(_ plan: StartPlan) {
         for (_, request) in plan.requests.all {
             reconciler.stop(request, as: .superseded)
-            renewer.unwatch(request)
+            audiences.unwatch(request)
         }
         records.remove(plan)
     }

@@ -11,6 +11,8 @@ package import Wire
 package final class CardLayer {
     package let reports: AppReports
     package let succession: CardSuccession
+    package let requests: CardRequests
+    package let schedules: ScheduleEditor
     package let queries: CardQueries
     package let erasure: CardErasure
     package let exporter: CardExporter
@@ -27,9 +29,11 @@ package final class CardLayer {
     let channels: ActivityChannels
     let selector: StartSelector
     let sender: StartSender
-    let renewer: Renewer
+    let audiences: Audiences
+    let reviewer: CardReviewer
     let reconciler: StartReconciler
     let loader: StartLoader
+    private let resender: StateResender
     private let overdue: OverdueStarts
 
     package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
@@ -38,33 +42,46 @@ package final class CardLayer {
         records = StartRecords(context: context)
         limits = StartLimits(context: context, records: records, index: index, registry: registry)
         overdue = OverdueStarts(context: context, tokens: tokens, records: records)
+        audiences = Audiences(open: index, context: context, registry: registry, mutes: events.mutes)
+        let judge = CardJudge(
+            context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits)
         fallbacks = FallbackSender(context: context, registry: registry, records: records, settler: events.settler)
         eventFallbacks = EventFallbacks(
-            context: context, registry: registry, events: events, records: records, sender: fallbacks)
+            context: context, registry: registry, events: events, records: records, sender: fallbacks, judge: judge)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
-        selector = StartSelector(
-            context: context, registry: registry, tokens: tokens, records: records, index: index, limits: limits,
-            fallbacks: fallbacks)
         sender = StartSender(
             context: context, registry: registry, records: records, limits: limits, overdue: overdue,
             fallbacks: fallbacks)
-        let conditions: StartConditions = StartConditions(context: context, registry: registry, channels: channels)
+        let editor = CardEditor(
+            context: context, registry: registry, events: events, records: records, sender: sender, overdue: overdue)
+        selector = StartSelector(
+            context: context, registry: registry, judge: judge, editor: editor, index: index, limits: limits,
+            fallbacks: fallbacks)
+        let timetable: Timetable = Timetable(context: context, events: events)
+        let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let queue: StartQueue = StartQueue(context: context, scheduler: events.scheduler)
         let outcomes: StartOutcomes = StartOutcomes(events: events, records: records)
-        renewer = Renewer(
-            context: context, registry: registry, tokens: tokens, records: records, limits: limits,
-            conditions: conditions, sender: sender)
         reconciler = StartReconciler(
             context: context, registry: registry, index: index, queue: queue, conditions: conditions,
-            selector: selector, sender: sender, outcomes: outcomes, renewer: renewer)
+            selector: selector, sender: sender, outcomes: outcomes, audiences: audiences, timetable: timetable)
+        schedules = ScheduleEditor(
+            context: context, events: events, records: records, index: index, timetable: timetable,
+            reconciler: reconciler)
+        reviewer = CardReviewer(
+            context: context, registry: registry, audiences: audiences, judge: judge, editor: editor,
+            conditions: conditions, reconciler: reconciler)
+        resender = StateResender(context: context, registry: registry, events: events)
+        requests = CardRequests(
+            context: context, registry: registry, events: events, judge: judge, editor: editor, limits: limits)
         loader = StartLoader(
             context: context, keys: events.keys, records: records, overdue: overdue, reconciler: reconciler,
             channels: channels)
         reports = AppReports(
             context: context, registry: registry, tokens: tokens, records: records, limits: limits, sender: sender)
-        succession = CardSuccession(context: context, registry: registry, tokens: tokens, records: records)
+        succession = CardSuccession(
+            context: context, registry: registry, tokens: tokens, records: records, judge: judge)
         queries = CardQueries(
-            registry: registry, records: records, index: index, conditions: conditions, sender: sender)
+            registry: registry, records: records, index: index, conditions: conditions, sender: sender, judge: judge)
         erasure = CardErasure(
             registry: registry, writer: events.writer, records: records, limits: limits, reconciler: reconciler)
         exporter = CardExporter(records: records, channels: channels)
@@ -80,14 +97,23 @@ package final class CardLayer {
 
     /// When the next turn is due, in milliseconds since boot.
     package func deadline(mayRelease: Bool) -> Int64 {
-        min(records.flushAt, mayRelease ? min(eventFallbacks.deadline, reconciler.deadline, channels.deadline) : .max)
+        guard mayRelease else { return records.flushAt }
+        let starts: Int64 = min(reconciler.deadline, reviewer.deadline, channels.deadline)
+        return min(min(records.flushAt, starts), eventFallbacks.deadline, resender.deadline)
     }
 
     /// Looks at the devices that have changed.
-    package func followRegistry() { reconciler.followRegistry() }
+    package func followRegistry() {
+        let changed: [DeviceName] = registry.takeChangedDevices()
+        reviewer.note(changed, registry.takeDepartures())
+        resender.note(registry.takeReporters())
+        reconciler.follow(changed)
+    }
 
     /// Asks the budgets for the starts and notifications that are due.
     package func takeTurns() {
+        reviewer.takeTurn()
+        resender.takeTurn()
         reconciler.takeTurns()
         eventFallbacks.takeTurns()
     }

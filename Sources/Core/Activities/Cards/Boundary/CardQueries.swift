@@ -12,11 +12,13 @@ package final class CardQueries {
     private let index: AudienceIndex
     private let conditions: StartConditions
     private let sender: StartSender
+    private let judge: CardJudge
 
     init(
         registry: DeviceRegistry, records: StartRecords, index: AudienceIndex, conditions: StartConditions,
-        sender: StartSender
+        sender: StartSender, judge: CardJudge
     ) {
+        self.judge = judge
         self.registry = registry
         self.records = records
         self.index = index
@@ -53,9 +55,19 @@ package final class CardQueries {
         records[keyState].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
     }
 
-    /// The instances whose start is scheduled or queued, and so has no record of the device yet.
-    package func instances(awaitedBy device: DeviceName) -> [(keyState: KeyState, instance: UInt32)] {
-        index.plans(awaitedBy: device, in: registry.table).map { ($0.keyState, $0.instance) }
+    /// The decision about a device, whether it is in the audience or not; nil if the activity has had no start.
+    package func explain(_ device: DeviceName, in keyState: KeyState) -> CardExplanation? {
+        guard let plan = records[keyState], plan.anchor != nil || plan.ledger.place(of: device) != nil else {
+            return nil
+        }
+        let facts: CardFacts = judge.facts(of: device, in: plan)
+        let decision: CardDecision = judge.decide(facts, by: judge.rules(for: plan))
+        var result: CardExplanation = CardExplanation(decision.reason)
+        if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
+        (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
+        result.isOnChannel = facts.sent.card?.isOnChannel ?? facts.sent.status.marks.contains(.onChannel)
+        if facts.seen.listsCards { result.reportedAt = facts.seen.reportedAt }
+        return result
     }
 
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }

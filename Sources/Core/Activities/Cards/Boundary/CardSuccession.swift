@@ -15,7 +15,7 @@ package struct CardSuccession {
         case ordinary
         /// The token of a renewed card, whose predecessor is to be ended.
         case successor
-        /// A late token of a card that has been replaced.
+        /// A late token of a card that has been replaced or taken away, or that is another user's.
         case outdated
     }
 
@@ -23,17 +23,25 @@ package struct CardSuccession {
     private let registry: DeviceRegistry
     private let tokens: UpdateTokens
     private let records: StartRecords
+    private let judge: CardJudge
 
-    init(context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, records: StartRecords) {
+    init(context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, records: StartRecords, judge: CardJudge)
+    {
+        self.judge = judge
         (self.context, self.registry, self.tokens, self.records) = (context, registry, tokens, records)
     }
 
     /// A token without a generation is taken for the newest card's.
     package func role(of input: RegisterInput, in keyState: KeyState?, instance: UInt32) -> Role {
-        guard let (_, _, card) = find(input.deviceName, keyState, instance) else { return .ordinary }
+        guard let (_, _, card) = find(input.deviceName, keyState, instance) else {
+            guard input.producer.isOfPhones, input.generation ?? 0 > 0, let plan = keyState.flatMap({ records[$0] }),
+                plan.instance == instance
+            else { return .ordinary }
+            return judge.isForeign(to: input.deviceName, plan) ? .outdated : .ordinary
+        }
         let generation: UInt16 = input.generation ?? card.generation
-        if generation > 0, generation < card.confirmed { return .outdated }
-        return card.isRenewing && generation > card.confirmed ? .successor : .ordinary
+        if card.fate.isRevoked || generation > 0 && generation < max(card.confirmed, card.floor) { return .outdated }
+        return card.isReplacing && generation > card.confirmed ? .successor : .ordinary
     }
 
     /// Records a successor, in the same batch as its token. Returns the token that it replaces.
@@ -47,7 +55,7 @@ package struct CardSuccession {
             records.set(status, at: place, in: plan)
         }
         records.flushSoon()
-        return tokens.reportedToken(of: plan.ledger[place], keyState).flatMap { tokens.active[$0] }
+        return tokens.tokenToEnd(of: plan.ledger.device(at: place), instance: plan.instance, keyState)
     }
 
     /// Whether a removal is only that of a card with a successor. Until the successor is confirmed, a dismissal of the
@@ -60,7 +68,10 @@ package struct CardSuccession {
         else {
             return false
         }
-        if end == .ended, card.isRenewing, input.generation ?? (row == nil ? .max : 0) < card.generation { return true }
+        if card.fate != .unchanged || (1..<max(1, card.floor)).contains(input.generation ?? 0) { return true }
+        if end == .ended, card.isReplacing, input.generation ?? (row == nil ? .max : 0) < card.generation {
+            return true
+        }
         // iOS ends a card whose renewal is late.
         let renewal: Int64 = records.policy(of: plan)?.renewalTime(of: card) ?? .max
         if end == .ended, !card.isRenewing, renewal <= context.now.wallMilliseconds { return true }

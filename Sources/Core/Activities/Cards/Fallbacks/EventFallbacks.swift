@@ -17,15 +17,13 @@ final class EventFallbacks {
         let event: FallbackEvent
         let plan: StartPlan
         let payload: FallbackPayload
-        /// The records that are still to be checked.
-        var places: Range<Int>
-        lazy var topics: Set<[UInt8]> = Set(plan.requests.all.flatMap(\.value.targets.topics))
+        var walk: FallbackWalk
 
         init(_ event: FallbackEvent, _ plan: StartPlan, _ payload: FallbackPayload) {
             self.event = event
             self.plan = plan
             self.payload = payload
-            places = plan.ledger.indices
+            walk = FallbackWalk(plan, for: event.storedEvent)
         }
     }
 
@@ -40,7 +38,7 @@ final class EventFallbacks {
     /// By the boot clock.
     private var waiting: TimeLine<Pass> = TimeLine()
     /// The records that wait for the app's budget, by ticket.
-    private var chunks: [UInt64: (pass: Pass, places: [Int])] = [:]
+    private var chunks: [UInt64: (pass: Pass, devices: [DeviceName])] = [:]
     private var passCounts: [KeyState: Int] = [:]
     private var serial: UInt64 = 0
 
@@ -49,11 +47,13 @@ final class EventFallbacks {
     private let events: EventLayer
     private let records: StartRecords
     private let sender: FallbackSender
+    private let judge: CardJudge
 
     init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords,
-        sender: FallbackSender
+        sender: FallbackSender, judge: CardJudge
     ) {
+        self.judge = judge
         self.context = context
         self.registry = registry
         self.events = events
@@ -70,12 +70,15 @@ final class EventFallbacks {
     func needs(_ plan: StartPlan) -> Bool {
         guard passCounts[plan.keyState] == nil else { return true }
         guard let end = plan.keyState.newest, end.record.flags.contains(.fallback) else { return false }
-        return !end.isReleased && end.isDue(now: now) && plan.ledger.totals.contains(where: \.status.state.hasFailed)
+        return !end.isReleased && end.isDue(now: now)
+            && (plan.ledger.isEmpty
+                || plan.ledger.totals.contains { $0.status.state != .joined && $0.status.state != .channel })
     }
 
     /// Begins the pass of an event that has just been released for the first time.
     func begin(_ event: StoredEvent, of keyState: KeyState) {
-        guard let plan = records[keyState], plan.instance == event.record.instance, !plan.ledger.isEmpty,
+        guard let plan = records[keyState], plan.instance == event.record.instance,
+            !FallbackWalk(plan, for: event).isFinished,
             let payload = FallbackPayload(start: Array(event.record.payload))
         else { return }
         if !keyState.hasIntent(for: event) {
@@ -96,7 +99,7 @@ final class EventFallbacks {
 
     /// Sends the chunk that the budget has released, if the ticket is that of a chunk.
     func release(_ ticket: UInt64) {
-        guard let (pass, places) = chunks.removeValue(forKey: ticket) else { return }
+        guard let (pass, devices) = chunks.removeValue(forKey: ticket) else { return }
         defer { resume(pass) }
         guard isWanted(pass) else { return }
         let storedSeconds: Int64 = context.settings.storedSeconds
@@ -104,11 +107,13 @@ final class EventFallbacks {
             pass.event.storedEvent, of: pass.event.keyState, payload: pass.payload.bytes, layout: pass.payload.layout,
             timestamp: now.wallSeconds, storedSeconds: storedSeconds)
         // In a lane, an end would replace the notification before it.
-        (item.event, item.important, item.isBulk) = (.update, true, pass.plan.ledger.count > Self.recordsPerStep)
+        (item.event, item.important, item.isBulk) = (
+            .update, true, max(pass.plan.ledger.count, 8 * devices.count) > Self.recordsPerStep
+        )
         item.expiresAtMilliseconds = item.expiresAtMilliseconds ?? now.wallMilliseconds + storedSeconds * 1000
         var groups: LargeMap<UInt32, [Destination]> = LargeMap()
         let mayTry: Bool = registry.mayTryDevices(pass.plan.ledger.app)
-        for token in places.compactMap({ ordinaryToken(ifCardlessAt: $0, pass) }) {
+        for token in devices.compactMap({ ordinaryToken(ifCardless: $0, pass) }) {
             guard registry.mayUse(token, ifRefused: mayTry) else { continue }
             groups.change(token.registrant, from: []) { $0.append(token.destination) }
         }
@@ -121,18 +126,20 @@ final class EventFallbacks {
     /// Returns how many records it has checked.
     private func step(_ pass: Pass) -> Int {
         let keyState: KeyState = pass.event.keyState
-        guard isWanted(pass), !pass.places.isEmpty else {
+        guard isWanted(pass), !pass.walk.isFinished else {
             passCounts[keyState] = passCounts[keyState].flatMap { $0 > 1 ? $0 - 1 : nil }
             sender.close(pass.event, as: nil)
+            if isWanted(pass), let outcome = pass.plan.outcome(ofEarlyEnd: pass.event.storedEvent) {
+                events.settler.conclude(pass.event.storedEvent, of: keyState, outcome)
+            }
             return 0
         }
         guard context.knowsDevices, pass.event.openCount < Self.windowMax else {
             resume(pass, after: Self.pauseMilliseconds)
             return 0
         }
-        let checked: Range<Int> = pass.places.prefix(Self.recordsPerStep)
-        pass.places = pass.places.dropFirst(checked.count)
-        let found: [Int] = checked.filter { ordinaryToken(ifCardlessAt: $0, pass) != nil }
+        let checked: [DeviceName] = pass.walk.next(Self.recordsPerStep, of: pass.plan, in: registry.table)
+        let found: [DeviceName] = checked.filter { ordinaryToken(ifCardless: $0, pass) != nil }
         guard !found.isEmpty else {
             resume(pass)
             return checked.count
@@ -150,38 +157,13 @@ final class EventFallbacks {
 
     private func isWanted(_ pass: Pass) -> Bool { pass.plan.isCurrent && !pass.event.storedEvent.isExpired(now: now) }
 
-    /// Returns nil unless the device is still in the audience and is known to have no card.
-    private func ordinaryToken(ifCardlessAt place: Int, _ pass: Pass) -> DeviceToken? {
-        let status: StartLedger.Status = pass.plan.ledger.status(at: place)
-        let wasStarted: Bool = status.state == .joined || status.state == .ended
-        guard wasStarted || status.state.hasFailed && status.state != .limited else { return nil }
-        let device: DeviceName = pass.plan.ledger.device(at: place)
+    private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        let profile: DeviceProfile? = registry.table.profileWithoutTopics(of: device)
-        // The app may have started the activity itself. Turning Live Activities off removes every card.
-        let hadCard: Bool = wasStarted || hasReportedCard(device, profile, in: pass.plan)
-        guard !hadCard || profile?.traits.activitiesEnabled == false,
-            !status.marks.contains(.ofTopic) || follows(device, pass.topics)
-        else { return nil }
-        return token
-    }
-
-    /// Goes through the shorter of the two lists of topics.
-    private func follows(_ device: DeviceName, _ topics: Set<[UInt8]>) -> Bool {
-        guard registry.table.topicCount(of: device) < topics.count else {
-            return registry.table.follows(device, anyOf: topics)
-        }
-        return registry.table.profile(of: device)?.topics.contains(where: topics.contains) == true
-    }
-
-    private func hasReportedCard(_ device: DeviceName, _ profile: DeviceProfile?, in plan: StartPlan) -> Bool {
-        for card in profile?.cards ?? [] where card.activity[...] == plan.keyState.stem.ownNameBytes {
-            // A card that the app started itself, perhaps on a channel, does not know its instance.
-            if card.generation == 0 || card.instance == plan.instance { return true }
-        }
-        return [device.user, []].contains { user in
-            let owner = TokenOwner(keyState: plan.keyState, instance: plan.instance, user: user, device: device.device)
-            return events.tokens.active[owner] != nil
-        }
+        var facts: CardFacts = judge.facts(of: device, in: pass.plan)
+        // An end is judged by the cards that it has found. A start that it has cancelled is closed by now.
+        if facts.wanted.phase == .ended { facts.wanted.phase = .paused }
+        // Only an end's walk comes by a device without a record, and has found it in an audience.
+        if facts.wanted.audience == .never { facts.wanted.audience = .member }
+        return judge.decide(facts, by: judge.rules(for: pass.plan)).getsFallback ? token : nil
     }
 }

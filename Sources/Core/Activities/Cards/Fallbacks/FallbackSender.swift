@@ -35,7 +35,10 @@ final class FallbackSender {
         }
         let device = request.plan.ledger.device(at: place)
         var status = request.plan.ledger.status(at: place)
-        guard !status.marks.contains(.hadFallback), let token = registry.table.token(of: device, .ordinaryToken, []),
+        guard !status.marks.contains(.hadFallback),
+            !registry.table.isMuted(
+                (device.user[...], device.device[...]), app: device.app, topics: request.plan.topics),
+            let token = registry.table.token(of: device, .ordinaryToken, []),
             let candidate = registry.table.candidate(device, attributesType: request.options.attributesType),
             registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
         else { return false }

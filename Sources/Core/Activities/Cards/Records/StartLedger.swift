@@ -49,6 +49,8 @@ struct StartLedger: RandomAccessCollection {
     let instance: UInt32
     /// Whether a record is of a device without a user.
     private(set) var hasAnonymous: Bool = false
+    /// The records of each user whose cards a producer has ended.
+    private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
     private var entries: [Entry] = []
     /// Empty unless the app identifies its cards.
     private var cards: [Card?] = []
@@ -74,11 +76,19 @@ struct StartLedger: RandomAccessCollection {
 
     func status(at place: Int) -> Status { status(entries[place].code, since: entries[place].since) }
 
+    func sent(at place: Int) -> Sent { Sent(status: status(at: place), card: card(at: place)) }
+
     var hasCards: Bool { !cards.isEmpty }
 
     func card(at place: Int) -> Card? { place < cards.count ? cards[place] : nil }
 
     mutating func setCard(_ card: Card?, at place: Int) {
+        if card?.fate == .revokedForUser || self.card(at: place)?.fate == .revokedForUser {
+            let user: [UInt8] = device(at: place).user
+            let places: [Int] =
+                (revokedUsers[user] ?? []).filter { $0 != place } + (card?.fate == .revokedForUser ? [place] : [])
+            revokedUsers[user] = places.isEmpty ? nil : places
+        }
         while card != nil, cards.count <= place { cards.append(nil) }
         if place < cards.count { cards[place] = card }
     }
@@ -121,9 +131,9 @@ struct StartLedger: RandomAccessCollection {
     }
 
     mutating func eraseName(at place: Int) {
+        setCard(nil, at: place)
         index.remove(hash: withName(at: place, Self.hash), position: place)
         (entries[place].userLength, entries[place].deviceLength) = (0, 0)
-        setCard(nil, at: place)
     }
 
     mutating func set(_ status: Status, at place: Int) {

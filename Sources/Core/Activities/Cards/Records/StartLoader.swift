@@ -137,7 +137,7 @@ final class StartLoader {
             places.count == states.count
         else { return false }
         plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + places.count)
-        for (place, card) in zip(plan.ledger.count..., cards) { plan.ledger.setCard(card, at: place) }
+        let first: Int = plan.ledger.count
         names.withUnsafeBytes { bytes in
             for (place, status) in zip(places, states) {
                 plan.ledger.append(
@@ -145,6 +145,7 @@ final class StartLoader {
                     device: UnsafeRawBufferPointer(rebasing: bytes[place.device]), status)
             }
         }
+        for (place, card) in zip(first..., cards) { plan.ledger.setCard(card, at: place) }
         return true
     }
 

@@ -44,10 +44,14 @@ final class StartPlan {
     var pages: StartPages = StartPages()
     /// When `CardSchedule` checks each block of records next.
     var cardChecks: [Int64] = []
+    /// `Seen.missingSince` of the records that wait for a repeat.
+    var missingSince: LargeMap<Int, Int64> = LargeMap()
     /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
     var anchor: StartRequest?
+    /// The topics of all its requests so far.
+    var topics: Set<[UInt8]> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
     /// Identifies the attempts to the lanes.
     var ticket: UInt64 = 0
@@ -55,6 +59,8 @@ final class StartPlan {
     var isCurrent: Bool = true
     /// Whether a device subscribed to the activity's channel after a broadcast that its start did not include.
     var hasMissedBroadcast: Bool = false
+    /// When a scheduled start last became due, in milliseconds since 1970.
+    var lastScheduledAt: Int64 = 0
 
     init(keyState: KeyState, instance: UInt32, id: UInt64) {
         self.keyState = keyState
@@ -91,7 +97,8 @@ final class StartPlan {
         guard let audience = event.audience, let anchor, keyState.hasEnded, !hasEnded(now: now), !event.begins,
             event.instance ?? instance == instance
         else { return false }
-        return !anchor.isSingle || audience.user != anchor.options.user || requests.count > 1
+        return !anchor.isSingle || audience.user != anchor.options.user
+            || requests.all.contains { $0.value !== anchor && !$0.value.isCancelled }
     }
 
     var funnel: StartFunnel? {
@@ -113,8 +120,10 @@ final class StartPlan {
             }
         }
         funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
-        funnel.topics = Set(requests.all.flatMap(\.value.targets.topics)).sorted { $0.lexicographicallyPrecedes($1) }
-        funnel.channelID = keyState.subscribers.channels.first { $0.instance == instance }?.destination.address
+        funnel.topics = Set(requests.all.filter { !$0.value.isCancelled }.flatMap(\.value.targets.topics)).sorted {
+            $0.lexicographicallyPrecedes($1)
+        }
+        funnel.channelID = keyState.channel(of: instance, isMuted: false)?.destination.address
         return funnel
     }
 }

@@ -107,7 +107,7 @@ final class StartRecords {
     /// Stores a card and schedules its renewal. No card is added while a member could not read it.
     func setCard(_ card: Card?, at place: Int, in plan: StartPlan) {
         guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
-        plan.ledger.setCard(card, at: place)
+        plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: place)
         write(place, plan)
         scheduleRenewal(at: place, in: plan)
     }
@@ -115,7 +115,8 @@ final class StartRecords {
     /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
     func scheduleRenewal(at place: Int, in plan: StartPlan) {
         guard let card = plan.ledger.card(at: place), let time = policy(of: plan)?.renewalTime(of: card) else { return }
-        schedule.check(place, in: plan, at: max(time, context.now.wallMilliseconds + 1_000))
+        let soon: Int64 = context.now.wallMilliseconds + 1_000
+        schedule.check(place, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))
     }
 
     // MARK: Counts
@@ -190,7 +191,7 @@ final class StartRecords {
         }
         let start = plan.ledger[place]
         guard start.name.isNamed else { return }
-        let value = start.state == .wanted ? nil : DeviceStartRows.startValue(start)
+        let value = start.state == .wanted && start.card?.floor ?? 0 == 0 ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
         holdHandoff(keyState.shard)
     }

@@ -8,10 +8,10 @@ import CarillonRows
 import LiveActivity
 import Wire
 
-/// The channels that Carillon creates for topic starts, one for each instance. Such a channel is a subscriber of its
-/// activity, beside the update tokens, so one event reaches both.
+/// The channels that Carillon creates for topic starts: one for each instance, and a second without alerts once a
+/// muted device needs it. They are subscribers of their activity, beside the update tokens, so one event reaches all.
 ///
-/// Its row in the activity's shard is committed before the coordinator is asked, and deleted only after the channel is
+/// A channel's row in the activity's shard is committed before the coordinator is asked, and deleted only after it is
 /// gone. So no failover leaves a channel behind.
 final class ActivityChannels {
     private final class Binding {
@@ -33,8 +33,8 @@ final class ActivityChannels {
     private static let repeatMilliseconds: Int64 = 500
 
     private var bindings: [Key: Binding] = [:]
-    /// The channel of each activity's latest instance that had one.
-    private var latest: [KeyState: Binding] = [:]
+    /// The channels of each activity's latest instance that had one.
+    private var latest: [KeyState: [Binding]] = [:]
     /// By the wall clock.
     private var deletions: TimeLine<Binding> = TimeLine()
     /// By the boot clock, each with the last version at the time.
@@ -61,8 +61,9 @@ final class ActivityChannels {
     func isLinked(_ channel: Key) -> Bool { bindings[channel] != nil }
 
     /// Asks for the channel of the request's instance if need be. Returns whether it is worth waiting for.
-    func awaitsChannel(for request: StartRequest) -> Bool {
-        guard let binding = binding(of: request.keyState) ?? bind(request.plan), !binding.isRefused,
+    func awaitsChannel(for request: StartRequest, isMuted: Bool = false) -> Bool {
+        let known: Binding? = current(of: request.keyState).first { $0.key.isOfMutedChannel == isMuted }
+        guard let binding = known ?? bind(request.plan, isMuted: isMuted), !binding.isRefused,
             now.isWithin(Self.waitMilliseconds, ofStored: binding.row.createdAt)
         else { return false }
         if let entry = keys.channels[binding.key] { return entry.state == .intended }
@@ -91,12 +92,12 @@ final class ActivityChannels {
     }
 
     private func repeatBroadcast(of keyState: KeyState) {
-        guard let binding = binding(of: keyState), let state = keyState.current else { return }
+        guard !current(of: keyState).isEmpty, let state = keyState.current else { return }
         // A broadcast without a response may already have passed those phones by.
         guard !keyState.subscribers.channels.contains(where: { $0.hasUnderWay(state) }) else {
             return repeatSoon(keyState)
         }
-        subscribe(binding, repeats: true)
+        for binding in current(of: keyState) { subscribe(binding, repeats: true) }
     }
 
     /// Repeats the broadcast in a moment, unless a newer state has come by then.
@@ -124,18 +125,19 @@ final class ActivityChannels {
     func needsEnd(of plan: StartPlan) -> Bool {
         let keyState = plan.keyState
         guard let end = keyState.newest, end.isEnd, !end.isExpired(now: now),
-            now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds),
-            let channel = keyState.subscribers.channels.first(where: { $0.instance == plan.instance })
+            now.isWithin(Self.retryMilliseconds, ofStored: end.record.acceptedAtMilliseconds)
         else { return false }
-        return !plan.attempts.isEmpty || repeating.contains(keyState)
-            || end.isReleased && !end.counts(channel) && channel.lacks(end)
+        return keyState.channels(of: plan.instance).contains { channel in
+            !plan.attempts.isEmpty || repeating.contains(keyState)
+                || end.isReleased && !end.counts(channel) && channel.lacks(end)
+        }
     }
 
     func noteEnd(of keyState: KeyState) {
-        guard let binding = binding(of: keyState), binding.row.deleteAt == nil, let end = keyState.newest else {
-            return
+        guard let end = keyState.newest else { return }
+        for binding in current(of: keyState) where binding.row.deleteAt == nil {
+            delete(binding, at: max(now.wallMilliseconds, end.dueAtMilliseconds) + Self.keepMilliseconds)
         }
-        delete(binding, at: max(now.wallMilliseconds, end.dueAtMilliseconds) + Self.keepMilliseconds)
     }
 
     func forget(_ keyState: KeyState) {
@@ -143,7 +145,7 @@ final class ActivityChannels {
         let subscribed = keyState.subscribers.channels.compactMap {
             ($0 as? ChannelSubscriber).flatMap { bindings[$0.key] }
         }
-        for case let binding? in subscribed + [latest.removeValue(forKey: keyState)] {
+        for binding in subscribed + (latest.removeValue(forKey: keyState) ?? []) {
             // A later activity of the same name must not take the channel for its own.
             binding.row.instance = 0
             delete(binding, at: binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds)
@@ -170,7 +172,7 @@ final class ActivityChannels {
         let keyState = keyState(of: binding)
         if let keyState {
             keyState.restore(channels: subscribers(of: binding, keyState))
-            if row.instance == keyState.instance { latest[keyState] = binding }
+            if row.instance == keyState.instance { latest[keyState] = current(of: keyState) + [binding] }
         }
         guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
         let time = row.deleteAt ?? now.wallMilliseconds + Self.keepMilliseconds
@@ -184,24 +186,25 @@ final class ActivityChannels {
         deletions.keep { context.shards.owns($0.item.shard) }
     }
 
-    private func binding(of keyState: KeyState) -> Binding? {
-        latest[keyState].flatMap { $0.row.instance == keyState.instance ? $0 : nil }
+    private func current(of keyState: KeyState) -> [Binding] {
+        latest[keyState]?.filter { $0.row.instance == keyState.instance } ?? []
     }
 
     private func keyState(of binding: Binding) -> KeyState? {
         binding.row.instance == 0 ? nil : keys.keyState(stored: binding.row.activity, in: binding.shard)
     }
 
-    private func bind(_ plan: StartPlan) -> Binding? {
+    private func bind(_ plan: StartPlan, isMuted: Bool) -> Binding? {
         let (keyState, activity) = (plan.keyState, plan.keyState.key)
         var label = activity.name
         while label.utf8.count > 160 { label.unicodeScalars.removeLast() }
-        let id = String(SipHash.hash(activity.nameBytes, seed: (plan.id, 0)), radix: 16)
+        let id =
+            String(SipHash.hash(activity.nameBytes, seed: (plan.id, 0)), radix: 16) + (isMuted ? Key.mutedSuffix : "")
         guard let key = Key(app: activity.app, kind: .channel, name: "auto/\(label)/\(id)") else { return nil }
         let row = ActivityChannelRow(
             activity: keyState.rowKey, instance: plan.instance, createdAt: now.wallMilliseconds)
         let binding = Binding(key: key, shard: keyState.shard, row: row)
-        (bindings[key], latest[keyState]) = (binding, binding)
+        (bindings[key], latest[keyState]) = (binding, current(of: keyState) + [binding])
         write(binding)
         if keyState.hasEnded { noteEnd(of: keyState) }
         return binding
@@ -229,7 +232,7 @@ final class ActivityChannels {
     /// Brings the activity's subscribers in line with the catalog. With `repeats`, one that has the state joins anew.
     private func subscribe(_ binding: Binding, repeats: Bool) {
         guard let keyState = keyState(of: binding) else { return }
-        keyState.setChannels(subscribers(of: binding, keyState), of: binding.row.instance, repeats: repeats, now: now)
+        keyState.setChannels(subscribers(of: binding, keyState), of: binding.key, repeats: repeats, now: now)
         settler.review(keyState)
     }
 }

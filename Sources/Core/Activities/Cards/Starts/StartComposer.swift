@@ -19,12 +19,11 @@ struct StartComposer {
         var generation: UInt16 = 0
         var purpose: StartPurpose = .first
 
-        /// Only the first start alerts, and the one that makes up for it.
-        var isQuiet: Bool { purpose != .first && (purpose != .restart || generation > 2) }
+        var isQuiet: Bool = false
+        var isMuted: Bool = false
 
-        /// Makes this the start that follows `card`.
-        mutating func follow(_ card: Card?, for purpose: StartPurpose) {
-            (generation, self.purpose) = (min(card?.generation ?? 0, .max - 1) + 1, purpose)
+        mutating func adapt(to choice: StartChoice, after card: Card?, identifies: Bool) {
+            (generation, purpose, isQuiet) = (identifies ? choice.generation : 0, choice.purpose, choice.isQuiet)
             if isQuiet { alert = nil }
             // Only the arrival of a new token ends a card that has one.
             if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }
@@ -32,35 +31,51 @@ struct StartComposer {
     }
 
     /// The first iOS version with channels and `input-push-token`.
-    private static let channelsSince: UInt8 = 18
+    static let channelsSince: UInt8 = 18
 
     private let request: StartRequest
     private let update: StoredEvent?
-    private let channel: [UInt8]?
+    private let channels: (alerting: [UInt8]?, muted: [UInt8]?)
     private var translations: TranslationChooser
     private let timestamp: Int64
     private let now: Moment
     private let storedSeconds: Int64
+    private let cardAttribute: String?
 
     /// `update` is the event whose state the start carries; nil for its own.
-    init(_ request: StartRequest, update: StoredEvent?, storedSeconds: Int64, now: Moment) {
+    init(_ request: StartRequest, update: StoredEvent?, storedSeconds: Int64, cardAttribute: String? = nil, now: Moment)
+    {
         let keyState = request.keyState
         (self.request, self.update, self.storedSeconds) = (request, update, storedSeconds)
-        let own = request.wantsChannel ? keyState.subscribers.channels.first { $0.instance == keyState.instance } : nil
-        // An older event that the channel still waits for would take the phone back, so the phone gets a token.
-        let isBehind = keyState.protected.map { $0.born < update?.born ?? 0 && own?.lacks($0) == true } ?? false
-        channel = isBehind ? nil : own?.destination.address
+        func channel(isMuted: Bool) -> [UInt8]? {
+            guard request.wantsChannel, let own = keyState.channel(of: keyState.instance, isMuted: isMuted) else {
+                return nil
+            }
+            // An older event that the channel still waits for would take the phone back, so the phone gets a token.
+            let isBehind: Bool = keyState.protected.map { $0.born < update?.born ?? 0 && own.lacks($0) } ?? false
+            return isBehind ? nil : own.destination.address
+        }
+        channels = (channel(isMuted: false), channel(isMuted: true))
         translations = TranslationChooser(languages: request.targets.alerts.map(\.language))
         timestamp = keyState.startTimestamp(now: now)
-        self.now = now
+        (self.cardAttribute, self.now) = (cardAttribute, now)
     }
 
     /// `hasChannels` is false in the app's other environment, where not even the payload's own channel exists.
-    mutating func variant(for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true) -> Variant {
+    mutating func variant(
+        for device: StartCandidate, token: DeviceToken, hasChannels: Bool = true, isMuted: Bool = false
+    ) -> Variant {
         let alert = translations.index(for: device.language)
         var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
         if !hasChannels, request.options.followsChannel { variant.subscription = .token }
-        guard !request.choosesSubscription, device.osMajor ?? .max >= Self.channelsSince else { return variant }
+        guard device.osMajor ?? .max >= Self.channelsSince else {
+            // Older versions ignore a start that names a channel.
+            if request.options.followsChannel { variant.subscription = .neither }
+            return variant
+        }
+        guard !request.choosesSubscription else { return variant }
+        let channel: [UInt8]? = isMuted ? channels.muted : channels.alerting
+        variant.isMuted = isMuted
         variant.subscription = if let channel, hasChannels, device.osMajor != nil { .channel(channel) } else { .token }
         return variant
     }
@@ -69,20 +84,18 @@ struct StartComposer {
     /// newest state are too large together, the start keeps its own state, and the newest follows as an update.
     func start(_ variant: Variant) -> (item: PushItem, state: UInt64, isOnChannel: Bool) {
         let record = request.storedEvent.record
-        let merged = update.flatMap { payload(variant, update: Array($0.record.payload)) }
+        let merged = update.flatMap {
+            payload(variant, update: StaleDate.refreshed(in: $0.record, now: now) ?? Array($0.record.payload))
+        }
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
-        if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
-            let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
-            item.expirationSeconds = min(latest, now.wallSeconds + Int64(seconds))
-        }
         // The published alert must not ring again, even if APNs then refuses the start.
         item.quiet = built == nil && variant.isQuiet
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born
         request.keyState.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
-        if variant.subscription == .token { return (item, state, false) }
+        if variant.subscription == .token || variant.subscription == .neither { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }
         return (item, state, built != nil)
     }
@@ -100,21 +113,24 @@ struct StartComposer {
 
     /// Nil if the published payload is to be used as it is.
     private func payload(_ variant: Variant, update: [UInt8]?) -> StartPayload? {
-        guard update != nil || variant.alert != nil || variant.subscription != .unchanged || variant.generation > 0
+        let refreshed: [UInt8]? = StaleDate.refreshed(in: request.storedEvent.record, now: now)
+        guard
+            update != nil || refreshed != nil || variant.alert != nil || variant.subscription != .unchanged
+                || variant.generation > 0 || variant.isQuiet
         else { return nil }
         return StartPayload(
-            start: labeledStart(variant), update: update,
+            start: labeled(refreshed ?? Array(request.storedEvent.record.payload), variant), update: update,
             alert: variant.alert.map { request.targets.alerts[$0].json }, subscription: variant.subscription)
     }
 
-    private func labeledStart(_ variant: Variant) -> [UInt8] {
-        let start: [UInt8] = Array(request.storedEvent.record.payload)
-        guard variant.generation > 0 else { return start }
+    private func labeled(_ start: [UInt8], _ variant: Variant) -> [UInt8] {
+        guard variant.generation > 0 else { return variant.isQuiet ? CardLabel.silenced(start) : start }
         let isOnChannel: Bool =
-            variant.subscription == .unchanged ? request.options.followsChannel : variant.subscription != .token
+            variant.subscription == .unchanged
+            ? request.options.followsChannel : ![.token, .neither].contains(variant.subscription)
         let label = CardLabel(
             activity: request.keyState.key.name, instance: request.plan.instance, generation: variant.generation,
-            isOnChannel: isOnChannel)
+            isOnChannel: isOnChannel, attribute: cardAttribute)
         return label.added(to: start, isQuiet: variant.isQuiet)
     }
 
@@ -123,6 +139,11 @@ struct StartComposer {
             request.storedEvent, of: request.keyState, payload: payload, layout: layout, timestamp: timestamp,
             storedSeconds: storedSeconds)
         (item.ticket, item.registrant, item.important) = (request.keyState.tickets.current, variant.registrant, true)
+        let record: EventRecord = request.storedEvent.record
+        if let seconds = record.lifecycle?.startExpirationSeconds, seconds > 0, item.expirationSeconds > 0 {
+            let latest: Int64 = record.expiresAtMilliseconds == nil ? .max : item.expirationSeconds
+            item.expirationSeconds = min(latest, now.wallSeconds + Int64(seconds))
+        }
         return item
     }
 }

@@ -6,6 +6,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import Codes
+import Wire
 
 /// Decides whether a start request may send now, has to wait, or is over.
 final class StartConditions {
@@ -21,17 +22,22 @@ final class StartConditions {
     private static let catchUpMilliseconds: Int64 = 1_000
     /// How old the registry may be when a request is loaded, and how long the request waits for a newer one.
     private static let reloadMilliseconds: Int64 = 5_000
+    /// An activity without events for this long counts as abandoned.
+    private static let idleMillisecondsMax: Int64 = 72 * 3_600_000
+    private static let keptRequestsMax: Int = 100_000
 
     private(set) var withheldStarts: [ObjectIdentifier: KeyHolds.Hold] = [:]
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let channels: ActivityChannels
+    private let timetable: Timetable
 
-    init(context: OwnerContext, registry: DeviceRegistry, channels: ActivityChannels) {
+    init(context: OwnerContext, registry: DeviceRegistry, channels: ActivityChannels, timetable: Timetable) {
         self.context = context
         self.registry = registry
         self.channels = channels
+        self.timetable = timetable
     }
 
     private var now: Moment { context.now }
@@ -42,7 +48,9 @@ final class StartConditions {
     func verdict(on request: StartRequest) -> Verdict {
         if request.plan.hasEnded(now: now) { return .close(.superseded) }
         if request.storedEvent.isExpired(now: now) { return .close(.expired) }
-        if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds {
+        if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds,
+            !keeps(request)
+        {
             return .close(.expired)
         }
         if request.storedEvent.record.notBeforeMilliseconds ?? .min > now.wallMilliseconds {
@@ -104,6 +112,38 @@ final class StartConditions {
 
     func endHold(of start: StartRequest) {
         if !withheldStarts.isEmpty { withheldStarts[ObjectIdentifier(start)] = nil }
+    }
+
+    /// Whether the request's attributes may go out with the activity's present state, long after its first pass.
+    func mayStartAgain(_ request: StartRequest) -> Bool {
+        let keyState: KeyState = request.keyState
+        guard let state = keyState.current, !state.isRetired || state.isCancelled, !isAbandoned(request.plan),
+            context.mayStart(request),
+            state.isReleased || context.mayLeave(state.record, keyState)
+        else { return false }
+        // The updates and the end may go only to the producer's own channel, which this activity knows nothing about.
+        if request.options.followsChannel, state.isStart { return false }
+        return CardLabel.fits(
+            Array(request.storedEvent.record.payload), activity: keyState.key.name, targets: request.targets,
+            attribute: context.settings.cardPolicies[request.plan.ledger.app]?.attribute)
+    }
+
+    func isAbandoned(_ plan: StartPlan) -> Bool {
+        guard let newest = plan.keyState.newest?.record else { return true }
+        let last: Int64 = max(newest.dueAtMilliseconds, plan.lastScheduledAt)
+        return now.wallMilliseconds - last > Self.idleMillisecondsMax && timetable.count(of: plan.keyState) == 0
+    }
+
+    /// Asks for the channel without alerts, and returns whether it is worth waiting for.
+    func awaitsMutedChannel(_ request: StartRequest) -> Bool { channels.awaitsChannel(for: request, isMuted: true) }
+
+    /// Whether cards may need the request's attributes for as long as the activity runs. Without renewal, very many
+    /// requests make room for further ones instead.
+    func keeps(_ request: StartRequest) -> Bool {
+        guard let policy = context.settings.cardPolicies[request.plan.ledger.app] else { return false }
+        return request.hasTopics
+            || !request.targets.recipients.isEmpty
+                && (policy.renews || request.plan.requests.count < Self.keptRequestsMax)
     }
 }
 

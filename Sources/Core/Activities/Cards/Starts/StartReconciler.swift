@@ -29,12 +29,13 @@ final class StartReconciler {
     private let selector: StartSelector
     private let sender: StartSender
     private let outcomes: StartOutcomes
-    private let renewer: Renewer
+    private let audiences: Audiences
+    private let timetable: Timetable
 
     init(
         context: OwnerContext, registry: DeviceRegistry, index: AudienceIndex, queue: StartQueue,
         conditions: StartConditions, selector: StartSelector, sender: StartSender, outcomes: StartOutcomes,
-        renewer: Renewer
+        audiences: Audiences, timetable: Timetable
     ) {
         self.context = context
         self.registry = registry
@@ -44,19 +45,22 @@ final class StartReconciler {
         self.selector = selector
         self.sender = sender
         self.outcomes = outcomes
-        self.renewer = renewer
+        self.audiences = audiences
+        self.timetable = timetable
     }
 
-    /// Whether `followRegistry` has devices left.
+    /// Whether `follow` has devices left.
     var isBehindRegistry: Bool { !changed.isEmpty }
 
     /// In milliseconds since boot.
-    var deadline: Int64 { min(queue.deadline, renewer.deadline) }
+    var deadline: Int64 { queue.deadline }
 
     func open(_ request: StartRequest) {
         let replaced = request.plan.requests.updateValue(request, forKey: request.storedEvent.record.eventMark)
-        if let replaced { renewer.unwatch(replaced) }
-        renewer.watch(request)
+        if let replaced { audiences.unwatch(replaced) }
+        guard !request.isCancelled else { return request.closure = .superseded }
+        timetable.add(request)
+        audiences.watch(request)
         index.add(request)
         queue.wake(request)
         if request.outcome.isFinal { scheduleClosing(request) }
@@ -76,14 +80,24 @@ final class StartReconciler {
         index.remove(request)
         queue.cancel(request)
         conditions.endHold(of: request)
+        timetable.remove(request)
+    }
+
+    func noteMove(of request: StartRequest) { queue.setAlarm(for: request, at: request.dueAt) }
+
+    /// Closes a scheduled request as if it had never had an audience.
+    func cancel(_ request: StartRequest) {
+        close(request, as: .superseded)
+        request.wait = .idle
+        audiences.forget(request)
     }
 
     /// Keeps only some of a request's recipients, and calls `store`. A request for nobody is then closed.
     func narrow(_ request: StartRequest, to recipients: [StartTargets.Recipient], store: () -> Void) {
         if request.closure == nil { index.remove(request) }
-        renewer.unwatch(request)
+        audiences.unwatch(request)
         request.narrow(to: recipients)
-        renewer.watch(request)
+        audiences.watch(request)
         store()
         if request.closure == nil {
             queue.cancel(request)
@@ -95,9 +109,7 @@ final class StartReconciler {
     }
 
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
-    func followRegistry() {
-        let new: [DeviceName] = registry.takeChangedDevices()
-        renewer.noteChanged(new)
+    func follow(_ new: [DeviceName]) {
         defer { generation = registry.generation }
         guard !index.isEmpty else { return changed = FIFO() }
         for request in generation == registry.generation ? [] : index.all {
@@ -110,15 +122,36 @@ final class StartReconciler {
         while left > effort.spent * Effort.topicsPerDevice, let device = changed.removeFirst() {
             left -= 1
             for request in index.requests(naming: device) + index.requests(followedBy: device, in: registry.table) {
-                request.walk.addLatecomer(device)
-                queue.wake(request)
+                admit(device, to: request)
                 left -= 1
             }
         }
     }
 
+    func admit(_ device: DeviceName, to request: StartRequest) {
+        request.walk.addLatecomer(device)
+        queue.wake(request)
+    }
+
+    /// Sends starts to devices that have a record. If they have to wait, it returns for how many milliseconds.
+    func send(_ due: [(place: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
+        guard conditions.mayStartAgain(request) else {
+            return conditions.isAbandoned(request.plan) ? 3_600_000 : 10_000
+        }
+        if awaitsChannel(for: due.map(\.facts.name), of: request) { return 200 }
+        let producer: UInt32 = StartTime.number(of: request.storedEvent.record.producer)
+        let choices: [StartChoice] = due.compactMap {
+            selector.begin($0.decision, $0.facts, at: $0.place, producer: producer)
+        }
+        if !choices.isEmpty { sender.send(choices, of: request, counts: false) }
+        return nil
+    }
+
+    private func awaitsChannel(for devices: [DeviceName], of request: StartRequest) -> Bool {
+        selector.needsMutedChannel(devices, for: request) && conditions.awaitsMutedChannel(request)
+    }
+
     func takeTurns() {
-        renewer.takeTurn()
         let effort = Effort(in: registry.table)
         var left = Self.devicesPerTurn
         for _ in 0..<queue.wakeDue() {
@@ -149,6 +182,7 @@ final class StartReconciler {
 
     private func maySend(_ request: StartRequest) -> Bool {
         guard request.closure == nil, !context.shards[request.keyState.shard].isPaused else { return false }
+        timetable.beginIfDue(request)
         switch conditions.verdict(on: request) {
         case .send: return true
         case .close(let outcome):
@@ -181,11 +215,16 @@ final class StartReconciler {
             seen += max(1, found.count)
             devices = found.filter { device in
                 guard let place = plan.ledger.place(of: device) else { return true }
-                let status = plan.ledger.status(at: place)
-                if !status.state.mayBeStarted { request.skip(status) }
-                return status.state.mayBeStarted
+                let sent: Sent = plan.ledger.sent(at: place)
+                if !sent.isVacant { request.skip(sent.status) }
+                return sent.isVacant
             }
         } while devices.isEmpty && room > 0 && request.walk.isInPass && seen < Self.devicesPerTurn / 2
+        if awaitsChannel(for: devices, of: request) {
+            request.walk.putBack(devices[...], wasInPass: wasInPass)
+            queue.pause(request, for: 50, because: .channel)
+            return seen
+        }
         let prepared: Int = selector.prepare(devices, for: request, effortMax: Self.devicesPerTurn / 2)
         request.walk.putBack(devices[prepared...], wasInPass: wasInPass)
         devices.removeLast(devices.count - prepared)
@@ -222,8 +261,8 @@ final class StartReconciler {
 
     /// Forgets a closed request, since an activity may get one for each of its users.
     private func discard(_ request: StartRequest) {
-        guard request.outcome.isFinal, request !== request.plan.anchor, !renewer.needs(request) else { return }
-        renewer.unwatch(request)
+        guard request.outcome.isFinal, request !== request.plan.anchor, !conditions.keeps(request) else { return }
+        audiences.unwatch(request)
         request.plan.requests.removeValue(forKey: request.storedEvent.record.eventMark)
         context.buffer.write(request.keyState, .startPlan, StartRowKey(request).bytes, nil)
     }

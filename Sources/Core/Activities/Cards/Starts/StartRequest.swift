@@ -35,7 +35,7 @@ final class StartRequest {
     var loadedAt: Int64?
     var storage: Storage = .newestRecord
     var wait: Wait = .idle
-    /// Whether `Renewer` has it in its index.
+    /// Whether `Audiences` has it in its index.
     var isWatched: Bool = false
     var walk: AudienceWalk = AudienceWalk()
     var window: StartWindow = StartWindow()
@@ -60,9 +60,9 @@ final class StartRequest {
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 
     /// In milliseconds since 1970.
-    var dueAt: Int64 {
-        max(storedEvent.record.acceptedAtMilliseconds, storedEvent.record.notBeforeMilliseconds ?? .min)
-    }
+    var dueAt: Int64 { storedEvent.record.dueAtMilliseconds }
+    /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
+    var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
 
     /// Keeps only some of the recipients. The walk begins anew.
     func narrow(to recipients: [StartTargets.Recipient]) {

@@ -3,43 +3,29 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
+import CarillonPrimitives
 import CarillonRows
+import Wire
 
-/// Decides which devices of an audience get a start, and records why the others do not.
+/// Carries out the decisions about the devices of an audience that have no card.
 final class StartSelector {
-    /// A device that is to be started.
-    struct Choice {
-        let place: Int
-        let device: StartCandidate
-        let token: DeviceToken
-        let key: StartPlan.Token
-        var purpose: StartPurpose = .first
-    }
-
-    /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
-    /// user has closed an activity.
-    private static let runningMilliseconds: Int64 = 600_000
-
     private let context: OwnerContext
     private let registry: DeviceRegistry
-    private let tokens: UpdateTokens
-    private let records: StartRecords
+    private let judge: CardJudge
+    private let editor: CardEditor
     private let index: AudienceIndex
     private let limits: StartLimits
     private let fallbacks: FallbackSender
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, records: StartRecords,
-        index: AudienceIndex, limits: StartLimits, fallbacks: FallbackSender
+        context: OwnerContext, registry: DeviceRegistry, judge: CardJudge, editor: CardEditor, index: AudienceIndex,
+        limits: StartLimits, fallbacks: FallbackSender
     ) {
-        self.context = context
-        self.registry = registry
-        self.tokens = tokens
-        self.records = records
-        self.index = index
-        self.limits = limits
-        self.fallbacks = fallbacks
+        (self.context, self.registry, self.judge, self.editor) = (context, registry, judge, editor)
+        (self.index, self.limits, self.fallbacks) = (index, limits, fallbacks)
     }
+
+    private var records: StartRecords { editor.records }
 
     /// Whether a start for a running activity could reach a device that earlier starts do not.
     func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
@@ -60,7 +46,7 @@ final class StartSelector {
                 let earlier = open(index.requests(naming: device))
                 let state = plan.flatMap { $0.ledger.place(of: device).map($0.ledger.status) }?.state
                 guard state?.mayBeStarted ?? true, earlier.allSatisfy(\.outcome.isFinal),
-                    updateToken(of: device, user: device.user, keyState) == nil
+                    judge.updateToken(of: device, user: device.user, keyState) == nil
                 else { return false }
                 return earlier.isEmpty || registry.table.startToken(of: device, for: attributesType) != nil
             }
@@ -88,128 +74,103 @@ final class StartSelector {
         return last.map { $0 + 1 } ?? devices.count
     }
 
+    /// Whether one of the devices would be started on the channel without alerts.
+    func needsMutedChannel(_ devices: [DeviceName], for request: StartRequest) -> Bool {
+        guard request.wantsChannel, registry.table.hasMutes,
+            request.keyState.channel(of: request.plan.instance, isMuted: true) == nil
+        else { return false }
+        return devices.contains {
+            judge.isMuted($0, in: request.plan)
+                && registry.table.candidate($0, attributesType: [])?.osMajor ?? 0 >= StartComposer.channelsSince
+        }
+    }
+
     /// Returns the devices to start, whose records are then `sending`.
-    func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [Choice] {
+    func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [StartChoice] {
         let (plan, publisher) = (request.plan, request.storedEvent.record.producer)
-        let (producer, mayTry) = (StartTime.number(of: publisher), registry.mayTryDevices(plan.ledger.app))
+        let (producer, rules) = (StartTime.number(of: publisher), judge.rules(for: plan))
+        var common: Wanted = judge.wanted(by: request)
+        (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
         // Starts that waited were accepted below the limit, so it is checked again.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: publisher, plan.keyState)
-        var chosen: [Choice] = []
+        let fresh: Sent = Sent(status: StartLedger.Status(state: .wanted, marks: request.hasTopics ? .ofTopic : []))
+        let limitedBefore: UInt64 = context.outbox.counters.startsLimited
+        var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
-        var limited: UInt64 = 0
         for name in devices {
-            let known = inheritRecord(name, in: plan) ?? plan.ledger.place(of: name)
-            let device = registry.table.candidate(name, attributesType: request.options.attributesType)
-            var status =
-                known.map(plan.ledger.status) ?? .init(state: .wanted, marks: request.hasTopics ? .ofTopic : [])
-            guard isWanted(status, device, by: request, isFirstPass) else {
-                request.skip(status)
-                continue
+            var known: Int? = plan.ledger.place(of: name)
+            var facts: CardFacts = judge.facts(
+                of: name, common, known.map(plan.ledger.sent) ?? fresh, request, in: plan)
+            if let heir = editor.inherit(facts, at: known, in: plan) {
+                (known, facts.sent) = (heir, plan.ledger.sent(at: heir))
             }
-            let runs = runsAlready(on: name, request, isFirstPass)
-            guard known != nil || request.hasTopics || !isAtLimit && limits.hasRoom(in: plan) else {
-                if !runs { context.outbox.counters.startsDropped += 1 }
-                request.skip(StartLedger.Status(state: runs ? .joined : .limited))
-                continue
-            }
-            status.marks.formIntersection([.ofTopic, .hadFallback])
-            (status.state, status.reason) = runs ? (.joined, "") : verdict(name, device, producer, mayTry)
-            if runs { status.marks.insert(.tokenReported) }
-            let place = records.put(status, of: name, at: known, in: plan)
-            if runs { adoptCard(at: place, for: request) }
-            if status.state == .sending, let device, let token = device.token {
-                chosen.append(Choice(place: place, device: device, token: token, key: .init(token.destination)))
-                limits.count(name, producer, for: request)
-                continue
-            }
-            request.skip(status)
-            if status.state == .limited { limited += 1 }
-            // A fallback alerts like a start, so the hourly limit applies to it.
-            if isFirstPass, !runs, !limits.isLimited(name, producer), fallbacks.add(place, of: request) {
-                limits.count(name, producer, for: request)
+            let decision: CardDecision =
+                facts.sent.isVacant ? judge.decide(facts, by: rules, producer: producer) : .wait(.shown)
+            if case .wait(let time) = decision.action {
+                if let time, let known { records.schedule.check(known, in: plan, at: time) }
+                request.skip(facts.sent.status)
+            } else if known != nil || request.hasTopics || !isAtLimit && limits.hasRoom(in: plan) {
+                if let choice = apply(decision, facts, at: known, of: request, producer) { chosen.append(choice) }
+            } else {
+                if decision.action != .confirm { context.outbox.counters.startsDropped += 1 }
+                request.skip(StartLedger.Status(state: decision.action == .confirm ? .joined : .limited))
             }
         }
-        context.outbox.counters.startsLimited += limited
-        if limited > 0 { context.outbox.emit(.notice(.startLimited(app: plan.ledger.app))) }
+        if context.outbox.counters.startsLimited > limitedBefore {
+            context.outbox.emit(.notice(.startLimited(app: plan.ledger.app)))
+        }
         return chosen
     }
 
-    /// A phone that was started without a user keeps its card when it signs in, so its new key takes over the state.
-    private func inheritRecord(_ name: DeviceName, in plan: StartPlan) -> Int? {
-        guard plan.ledger.hasAnonymous else { return nil }
-        let former = DeviceName(app: name.app, user: [], device: name.device)
-        guard let place = plan.ledger.place(of: former) else { return nil }
-        let (status, known) = (plan.ledger.status(at: place), plan.ledger.place(of: name))
-        guard known.map(plan.ledger.status)?.state.mayBeStarted ?? true, !status.state.mayBeStarted,
-            status.state != .ended,
-            !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
+    /// Counts a start that the rules have decided on. A first one sets the record to `sending`.
+    func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, producer: UInt32) -> StartChoice? {
+        guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
+            let device = facts.device,
+            let token = device.token, registry.mayUse(token, ifRefused: true),
+            let place = purpose == .first ? record(.sending, facts, at: known, in: request.plan) : known
         else { return nil }
-        records.set(.ended, at: place, in: plan)
-        let state: StartState = status.state == .dismissed || status.state == .channel ? status.state : .joined
-        let heir = records.put(
-            .init(state: state, marks: status.marks.intersection(.ofTopic)), of: name, at: known, in: plan)
-        if let card = plan.ledger.card(at: place) { records.setCard(card, at: heir, in: plan) }
-        return heir
+        if purpose == .first, facts.sent.fate != .unchanged { editor.endToken(at: place, in: request.plan) }
+        limits.count(facts.name, producer, for: request)
+        // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
+        let highest: UInt16 = facts.seen.cards.reduce(facts.sent.card?.generation ?? 0) { max($0, $1.generation) }
+        return StartChoice(
+            place: place, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
+            generation: min(highest, .max - 2) + 1, isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
     }
 
-    /// A card that the app started itself is renewed with the attributes of the start that it made unnecessary.
-    private func adoptCard(at place: Int, for request: StartRequest) {
+    private func apply(
+        _ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest, _ producer: UInt32
+    ) -> StartChoice? {
         let plan: StartPlan = request.plan
-        guard records.policy(of: plan) != nil,
-            let token = tokens.reportedToken(of: plan.ledger[place], plan.keyState).flatMap({ tokens.active[$0] })
-        else { return }
-        var card = Card(request: request.storedEvent.record.eventMark, sentAt: token.followsSinceMilliseconds)
-        card.generation = plan.ledger.card(at: place)?.generation ?? 0
-        records.setCard(card, at: place, in: plan)
+        switch decision.action {
+        case .start: return begin(decision, facts, at: known, producer: producer)
+        case .confirm:
+            editor.adopt(facts, at: record(.joined, facts, at: known, in: plan), for: request)
+            request.skip(StartLedger.Status(state: .joined))
+        case .fail(let state, let detail):
+            let place: Int = record(state, detail: detail, facts, at: known, in: plan)
+            request.skip(StartLedger.Status(state: state))
+            if state == .limited { context.outbox.counters.startsLimited += 1 }
+            if state == .limited, facts.seen.listsCards {
+                records.schedule.check(place, in: plan, at: context.now.wallMilliseconds + 1_000)
+            }
+            // A fallback alerts like a start, so the hourly limit applies to it.
+            guard facts.wanted.isFirstPass, decision.getsFallback, !limits.isLimited(facts.name, producer),
+                fallbacks.add(place, of: request)
+            else { break }
+            limits.count(facts.name, producer, for: request)
+        case .wait, .end: break
+        }
+        return nil
     }
 
-    /// A start that has certainly failed is repeated for a later request, or for a new token that comes in time.
-    private func isWanted(
-        _ status: StartLedger.Status, _ device: StartCandidate?, by request: StartRequest, _ isFirstPass: Bool
-    ) -> Bool {
-        let token: DeviceToken? = device?.token
-        if status.state == .refused, status.reason == StartState.activitiesOff, device?.activitiesEnabled == true {
-            return true
-        }
-        guard status.state.hasFailed else {
-            return status.state == .wanted || status.state == .signedOut && token != nil
-        }
-        if isFirstPass, status.since < request.dueAt { return true }
-        guard let token, token.fault == nil,
-            context.now.isWithin(context.settings.lateStartMilliseconds, ofStored: status.since)
-        else { return false }
-        return status.state == .tokenless || status.state == .refused && token.registeredAtMilliseconds > status.since
-    }
-
-    private func verdict(
-        _ name: DeviceName, _ device: StartCandidate?, _ producer: UInt32, _ mayTry: Bool
-    ) -> (StartState, reason: String) {
-        guard device?.activitiesEnabled != false else { return (.refused, StartState.activitiesOff) }
-        guard let token = device?.token else { return (.tokenless, "") }
-        if let fault = token.fault, !registry.mayUse(token, ifRefused: mayTry) { return (.refused, fault.name) }
-        return (limits.isLimited(name, producer) ? .limited : .sending, "")
-    }
-
-    /// Whether the app has begun the instance itself on the device.
-    private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isFirstPass: Bool) -> Bool {
-        guard request.keyState.tokenCount > 0 else { return false }
-        guard request.isSingle, request === request.plan.anchor else {
-            return updateToken(of: device, user: device.user, request.keyState) != nil
-        }
-        let accepted = request.storedEvent.record.acceptedAtMilliseconds
-        // While an activity has one user, its app may register a token without naming the user.
-        return [device.user, []].contains { user in
-            guard let token = updateToken(of: device, user: user, request.keyState),
-                accepted - token.registeredAtMilliseconds < Self.runningMilliseconds
-            else { return false }
-            // A token that came right after the start without naming its instance may be one of the instance before.
-            return request.plan.instance == 1 || !isFirstPass || token.forestallsStart
-                || token.followsSinceMilliseconds < accepted
-        }
-    }
-
-    private func updateToken(of device: DeviceName, user: [UInt8], _ keyState: KeyState) -> TokenEntry? {
-        tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
+    private func record(
+        _ state: StartState, detail: String = "", _ facts: CardFacts, at known: Int?, in plan: StartPlan
+    ) -> Int {
+        let marks: StartLedger.Marks = facts.sent.status.marks.intersection([.ofTopic, .hadFallback]).union(
+            state == .joined ? .tokenReported : [])
+        return records.put(
+            StartLedger.Status(state: state, marks: marks, reason: detail), of: facts.name, at: known, in: plan)
     }
 }

@@ -45,13 +45,16 @@ final class StartSender {
     func isSending(for keyState: KeyState) -> Bool { isSending && keyState.tickets.all.contains(where: busy.contains) }
 
     /// The offers wait until the devices' records are committed, so no start is sent without its record.
-    func send(_ choices: [StartSelector.Choice], of request: StartRequest, counts: Bool) {
+    func send(_ choices: [StartChoice], of request: StartRequest, counts: Bool) {
         let (plan, keyState, event) = (request.plan, request.keyState, request.storedEvent)
         let policy: CardPolicy? = records.policy(of: plan)
         let update: StoredEvent? =
-            stateToCarry(of: keyState) ?? (choices.first?.purpose == .first ? nil : lastState(of: keyState))
-        var composer = StartComposer(request, update: update, storedSeconds: context.settings.storedSeconds, now: now)
-        var groups: LargeMap<StartComposer.Variant, [StartSelector.Choice]> = LargeMap()
+            stateToCarry(of: keyState)
+            ?? (choices.allSatisfy { $0.generation == 1 && $0.purpose == .first } ? nil : lastState(of: keyState))
+        var composer = StartComposer(
+            request, update: update, storedSeconds: context.settings.storedSeconds, cardAttribute: policy?.attribute,
+            now: now)
+        var groups: LargeMap<StartComposer.Variant, [StartChoice]> = LargeMap()
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former key.
             guard !plan.attempts.contains(choice.key) else {
@@ -59,8 +62,9 @@ final class StartSender {
                 continue
             }
             let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
-            var variant = composer.variant(for: choice.device, token: choice.token, hasChannels: hasChannels)
-            if policy != nil { variant.follow(plan.ledger.card(at: choice.place), for: choice.purpose) }
+            var variant = composer.variant(
+                for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
+            variant.adapt(to: choice, after: plan.ledger.card(at: choice.place), identifies: policy != nil)
             groups.change(variant, from: []) { $0.append(choice) }
         }
         keyState.numberOffer()
@@ -74,20 +78,30 @@ final class StartSender {
                 context.outbox.emit(.stage(TraceID(event, of: keyState), .admitted))
                 item.traceMark = event.record.eventMark
             }
-            if case .renewal(let attempt) = variant.purpose, let policy {
-                // A channel's renewal is not repeated once APNs has it, so it is stored as long as any start.
-                let own = Int64(event.record.lifecycle?.startExpirationSeconds ?? 0)
-                let stored: Int64 = own > 0 ? own : context.settings.storedSeconds
-                let seconds: Int64 = built.isOnChannel ? stored : policy.timeout(ofAttempt: attempt) / 1_000
+            if let seconds = storedSeconds(of: variant, request, isOnChannel: built.isOnChannel) {
                 (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
             }
             begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel)
-            if policy != nil { storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel) }
+            if policy != nil || plan.ledger.hasCards {
+                storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel)
+            }
             offers.append(.offer(item, group.map(\.token.destination)))
         }
         records.flush(plan)
         if !offers.isEmpty { keyState.queueOffer(after: context.buffer.batchNumber) }
         for offer in offers { context.buffer.afterWrites(keyState.shard, offer) }
+    }
+
+    /// For how long APNs stores a start to which the request's own expiry does not apply.
+    private func storedSeconds(of variant: StartComposer.Variant, _ request: StartRequest, isOnChannel: Bool) -> Int64?
+    {
+        let own = Int64(request.storedEvent.record.lifecycle?.startExpirationSeconds ?? 0)
+        let usual: Int64 = own > 0 ? own : context.settings.storedSeconds
+        guard case .renewal(let attempt) = variant.purpose, let policy = records.policy(of: request.plan) else {
+            return request.storedEvent.isExpired(now: now) ? usual : nil
+        }
+        // A channel's renewal is not timed once APNs has it, so it is stored as long as any start.
+        return isOnChannel ? usual : policy.timeout(ofAttempt: attempt) / 1_000
     }
 
     /// The newest update. While that is unreleased, an older one that is still to arrive takes its place, because it
@@ -96,8 +110,7 @@ final class StartSender {
         var states: [StoredEvent?] = [keyState.newest?.isDue(now: now) == true ? keyState.newest : keyState.standing]
         if keyState.newest?.isReleased == false {
             if keyState.protected?.isReleased == false { states.insert(keyState.protected, at: 0) }
-            if let broadcast = keyState.subscribers.channels.first(where: { $0.instance == keyState.instance })?
-                .underWay,
+            if let broadcast = keyState.channels(of: keyState.instance).lazy.compactMap(\.underWay).first,
                 broadcast.record.timestampSeconds >= keyState.startTimestamp(now: now)
             {
                 states.insert(broadcast, at: 0)
@@ -115,25 +128,24 @@ final class StartSender {
     }
 
     private func storeCards(
-        _ group: [StartSelector.Choice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
+        _ group: [StartChoice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
         isOnChannel: Bool
     ) {
-        var card = Card(
+        let new = Card(
             request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
-            isOnChannel: isOnChannel)
+            isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)
         for choice in group {
-            if case .renewal(let attempt) = variant.purpose, let former = request.plan.ledger.card(at: choice.place) {
-                (card.attempts, card.confirmed) = (attempt, former.isRenewing ? former.confirmed : former.generation)
-            }
-            records.setCard(card, at: choice.place, in: request.plan)
+            var card: Card = new
+            if let former = request.plan.ledger.card(at: choice.place) { card.follow(former, for: variant.purpose) }
+            records.setCard(variant.generation > 0 ? card : nil, at: choice.place, in: request.plan)
         }
-        if variant.purpose == .restart { context.outbox.counters.startsRepeated += UInt64(group.count) }
-        if card.isRenewing { context.outbox.counters.renewals += UInt64(group.count) }
+        if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
+        if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }
 
     private func begin(
-        _ group: [StartSelector.Choice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
+        _ group: [StartChoice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
     ) {
         let plan = request.plan
         plan.ticket = item.ticket
@@ -242,16 +254,18 @@ final class StartSender {
         guard let sent = plan.ledger.card(at: attempt.place) else { return }
         var card: Card? = sent
         if report.isGivenBack {
+            // What was decided about the card meanwhile stands.
+            guard sent.fate == .unchanged else { return }
             card = attempt.formerCard
-            if card?.isRenewing == true { card?.confirm(sent.confirmed) }
+            if card?.isReplacing == true { card?.confirm(sent.confirmed) }
         } else if report.outcome == .accepted {
             card?.expiresAt = max(sent.expiresAt, now.wallMilliseconds)
-            if sent.isOnChannel, sent.isRenewing { card?.confirm(sent.generation) }
+            if sent.isOnChannel, sent.isReplacing { card?.confirm(sent.generation) }
         }
         if card != sent { records.setCard(card, at: attempt.place, in: plan) }
     }
 
-    /// A renewal or restart that fails leaves the record's state alone, and has no fallback.
+    /// A replacement that fails leaves the record's state alone, and has no fallback.
     private func recordRepeat(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
         let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
         guard !report.isGivenBack else {

@@ -5,9 +5,24 @@ package import Wire
 
 /// What is known of a device apart from its tokens.
 package struct DeviceProfile: Hashable, Sendable {
+    /// A topic that the device has left together with its cards.
+    package struct EndedTopic: Hashable, Sendable {
+        package var name: [UInt8]
+        package var atMilliseconds: Int64
+
+        package init(name: [UInt8] = [], atMilliseconds: Int64 = 0) {
+            (self.name, self.atMilliseconds) = (name, atMilliseconds)
+        }
+    }
+
     static let layoutVersion: UInt8 = StoredKind.deviceProfile.newestLayout
     /// Set in the byte of the switches if a report of cards follows.
     private static let cardsBit: UInt8 = 0x10
+    /// Older ended topics are forgotten. Their cards have ended by then.
+    private static let endedTopicsMax: Int = 32
+    package static let formerNamesMax: Int = 4
+    /// Of all muted topics together, so that the device fits into one line of an export.
+    package static let mutedBytesMax: Int = 32_768
 
     package var traits: DeviceTraits = DeviceTraits()
     /// In byte order, without repeats.
@@ -16,6 +31,11 @@ package struct DeviceProfile: Hashable, Sendable {
     package var cards: [ReportedCard] = []
     /// In milliseconds since 1970; 0 if the device has never reported its cards.
     package var cardsReportedAt: Int64 = 0
+    /// In byte order, without repeats.
+    package var mutedTopics: [[UInt8]] = []
+    package var endedTopics: [EndedTopic] = []
+    /// The names under which the same person's phone was registered before, oldest first.
+    package var formerNames: [StartTargets.Recipient] = []
     /// Fields that a later release has appended to the row. They are written back unchanged.
     var laterFields: [UInt8] = []
 
@@ -27,9 +47,30 @@ package struct DeviceProfile: Hashable, Sendable {
         (self.updatedAtMilliseconds, self.laterFields) = (updatedAtMilliseconds, laterFields)
     }
 
-    package mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]]) {
+    /// The entries of all its lists of topics.
+    var listedTopicCount: Int { topics.count + mutedTopics.count + endedTopics.count }
+
+    /// `now` is in milliseconds since 1970.
+    package mutating func apply(_ update: DeviceUpdate, topicScope: [[UInt8]], now: Int64 = 0) {
         traits.apply(update.traits)
-        guard update.topics != nil || !update.addedTopics.isEmpty || !update.removedTopics.isEmpty else { return }
+        if !update.mutedTopics.isEmpty || !update.unmutedTopics.isEmpty {
+            mutedTopics = Set(mutedTopics + update.mutedTopics).subtracting(update.unmutedTopics).sorted {
+                $0.lexicographicallyPrecedes($1)
+            }
+        }
+        applyTopics(of: update, topicScope: topicScope)
+        guard !endedTopics.isEmpty || !update.endedTopics.isEmpty else { return }
+        let obsolete: Set<[UInt8]> = Set(topics + update.endedTopics)
+        endedTopics = Array(endedTopics.filter { !obsolete.contains($0.name) }.suffix(Self.endedTopicsMax))
+        var seen: Set<[UInt8]> = []
+        endedTopics += update.endedTopics.filter { seen.insert($0).inserted }.map {
+            EndedTopic(name: $0, atMilliseconds: now)
+        }
+    }
+
+    private mutating func applyTopics(of update: DeviceUpdate, topicScope: [[UInt8]]) {
+        let removed: Set<[UInt8]> = Set(update.removedTopics + update.endedTopics)
+        guard update.topics != nil || !update.addedTopics.isEmpty || !removed.isEmpty else { return }
         if update.topics != nil, !topics.isEmpty {
             let replaced: PrefixSet? = update.topicPrefixes.map(PrefixSet.init)
             topics.removeAll { topic in
@@ -37,7 +78,6 @@ package struct DeviceProfile: Hashable, Sendable {
             }
         }
         let wanted: [[UInt8]] = topics + (update.topics ?? []) + update.addedTopics
-        let removed = Set(update.removedTopics)
         topics = []
         topics.reserveCapacity(wanted.count)
         for topic in wanted.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
@@ -45,10 +85,11 @@ package struct DeviceProfile: Hashable, Sendable {
         }
     }
 
-    /// Whether the device has reported its cards, or switched Live Activities back on.
-    func mayNeedStart(since old: DeviceProfile) -> Bool {
-        cardsReportedAt > old.cardsReportedAt
-            || old.traits.activitiesEnabled == false && traits.activitiesEnabled == true
+    /// Whether anything but its topics has changed that bears on the device's cards.
+    func affectsCards(since old: DeviceProfile) -> Bool {
+        cardsReportedAt != old.cardsReportedAt || cards != old.cards || mutedTopics != old.mutedTopics
+            || traits.muted != old.traits.muted || formerNames != old.formerNames
+            || (old.traits.activitiesEnabled == false) != (traits.activitiesEnabled == false)
     }
 
     func row(of name: DeviceName, app: String) -> RowContent {
@@ -84,7 +125,8 @@ package struct DeviceProfile: Hashable, Sendable {
         let switches: UInt8 = topicsEnd < bytes.count ? bytes[topicsEnd] : 0
         return StartCandidate(
             osMajor: major(of: bytes[version]), language: Array(bytes[language]),
-            activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2))
+            activitiesEnabled: flag(in: switches), frequentUpdates: flag(in: switches >> 2),
+            hasCardFields: topicsEnd + 1 < bytes.count)
     }
 
     /// A new trait goes just before `laterFields`, where older releases preserve it.
@@ -97,7 +139,7 @@ package struct DeviceProfile: Hashable, Sendable {
         // The byte with the switches is left out if it is zero and nothing follows.
         var switches: UInt8 = Self.bits(of: traits.activitiesEnabled) | Self.bits(of: traits.frequentUpdates) << 2
         if cardsReportedAt != 0 { switches |= Self.cardsBit }
-        guard coder.isReading ? coder.remaining > 0 : switches != 0 || !laterFields.isEmpty else { return }
+        guard coder.isReading ? coder.remaining > 0 : switches != 0 || hasAppendix else { return }
         coder.field(&switches)
         (traits.activitiesEnabled, traits.frequentUpdates) = (Self.flag(in: switches), Self.flag(in: switches >> 2))
         if switches & Self.cardsBit != 0 {
@@ -107,6 +149,31 @@ package struct DeviceProfile: Hashable, Sendable {
                 coder.field(&card.instance)
                 coder.field(&card.generation)
             }
+        }
+        if coder.isReading ? coder.remaining > 0 : hasAppendix { codeAppendix(&coder) }
+    }
+
+    /// Whether it needs `FeatureLevel.Feature.cardControl`.
+    package var hasAppendix: Bool {
+        traits.muted != nil || !mutedTopics.isEmpty || !endedTopics.isEmpty || !formerNames.isEmpty
+            || !laterFields.isEmpty
+            || cards.contains { $0.status != nil }
+    }
+
+    /// The fields of `FeatureLevel.Feature.cardControl`.
+    private mutating func codeAppendix(_ coder: inout Coder) {
+        traits.muted = Self.flag(in: coder.coded(Self.bits(of: traits.muted)))
+        for index in cards.indices {
+            cards[index].status = ReportedCard.Status(rawValue: coder.coded(cards[index].status?.rawValue ?? 0))
+        }
+        coder.list(&mutedTopics, limit: .max, smallest: 1, blank: []) { $1.bytes(&$0, limit: .max, prefix: .oneByte) }
+        coder.list(&endedTopics, limit: .max, smallest: 9, blank: EndedTopic()) { topic, coder in
+            coder.bytes(&topic.name, limit: .max, prefix: .oneByte)
+            coder.time(&topic.atMilliseconds)
+        }
+        coder.list(&formerNames, limit: .max, smallest: 4, blank: StartTargets.Recipient(user: [])) { name, coder in
+            coder.bytes(&name.user, limit: DeviceName.bytesMax)
+            coder.bytes(&name.device, limit: DeviceName.bytesMax)
         }
         coder.rest(&laterFields)
     }
@@ -137,4 +204,6 @@ package struct StartCandidate {
     package var language: [UInt8] = []
     package var activitiesEnabled: Bool?
     var frequentUpdates: Bool?
+    /// Whether the profile may have a list of cards, mutes, ended topics or former names.
+    package var hasCardFields: Bool = false
 }

@@ -7,6 +7,13 @@ import Wire
 extension DeviceTable {
     private static let pageBytesMax: Int = 262_144
 
+    package var followedTopicCount: Int { topics.count }
+
+    /// The topic at a position below `followedTopicCount`.
+    package func followedTopic(at position: Int) -> (app: UInt16, name: [UInt8], followerCount: Int) {
+        topics.topic(at: position)
+    }
+
     func page(_ query: DeviceQuery, epoch: UInt64, isVisible: (DeviceName) -> Bool) throws(Fault) -> DevicePage {
         // The cursor stays below 2^53, so that JSON readers keep it exact.
         let tag: UInt64 = epoch % 0xf_ffff + 1
@@ -27,7 +34,7 @@ extension DeviceTable {
             let device = summary(of: name, at: slot)
             page.devices.append(device)
             byteCount += name.user.count + name.device.count + device.traits.textByteCount
-            for topic in device.topics { byteCount += topic.count + 3 }
+            for topic in device.topics + device.mutedTopics { byteCount += topic.count + 3 }
             for token in device.tokens { byteCount += token.attributesType.count + 100 }
         }
         return page
@@ -50,6 +57,8 @@ extension DeviceTable {
                 destination: $0.destination, attributesType: $0.attributesType,
                 registeredAtMilliseconds: $0.registeredAtMilliseconds, fault: $0.fault)
         }
-        return DeviceSummary(name: name, traits: profile.traits, topics: profile.topics, tokens: tokens)
+        var summary = DeviceSummary(name: name, traits: profile.traits, topics: profile.topics, tokens: tokens)
+        summary.mutedTopics = profile.mutedTopics
+        return summary
     }
 }

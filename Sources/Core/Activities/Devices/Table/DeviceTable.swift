@@ -43,13 +43,16 @@ package final class DeviceTable {
     private var byUser: HashIndex = HashIndex()
     private var byToken: HashIndex = HashIndex()
     private var byApp: [UInt16: SlotSet] = [:]
-    private var topics: TopicIndex = TopicIndex()
+    private(set) var topics: TopicIndex = TopicIndex()
     /// What only this node knows of the few tokens that APNs has refused, by slot.
     private var notes: LargeMap<Int, (refusal: DeviceToken.Refusal?, isDisputed: Bool)> = LargeMap()
     private var tokenlessCount: Int = 0
     /// The hashed names of the devices that have frequent updates off.
     private var infrequent: LargeMap<Int, Void> = LargeMap()
     private var changed: [Int] = []
+    private var departures: [TopicDeparture] = []
+    private var reporters: [Int] = []
+    private var mutes: MuteIndex = MuteIndex()
 
     /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
     /// over devices charge the growth of this number to their turn; see `Effort`.
@@ -195,7 +198,7 @@ package final class DeviceTable {
         let keyCount = RegistryKey(bytes).device.upperBound
         let profile: DeviceProfile? = DeviceProfile.decode(
             RowContent(kind: StoredKind.deviceProfile.rawValue, bytes: bytes, keyCount: keyCount))
-        topicsVisited += profile?.topics.count ?? 0
+        topicsVisited += profile?.listedTopicCount ?? 0
         return profile
     }
 
@@ -207,7 +210,14 @@ package final class DeviceTable {
     func profileWithoutTopics(at device: Int) -> DeviceProfile? {
         let entry: Device = entries[device]
         guard !entry.profile.isEmpty else { return nil }
-        return DeviceProfile.decode(withoutTopics: entry.profile, topicsEnd: Int(entry.topicsEnd))
+        let profile: DeviceProfile? = DeviceProfile.decode(
+            withoutTopics: entry.profile, topicsEnd: Int(entry.topicsEnd))
+        topicsVisited += profile.map { $0.mutedTopics.count + $0.endedTopics.count + $0.cards.count } ?? 0
+        return profile
+    }
+
+    package func formerNames(of name: DeviceName) -> [DeviceName] {
+        StartTargets(recipients: profileWithoutTopics(of: name)?.formerNames ?? []).names(app: name.app)
     }
 
     package func hasProfile(_ name: DeviceName) -> Bool { slot(of: name).map { !entries[$0].profile.isEmpty } ?? false }
@@ -239,9 +249,12 @@ package final class DeviceTable {
         let key = RegistryKey(row.bytes)
         guard let device = row.hasValue ? claimSlot(key, app: app) : slot(of: key, app: app) else { return }
         let old = profile(at: device) ?? DeviceProfile()
-        if topics.move(device, app: app, from: old.topics, to: new.topics) || new.mayNeedStart(since: old) {
+        if topics.move(device, app: app, from: old.topics, to: new.topics) || new.affectsCards(since: old) {
             noteChange(of: device)
         }
+        if let departure = TopicDeparture(of: key.name(app: app), from: old, to: new) { departures.append(departure) }
+        if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
+        mutes.update(device, app: app, from: old, to: new)
         countIfTokenless(device, -1)
         noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
@@ -250,9 +263,30 @@ package final class DeviceTable {
         if row.hasValue {
             let start: Int = DeviceProfile.topicField(inRow: row.bytes).start
             entries[device].topicsEnd = Int32(new.topics.reduce(start) { $0 + 1 + $1.count })
-            topicsVisited += new.topics.count
+            topicsVisited += new.listedTopicCount
         }
         countIfTokenless(device, 1)
+    }
+
+    package var hasMutes: Bool { !mutes.isEmpty }
+
+    /// Whether the device wants no alerts of an activity with these topics. One topic that it follows unmuted is enough
+    /// for alerts.
+    package func isMuted(
+        _ parts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>), app: UInt16, topics all: Set<[UInt8]>
+    ) -> Bool {
+        guard hasMutes, let device = slot(app, parts.user, parts.device) else { return false }
+        return mutes.silences(device, app: app, topics: all, followed: topics)
+    }
+
+    func takeReporters() -> [Int] {
+        defer { reporters = [] }
+        return reporters
+    }
+
+    func takeDepartures() -> [TopicDeparture] {
+        defer { departures = [] }
+        return departures
     }
 
     package var hasInfrequentDevices: Bool { !infrequent.isEmpty }

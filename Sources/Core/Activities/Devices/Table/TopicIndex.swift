@@ -29,6 +29,12 @@ struct TopicIndex {
     private var members: LargeMap<Topic, SlotSet> = LargeMap()
 
     var isEmpty: Bool { members.isEmpty }
+    var count: Int { members.count }
+
+    func topic(at position: Int) -> (app: UInt16, name: [UInt8], followerCount: Int) {
+        let (topic, slots) = members.entry(at: position)
+        return (topic.app, topic.name, slots.count)
+    }
 
     func slots(of topic: [UInt8], app: UInt16) -> SlotSet { members[Topic(app: app, name: topic)] ?? SlotSet() }
 

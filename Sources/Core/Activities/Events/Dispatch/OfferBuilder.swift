@@ -5,6 +5,7 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import LiveActivity
 
 /// Turns an event and the subscribers that lack it into items for the lanes.
 final class OfferBuilder {
@@ -28,11 +29,13 @@ final class OfferBuilder {
     private let registry: DeviceRegistry
     private let monitor: DeliveryMonitor
     private let scheduler: SendScheduler
+    private let mutes: MuteFilter
 
     init(
         context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
-        scheduler: SendScheduler
+        scheduler: SendScheduler, mutes: MuteFilter
     ) {
+        self.mutes = mutes
         self.context = context
         self.writer = writer
         self.registry = registry
@@ -55,9 +58,12 @@ final class OfferBuilder {
         let demotes: Bool =
             registry.table.hasInfrequentDevices
             && scheduler.priorities.exceedsReduced(event, of: keyState, now: now.bootMilliseconds)
+        let alerts: Bool = event.record.layout.hasAlert
+        let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
         for subscriber in subscribers {
             let treatment = Treatment(
-                isQuiet: subscriber.sent >= event.born, counts: event.counts(subscriber),
+                isQuiet: subscriber.sent >= event.born || alerts && mutes.isMuted(subscriber, topics: topics),
+                counts: event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: demotes && isInfrequent(subscriber))
             if let known = groups.firstIndex(where: { $0.treatment == treatment }) {

@@ -1,6 +1,6 @@
 package import CarillonActivityTypes
 import CarillonDelivery
-import CarillonKeys
+package import CarillonKeys
 import LiveActivity
 import Wire
 
@@ -59,6 +59,12 @@ package struct PriorityAllowance {
     }
 
     mutating func remove(_ keyState: KeyState) { hours.remove(keyState.tickets.first) }
+
+    /// The key's count in its current hour, and its allowance.
+    package func use(of keyState: KeyState, now: Int64) -> (count: Int, limit: Int?) {
+        let hour: Hour = hours[keyState.tickets.first] ?? Hour()
+        return (hour.end > now && hour.instance == keyState.instance ? Int(hour.count) : 0, perHour)
+    }
 
     package func use(of app: UInt16, now: Int64) -> PriorityUse {
         guard Int(app) < apps.count else { return PriorityUse() }

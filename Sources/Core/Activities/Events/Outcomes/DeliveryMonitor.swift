@@ -74,7 +74,7 @@ package final class DeliveryMonitor {
     // MARK: Late keys
 
     /// Notes that a key's devices lack its newest state.
-    func noteUnsent(_ keyState: KeyState, since milliseconds: Int64) {
+    package func noteUnsent(_ keyState: KeyState, since milliseconds: Int64) {
         guard keyState.markUnsent(since: milliseconds) else { return }
         if unsent.hasDoubled { unsent.keep { $0.item.unsentSinceMilliseconds == $0.milliseconds } }
         unsent.append(TimeLine.Entry(item: keyState, milliseconds: milliseconds))

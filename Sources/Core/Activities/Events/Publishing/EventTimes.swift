@@ -11,7 +11,10 @@ package enum EventTimes {
 
     /// The refusal for implausible times, or nil. `now` is in milliseconds since 1970.
     package static func fault(_ event: PublishInput, now: Int64) -> Fault? {
-        let (start, end) = (event.notBeforeMilliseconds, event.expiresAtMilliseconds)
+        fault(notBefore: event.notBeforeMilliseconds, expiresAt: event.expiresAtMilliseconds, now: now)
+    }
+
+    package static func fault(notBefore start: Int64?, expiresAt end: Int64?, now: Int64) -> Fault? {
         guard start != nil || end != nil else { return nil }
         for (time, place) in [(start, "not_before_ms"), (end, "expires_at_ms")] {
             guard let unit = time.flatMap({ otherUnit($0, now: now) }) else { continue }

@@ -97,9 +97,9 @@ package final class UpdateTokens {
     package func departure(of token: TokenEntry, _ row: TokenRow) -> Departure? {
         if row.isReplaced { return .withEnd }
         guard let signOut = registry.signOuts.covering(row.deviceName(app: token.destination.app)),
-            row.registeredAtMilliseconds <= signOut.stopsUpTo
+            registry.precedes(row.registeredAtMilliseconds, signOutAt: signOut.stopsUpTo)
         else { return nil }
-        return row.registeredAtMilliseconds <= signOut.endsUpTo ? .withEnd : .silent
+        return min(row.registeredAtMilliseconds, signOut.stopsUpTo) <= signOut.endsUpTo ? .withEnd : .silent
     }
 
     package func noteIfSignedOut(_ token: TokenEntry, _ row: TokenRow) {
@@ -138,6 +138,25 @@ package final class UpdateTokens {
         // An app may register its token without naming the user.
         if active[owner] == nil { owner.user = [] }
         return active[owner]?.destination
+    }
+
+    /// The device's token while it only waits for its environment to become available. Its card is still on the phone.
+    package func suspendedToken(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> Destination? {
+        guard quarantine.count > 0 else { return nil }
+        return [device.user, []].flatMap { (user: [UInt8]) in
+            quarantine.destinations(
+                of: TokenOwner(keyState: keyState, instance: instance, user: user, device: device.device))
+        }.first { quarantine[$0]?.doubt.fault == .environmentUnavailable }
+    }
+
+    /// The token of a card that the caller is about to end. A suspended one is put back in use for that.
+    package func tokenToEnd(of device: DeviceName, instance: UInt32, _ keyState: KeyState) -> TokenEntry? {
+        if let token = reportedToken(of: device, instance: instance, keyState) { return active[token] }
+        guard let token = suspendedToken(of: device, instance: instance, keyState), var row = quarantine[token]?.row
+        else { return nil }
+        leaveQuarantine(token)
+        row.fault = nil
+        return addToken(token, keyState, row)
     }
 
     /// Forgets a token and its rows. Returns its key, which the caller must review; nil if the token is unknown.

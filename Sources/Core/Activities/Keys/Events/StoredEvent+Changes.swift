@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import Wire
 
 /// The changes that other modules make to an event.
 extension StoredEvent {
@@ -44,6 +45,31 @@ extension StoredEvent {
     package func settleAddedStart() { isSettled = true }
 
     package func narrowAudience(to audience: StartAudience) { record.fields.audience = audience.packed }
+
+    // MARK: Schedules
+
+    /// Lets the event's dates count from another time. The payload must have the same layout.
+    package func redate(to time: Int64, payload: [UInt8]) {
+        var fields: EventRecordFields = record.fields
+        (fields.notBeforeMilliseconds, fields.payload) = (time, payload)
+        record.fields = fields
+    }
+
+    /// Moves an unsent start, together with its automatic end.
+    package func reschedule(to time: Int64, payload: [UInt8]) {
+        if let idle = record.idleSeconds { record.fields.lifecycle?.idleEndSeconds = (time + 999) / 1_000 + idle }
+        redate(to: time, payload: payload)
+        dueAtMilliseconds = time
+    }
+
+    /// Retires an unsent start. A time of 0 tells it from one that was retired by a restore, in rows and in exports.
+    package func cancel() {
+        expire()
+        record.fields.notBeforeMilliseconds = 0
+        (dueAtMilliseconds, mayHaveArrived) = (.min, false)
+    }
+
+    package var isCancelled: Bool { isRetired && isStart && record.notBeforeMilliseconds == 0 }
 
     // MARK: Handoff
 

@@ -63,7 +63,7 @@ extension KeyState {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
         // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
-        let stands = next.waits(now) && old.record.event == .update
+        let stands = next.waits(now) && old.record.event == .update && next.audience == nil
         guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
         if old.yieldsPlace, !stands, next.replacesAlert(old, now) || protected?.isImportant == true { return .replaced }
         if let protected, !protected.yieldsPlace {

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 package import CarillonDelivery
 package import CarillonPrimitives
+package import Wire
 
 /// How subscribers join and leave a key.
 extension KeyState {
@@ -94,9 +95,9 @@ extension KeyState {
         }
     }
 
-    /// Sets the channels of an activity's instance. With `repeats`, one that has the state joins anew.
-    package func setChannels(_ wanted: [Subscriber], of instance: UInt32, repeats: Bool, now: Moment) {
-        let former: [Subscriber] = subscribers.channels.filter { $0.instance == instance }
+    /// Sets where one automatic channel of an activity sends to. With `repeats`, one that has the state joins anew.
+    package func setChannels(_ wanted: [Subscriber], of key: Key, repeats: Bool, now: Moment) {
+        let former: [Subscriber] = subscribers.channels.filter { ($0 as? ChannelSubscriber)?.key == key }
         let kept: [Subscriber] = wanted.map { fresh in
             if let known = former.first(where: { $0.destination == fresh.destination }),
                 !repeats || current.map(known.lacks) ?? true
@@ -108,7 +109,7 @@ extension KeyState {
             return fresh
         }
         for channel in former where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }
-        subscribers.channels = subscribers.channels.filter { $0.instance != instance } + kept
+        subscribers.channels = subscribers.channels.filter { ($0 as? ChannelSubscriber)?.key != key } + kept
     }
 
     /// Adds an activity's stored channels, before its subscribers are resumed.

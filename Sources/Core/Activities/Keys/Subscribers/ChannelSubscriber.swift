@@ -6,6 +6,8 @@ package final class ChannelSubscriber: Subscriber {
     /// The channel's name in the catalog.
     package let key: Key
     package let account: Account
+    /// Whether it is the second channel of its instance, which gets no alerts.
+    package var isMuted: Bool { key.isOfMutedChannel }
 
     package init(_ destination: Destination, key: Key, account: Account, instance: UInt32, since: UInt64) {
         self.key = key
@@ -14,7 +16,22 @@ package final class ChannelSubscriber: Subscriber {
     }
 }
 
+extension Key {
+    /// Ends the name of an automatic channel without alerts. The name of the other ends in a hexadecimal ID.
+    package static let mutedSuffix: String = "/muted"
+
+    package var isOfMutedChannel: Bool { name.hasSuffix(Self.mutedSuffix) }
+}
+
 extension KeyState {
+    package func channels(of instance: UInt32) -> [ChannelSubscriber] {
+        subscribers.channels.compactMap { $0.instance == instance ? $0 as? ChannelSubscriber : nil }
+    }
+
+    package func channel(of instance: UInt32, isMuted: Bool) -> ChannelSubscriber? {
+        channels(of: instance).first { $0.isMuted == isMuted }
+    }
+
     /// The budgets that the key's events are charged to. An activity with a channel is paced like that channel.
     package var budgetAccount: Account {
         guard !isChannel, !subscribers.channels.isEmpty else { return account }

@@ -27,6 +27,13 @@ final class PublishCheck {
     func admit(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<(PublishInput, UInt32), Fault> {
         check(event, key, keyState).flatMap { instance in
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
+            var event: PublishInput = event
+            // An added start cannot cancel the automatic end, so a scheduled one needs a time to postpone it by.
+            if event.audience != nil, event.waits(now), let idle = keyState?.newest?.record.idleSeconds,
+                event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
+            {
+                event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
+            }
             guard defaults != nil || !event.lifecycle.isEmpty else { return .success((event, instance)) }
             guard context.featureLevel.supports(.lifecycleFields) else {
                 guard !event.lifecycle.isEmpty else { return .success((event, instance)) }

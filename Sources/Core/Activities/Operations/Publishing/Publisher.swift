@@ -12,6 +12,10 @@ import Wire
 /// Serves requests to publish, and publishes the automatic ends.
 package final class Publisher {
     private static let idleEndsPerTurn: Int = 256
+    /// How often an idle end is checked again while it waits for a scheduled start.
+    private static let idlePauseMilliseconds: Int64 = 3_600_000
+    /// For how long after an end a start may well be a late one of the instance that has ended.
+    private static let reopeningMilliseconds: Int64 = 600_000
 
     private let context: OwnerContext
     private let events: EventLayer
@@ -106,6 +110,10 @@ package final class Publisher {
     /// Ends the instances whose `end_after_idle_s` has passed. One that takes no event now is retried after a second.
     package func endIdleInstances() {
         for keyState in events.idleEnds.takeDue(now: now, atMost: Self.idleEndsPerTurn) {
+            guard !cards.hasScheduledStart(keyState) else {
+                events.idleEnds.watch(keyState, notBefore: now.wallMilliseconds + Self.idlePauseMilliseconds)
+                continue
+            }
             guard context.shards.releases(keyState.shard), let end = keyState.makeIdleEnd(now: now),
                 case .success(let instance) = checks.check(end, end.key, keyState)
             else {
@@ -117,8 +125,11 @@ package final class Publisher {
     }
 
     /// A start that only adds devices does not become the newest record, so it postpones that record's automatic end.
-    private func scheduleIdleEnd(of keyState: KeyState, at seconds: Int64) {
-        if let former = keyState.idleEndMilliseconds, former < seconds * 1000 {
+    /// A scheduled one does so when it is due, unless an older node could own the key by then.
+    private func scheduleIdleEnd(of keyState: KeyState, at seconds: Int64, isScheduled: Bool) {
+        if !isScheduled || !context.featureLevel.supports(.cardControl), let former = keyState.idleEndMilliseconds,
+            former < seconds * 1000
+        {
             keyState.setIdleEnd(atSeconds: seconds)
             events.writer.touchRecord(keyState)
         }
@@ -126,7 +137,9 @@ package final class Publisher {
     }
 
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
-        let addsAudience = event.audience != nil && keyState.newest != nil && instance == keyState.instance
+        let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
+        var addsAudience: Bool = event.audience != nil && keyState.newest != nil && instance == keyState.instance
+        if addsAudience, cards.schedules.makeWay(for: event, in: keyState) { addsAudience = false }
         let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
         let stored =
             addsAudience
@@ -137,16 +150,26 @@ package final class Publisher {
         if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
         if stored.isPushToStart { cards.add(stored, event, to: keyState) }
         if stored.isEnd { cards.noteEnd(of: keyState) }
-        if let lifecycle = event.storedLifecycle { scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds) }
+        if let lifecycle = event.storedLifecycle {
+            scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
+        }
         var response = Acknowledgement(
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
+        response.reopensActivity = reopens
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
             response.keyHash = id.key
             context.outbox.emit(.stage(id, .accepted(stored.record, ticket: keyState.tickets.first)))
         }
         return response
+    }
+
+    private func mayBeLateStart(_ event: PublishInput, _ keyState: KeyState) -> Bool {
+        guard event.event == .start, event.instance == nil, !event.begins, let end = keyState.newest else {
+            return false
+        }
+        return end.isDue(now: now) && now.isWithin(Self.reopeningMilliseconds, ofStored: end.record.dueAtMilliseconds)
     }
 
     /// Clears away what is left of an earlier instance, and makes the event the newest record.

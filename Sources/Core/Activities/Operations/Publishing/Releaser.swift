@@ -46,5 +46,6 @@ package final class Releaser {
         let owesFallbacks: Bool = event.record.flags.contains(.fallback) && !keyState.hasIntent(for: event)
         events.dispatcher.release(event, of: keyState, awaitsStart: cards.hasScheduledStart(keyState))
         if owesFallbacks { cards.beginFallbacks(of: event, keyState) }
+        if event.isEnd { cards.settleIfEarly(event, keyState) }
     }
 }

@@ -77,7 +77,9 @@ package final class Retention {
             aging.removeFirst()
             let keyState = first.item
             guard keyState.isUsed else { continue }
-            if cards.isRenewing(keyState) { keyState.noteUse(now: now, notBefore: nil) }
+            if cards.isRenewing(keyState) || cards.hasScheduledStart(keyState) {
+                keyState.noteUse(now: now, notBefore: nil)
+            }
             let isOver = keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
             if isOver, keyState.waiting == nil, !mayAwaitReplicas(keyState) {
                 guard events.keys.isKnownChannel(keyState) else {

@@ -94,7 +94,16 @@ package final class PhoneRules {
     private func namesOtherToken(_ input: RegisterInput) -> Bool {
         guard let row = row(of: input) else { return false }
         guard !row.user.isEmpty || !row.device.isEmpty else { return !row.activity.elementsEqual(input.key.nameBytes) }
-        return !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
+        let differs: Bool =
+            !row.user.isEmpty && row.user != input.user || !row.device.isEmpty && row.device != input.device
+        return differs && !hasFormerID(row, of: input)
+    }
+
+    /// Whether the same phone has registered the token under an earlier device ID.
+    func hasFormerID(_ row: TokenRow, of input: RegisterInput) -> Bool {
+        row.device != input.device
+            && registry.table.formerNames(of: input.deviceName).contains(
+                where: row.deviceName(app: input.destination.app).mayMean)
     }
 
     private func row(of input: RegisterInput) -> TokenRow? {

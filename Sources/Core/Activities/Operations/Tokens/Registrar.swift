@@ -240,8 +240,16 @@ package final class Registrar {
         var row = known.row
         // A token from before the sign-in gets its user, so that a sign-out finds it.
         let gainsUser = isOwn && row.user.isEmpty && !input.user.isEmpty
-        guard lacksEnd || gainsUser || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
-        if gainsUser { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
+        let hasFormerID: Bool = phones.hasFormerID(row, of: input)
+        if hasFormerID, cards.succession.role(of: input, in: keyState, instance: row.instance) == .outdated {
+            known.markReplaced()
+            return signOuts.stop(known, ends: true)
+        }
+        // The token of a card that was started under the new ID keeps its place.
+        let owner = TokenOwner(keyState: keyState, instance: row.instance, user: input.user, device: input.device)
+        let isRenamed: Bool = hasFormerID ? events.tokens.active[owner] == nil : gainsUser
+        guard lacksEnd || isRenamed || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
+        if isRenamed { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         events.tokens.remove(known.destination)
         let token = events.tokens.addToken(known.destination, keyState, row)
         cards.reports.noteToken(token, of: row.instance, input)

@@ -21,7 +21,7 @@ extension TransferRecord {
         (record.key, record.instance, record.channel) = (key, keyState?.newest == nil ? 0 : row.instance, channel.name)
         (record.createdAt, record.deleteAt) = (row.createdAt, row.deleteAt)
         if let keyState, let state = keyState.current {
-            record.isBehind = keyState.subscribers.channels.contains { $0.instance == row.instance && $0.lacks(state) }
+            record.isBehind = keyState.channels(of: row.instance).contains { $0.key == channel && $0.lacks(state) }
         }
         self = .activityChannel(record)
     }
@@ -33,6 +33,17 @@ extension TransferRecord {
         if let profile = table.profile(at: slot) {
             record.traits = profile.traits
             (record.topics, record.updatedAt) = (profile.topics, profile.updatedAtMilliseconds)
+            record.mutedTopics = profile.mutedTopics
+            record.endedTopics = profile.endedTopics.suffix(EndedTopic.countMax).map { ended in
+                var entry = EndedTopic()
+                (entry.topic, entry.endedAt) = (ended.name, ended.atMilliseconds)
+                return entry
+            }
+            record.formerNames = profile.formerNames.map { former in
+                var entry = Recipient()
+                (entry.user, entry.device) = (former.user, former.device)
+                return entry
+            }
         }
         record.tokens = table.tokens(at: slot).map { token in
             var entry = TransferRecord.DeviceToken()

@@ -77,12 +77,13 @@ extension RecordImporter {
         // A linked channel is deleted with its activity, which must never happen to a producer's own.
         guard link.channel.hasPrefix("auto/"), let channel = Key(app: link.key.app, kind: .channel, name: link.channel)
         else { throw Fault(.badField, "`channel` must be a name that begins with auto/", at: "channel") }
+        if channel.isOfMutedChannel { try requireCardControl() }
         let keyState: KeyState? = try find(link.key)
         guard !cards.importer.isLinked(channel) else { return false }
         if let keyState, keyState.newest != nil, link.instance > keyState.instance {
             throw conflict(keyState, link.instance)
         }
-        guard keyState?.subscribers.channels.contains(where: { $0.instance == link.instance }) != true else {
+        guard keyState?.channel(of: link.instance, isMuted: channel.isOfMutedChannel) == nil else {
             let detail = "\(link.key.name) was started again here and has another channel"
             throw Fault(.badField, detail + "; phones on \(link.channel) get no updates", at: "channel")
         }
@@ -94,7 +95,7 @@ extension RecordImporter {
             deleteAt: link.deleteAt.map(Moment.bounded(milliseconds:)))
         cards.importer.link(channel, row, in: shard, to: keyState)
         guard let keyState else { return true }
-        for subscriber in keyState.subscribers.channels where subscriber.instance == link.instance {
+        for subscriber in keyState.channels(of: link.instance) where subscriber.key == channel {
             keyState.catchUp(subscriber, hasSettled: !lacksState(of: keyState, isBehind: link.isBehind))
             keyState.owe(subscriber, now: now)
         }
@@ -139,7 +140,7 @@ extension RecordImporter {
                 fault: try fault(named: entry.quarantine))
         }
         var update = DeviceUpdate(name: name)
-        (update.traits, update.addedTopics) = (device.traits, device.topics)
+        (update.traits, update.addedTopics, update.mutedTopics) = (device.traits, device.topics, device.mutedTopics)
         update.tokens = tokens.map { DeviceUpdate.Token($0.destination, attributesType: $0.attributesType) }
         try update.validate(appCount: context.settings.apps.count)
         for (index, token) in tokens.enumerated() where tokens[..<index].contains(where: token.collides) {
@@ -148,11 +149,31 @@ extension RecordImporter {
         guard device.topics.count <= DeviceUpdate.topicsMax else {
             throw Fault(.badField, "a device can follow at most \(DeviceUpdate.topicsMax) topics", at: "topics")
         }
+        guard device.mutedTopics.joined().count <= DeviceProfile.mutedBytesMax else {
+            throw Fault(.badField, "`muted_topics` exceeds \(DeviceProfile.mutedBytesMax) bytes", at: "muted_topics")
+        }
         var profile = DeviceProfile()
         profile.apply(update, topicScope: [])
+        profile.endedTopics = device.endedTopics.map {
+            DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: $0.endedAt)
+        }
+        profile.formerNames = try formerNames(of: device)
+        if profile.hasAppendix { try requireCardControl() }
         guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
         profile.updatedAtMilliseconds = device.updatedAt ?? now.wallMilliseconds
         return (profile, tokens)
+    }
+
+    /// The device's sign-out covers these names, so none may be another user's.
+    private func formerNames(of device: TransferRecord.Device) throws(Fault) -> [StartTargets.Recipient] {
+        let most: Int = DeviceProfile.formerNamesMax
+        guard device.formerNames.count <= most,
+            device.formerNames.allSatisfy({ !$0.device.isEmpty && ($0.user.isEmpty || $0.user == device.user) })
+        else {
+            throw Fault(
+                .badField, "`former_names` takes up to \(most) devices of the same user or of none", at: "former_names")
+        }
+        return device.formerNames.map { StartTargets.Recipient(user: $0.user, device: $0.device) }
     }
 
     private func checkRoom(for name: DeviceName, isNew: Bool, held: Int, added: Int) throws(Fault) {

@@ -41,6 +41,12 @@ struct RecordImporter {
         throw Fault(.unknownApp, "The app '\(app)' is not configured; add [app.\(app)] and import again", at: "app")
     }
 
+    /// Refuses a line that older nodes could not store whole.
+    func requireCardControl() throws(Fault) {
+        guard !context.featureLevel.supports(.cardControl) else { return }
+        throw Fault(.upgradeIncomplete, "nodes of 0.3 cannot store this line; finish the upgrade and import again")
+    }
+
     /// Finds a key, after checking its app.
     func find(_ key: Key) throws(Fault) -> KeyState? {
         if let keyState = events.keys.states[key] { return keyState }

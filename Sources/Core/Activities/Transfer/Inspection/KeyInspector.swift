@@ -16,6 +16,10 @@ package final class KeyInspector {
     private static let lateMax = 10_000
     /// Most keys that one query scans.
     private static let lookMax = 20_000
+    /// Most topics of one activity that are listed.
+    private static let topicsMax: Int = 16
+    /// Waits up to this long are normal, because of pacing and budgets.
+    private static let lateMilliseconds: Int64 = 3_000
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -75,18 +79,42 @@ package final class KeyInspector {
 
     /// Keys that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
     package func keyRows(
-        holding text: [UInt8], from first: Int, atMost count: Int, now: Moment
+        holding text: [UInt8], in list: DocumentQuery.List? = nil, from first: Int, atMost count: Int, now: Moment
     ) -> (rows: [KeyRow], next: Int?) {
         var rows: [KeyRow] = []
         var slot = min(max(0, first), events.keys.states.slots.count)
         let end = min(events.keys.states.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if let keyState = events.keys.states.slots[slot], keyState.stem.ownNameBytes.holds(text) {
+            if let keyState = events.keys.states.slots[slot], keyState.stem.ownNameBytes.holds(text),
+                belongs(keyState, in: list, now)
+            {
                 rows.append(keyRow(keyState, now))
             }
             slot += 1
         }
         return (rows, slot < events.keys.states.slots.count ? slot : nil)
+    }
+
+    private func belongs(_ keyState: KeyState, in list: DocumentQuery.List?, _ now: Moment) -> Bool {
+        let hasEnded: Bool = keyState.hasEnded && keyState.newest?.isDue(now: now) == true
+        var hasBegun: Bool {
+            keyState.newest != nil && cards.scheduledTime(of: keyState) == nil && !cards.isCancelled(keyState)
+        }
+        switch list {
+        case nil, .topics, .starts: return true
+        case .live: return !hasEnded && hasBegun
+        case .scheduled: return cards.schedules.count(of: keyState) > 0
+        case .ended: return hasEnded
+        case .failing:
+            let isLate: Bool = keyState.unsentSinceMilliseconds ?? .max < now.bootMilliseconds - Self.lateMilliseconds
+            let misses: Bool =
+                events.monitor.misses[keyState] != nil || events.monitor.misses.tokenless.contains(keyState)
+            return (isLate || misses) && hasBegun
+        }
+    }
+
+    package func schedule(holding text: [UInt8], atMost count: Int) -> ScheduleListing {
+        ScheduleListing(cards.schedules, topics: topics, holding: text, atMost: count)
     }
 
     /// The channels and activities of all apps that have exactly this name.
@@ -104,18 +132,20 @@ package final class KeyInspector {
     }
 
     /// Counts a key's starts by `StartState.name`. In addition, `updated` counts starts for whose update token APNs
-    /// has accepted a state, `counted` the starts scanned, and `known` all starts. `activities-off` is a part of
-    /// `refused`.
+    /// has accepted a state, `counted` the starts scanned for that, and `known` all starts. `activities-off` is a
+    /// part of `refused`.
     package func startCounts(of key: Key) -> [String: Int] {
         guard let keyState = events.keys.states[key], case let all = cards.queries.starts(of: keyState), !all.isEmpty
         else {
             return [:]
         }
         var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
-        for start in all.suffix(Self.lookMax) {
-            counts[start.state.name, default: 0] += 1
-            if start.reason == StartState.activitiesOff { counts[start.reason, default: 0] += 1 }
-            guard start.state == .joined else { continue }
+        for (state, reason, count) in cards.startTotals(of: keyState) {
+            counts[state.name, default: 0] += count
+            if reason == StartState.activitiesOff { counts[reason, default: 0] += count }
+        }
+        guard counts[StartState.joined.name] != nil else { return counts }
+        for start in all.suffix(Self.lookMax) where start.state == .joined {
             if let token = events.tokens.reportedToken(of: start.name, instance: start.instance, keyState),
                 events.tokens.active[token]?.wasServed == true
             {
@@ -179,7 +209,7 @@ package final class KeyInspector {
     func keyRow(_ keyState: KeyState, _ now: Moment) -> KeyRow {
         let since = keyState.unsentSinceMilliseconds
         let isReplaced = events.keys.channels.watch.wasReplaced(keyState.key, now: now.bootMilliseconds)
-        return KeyRow(
+        var row: KeyRow = KeyRow(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
@@ -187,6 +217,14 @@ package final class KeyInspector {
             isTokenless: events.monitor.misses.tokenless.contains(keyState),
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
+        (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
+        row.isCancelled = cards.isCancelled(keyState)
+        row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
+        for (state, reason, count) in cards.startTotals(of: keyState) {
+            if state == .channel { row.onChannelCount += count }
+            if state == .refused, reason != StartState.activitiesOff { row.refusedCount += count }
+        }
+        return row
     }
 
     private func delay(_ keyState: KeyState) -> Delay {
@@ -237,13 +275,27 @@ package final class KeyInspector {
             Destination(kind: .channel, app: keyState.account.app, address: Array(id.utf8)))
     }
 
-    /// Why APNs rejects a token of the key's latest instance. Dead tokens are normal, and do not count.
-    package func tokenFault(of key: Key) -> TokenFault? {
-        guard let keyState = events.keys.states[key] else { return nil }
-        let rows = events.tokens.quarantine.destinations(of: keyState).prefix(ActivityResponse.entriesMax).compactMap {
-            events.tokens.quarantine[$0]?.row
+    package var topics: TopicInspector {
+        TopicInspector(table: registry.table, cards: cards, appCount: context.settings.apps.count)
+    }
+
+    package func diagnosis(of key: Key, now: Moment) -> KeyDiagnosis {
+        guard let keyState = events.keys.states[key] else { return KeyDiagnosis() }
+        var found: KeyDiagnosis = KeyDiagnosis(
+            hasLostChannel: cards.hasLostChannel(keyState), staleAt: cards.staleTime(of: keyState),
+            priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))
+        found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
+            .map { topics.row($0, app: keyState.account.app) }
+        for destination in events.tokens.quarantine.destinations(of: keyState).prefix(Self.lookMax) {
+            guard let row = events.tokens.quarantine[destination]?.row, row.instance == keyState.instance,
+                let fault = row.fault, fault != .dead
+            else { continue }
+            found.tokenFaults[fault.name, default: 0] += 1
         }
-        return rows.first { $0.instance == keyState.instance && $0.fault != .dead }?.fault
+        for (state, reason, count) in cards.startTotals(of: keyState) where state == .refused {
+            found.startRefusals[reason, default: 0] += count
+        }
+        return found
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
@@ -279,7 +331,7 @@ package final class KeyInspector {
 
 extension ArraySlice<UInt8> {
     /// Whether the bytes contain `text`.
-    fileprivate func holds(_ text: [UInt8]) -> Bool {
+    func holds(_ text: [UInt8]) -> Bool {
         guard let first = text.first else { return true }
         guard count >= text.count else { return false }
         for start in startIndex...(endIndex - text.count) where self[start] == first {

@@ -48,7 +48,13 @@ package final class KeyQueries {
         guard let keyState = keys.states[key], key.kind == .activity else {
             return refuseUnknown(origin, key)
         }
-        context.buffer.respondAfterWrites(keyState.shard, origin, .activity(inspector.activity(keyState)))
+        var response: ActivityResponse = inspector.activity(keyState)
+        response.scheduled = cards.schedules.views(of: keyState)
+        response.scheduledCount = cards.schedules.count(of: keyState)
+        for (index, start) in response.starts.enumerated() {
+            response.starts[index].card = cards.queries.explain(start.name, in: keyState)?.reason
+        }
+        context.buffer.respondAfterWrites(keyState.shard, origin, .activity(response))
     }
 
     /// Refuses a request as unknown, or as moved if this node does not own the key's shard.

@@ -25,6 +25,15 @@ package struct KeyRow: Hashable, Sendable {
     package var deferral: String
     /// The ID of its channel, if that has lately replaced one that APNs had lost.
     package var newChannelID: [UInt8]?
+    /// How many phones get its updates by token, and how many were started on a channel.
+    package var tokenCount: Int = 0
+    package var onChannelCount: Int = 0
+    /// How many of its tokens and starts APNs has refused.
+    package var refusedCount: Int = 0
+    /// When its first start is due, if that is still to come; in milliseconds since 1970.
+    package var startsAt: Int64?
+    /// Whether its scheduled starts were all cancelled.
+    package var isCancelled: Bool = false
 }
 
 /// The details of a key that an operator may see.

@@ -1,4 +1,4 @@
-package import CarillonActivityTypes
+import CarillonActivityTypes
 package import CarillonCards
 import CarillonDelivery
 package import CarillonDevices
@@ -12,8 +12,15 @@ import Wire
 package final class PhoneLookup {
     /// Most rows of an answer.
     private static let phonesMax = 256
-    /// Most tokens, devices and names that a search by user or device scans. There is no index for such a search.
+    /// Most tokens, devices and names that a search scans. There is no index of device IDs.
     private static let phoneLookMax = 50_000
+    /// Most times that a search looks for a device among an activity's starts.
+    private static let probesMax: Int = 200_000
+
+    private struct Pair: Hashable {
+        let keyState: KeyState
+        let device: DeviceName
+    }
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -32,8 +39,8 @@ package final class PhoneLookup {
     }
 
     /// Looks up a token in hexadecimal, or a user or device by its registered name, and follows it to its devices,
-    /// starts and update tokens. `isWhole` is false if the search or its result was cut short.
-    package func phones(_ text: String, now: Moment) -> (rows: [PhoneRow], isWhole: Bool) {
+    /// cards and update tokens.
+    package func phones(_ text: String, now: Moment) -> PhoneFindings {
         var rows: [PhoneRow] = []
         var devices: [DeviceName] = []
         for app in context.settings.apps.indices.map({ UInt16(truncatingIfNeeded: $0) }) {
@@ -47,35 +54,31 @@ package final class PhoneLookup {
                 registry.table.owner(of: Destination(kind: $0, app: app, address: token.digits))
             }
         }
-        return rows.isEmpty ? scan(for: Array(text.utf8), devices, now) : (rows, true)
+        guard !rows.isEmpty else { return search(for: Array(text.utf8), devices, now) }
+        return PhoneFindings(rows: rows, devices: rows.compactMap(\.token?.name).map(describe), isWhole: true)
     }
 
-    private func scan(for text: [UInt8], _ devices: [DeviceName], _ now: Moment) -> ([PhoneRow], Bool) {
+    /// `direct` are the devices that an index has found. In a large registry, only their tokens are looked up.
+    private func search(for text: [UInt8], _ direct: [DeviceName], _ now: Moment) -> PhoneFindings {
+        let isLarge: Bool = max(registry.table.load, tokens.active.positionCount) > Self.phoneLookMax
+        let scanMax: Int = isLarge && !direct.isEmpty ? 0 : Self.phoneLookMax
+        let activities: [KeyState] = cards.queries.activities(atMost: Self.phoneLookMax + 1)
         let held = tokens.quarantine.tokens.last(Self.phoneLookMax)
         let heldOwners: [DeviceName] = held.map { ActivityToken($0.key, $0.value.row).name }
-        let inUse = tokens.active.some(lookingAt: Self.phoneLookMax)
-        let owners: [DeviceName] = inUse.entries.map { entry in
-            let owner = entry.owner
-            return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
+        var inUse: [TokenEntry] = scanMax == 0 ? [] : tokens.active.some(lookingAt: scanMax).entries
+        var started: [DeviceName] = []
+        for keyState in activities where started.count < scanMax {
+            started += cards.queries.starts(of: keyState).suffix(scanMax - started.count).map(\.name)
         }
-        var started: [(keyState: KeyState, start: ActivityStart)] = []
-        for keyState in cards.queries.activities(atMost: Self.phoneLookMax + 1) where started.count <= Self.phoneLookMax
-        {
-            started += cards.queries.starts(of: keyState).suffix(Self.phoneLookMax + 1 - started.count).map {
-                (keyState, $0)
-            }
-        }
-        // The devices that were found by an index are looked up in large audiences too.
-        if started.count > Self.phoneLookMax {
-            started.removeAll { devices.contains($0.start.name) }
-            for keyState in cards.queries.activities(atMost: Self.phoneLookMax) {
-                let own = devices.filter { $0.app == keyState.account.app }
-                started += own.compactMap(cards.queries.starts(of: keyState).start).map { (keyState, $0) }
-            }
-        }
+        let known: [[DeviceName]] = [
+            registry.table.someDevices(scanMax), heldOwners, inUse.map(Self.owner), started,
+            registry.signOuts.all.last(Self.phoneLookMax).map(\.key),
+        ]
         var search = PhoneSearch(text: text)
-        let registered: [DeviceName] = registry.table.someDevices(Self.phoneLookMax)
-        search.follow(devices, among: Array([registered, heldOwners, owners, started.map(\.start.name)].joined()))
+        search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
+        let devices: [DeviceName] = Array(search.sortedDevices.prefix(DeviceTable.devicesPerUserMax))
+        let pairs: [Pair] = self.pairs(devices.filter(\.isNamed), among: activities)
+        if isLarge { inUse += indexedTokens(of: devices, pairs) }
 
         // Quarantined tokens come first, since they are the likely reason for the query.
         var rows: [PhoneRow] = []
@@ -83,31 +86,87 @@ package final class PhoneLookup {
             guard search.matches(token: owner, starts: cards.queries.starts(of: token.value.keyState)) else { continue }
             rows.append(row(token.key, token.value, now))
         }
-        for (entry, owner) in zip(inUse.entries, owners) where rows.count <= Self.phonesMax {
-            if search.matches(token: owner, starts: cards.queries.starts(of: entry.keyState)) {
-                rows.append(row(entry, now))
-            }
+        var listed: Set<Destination> = []
+        for entry in inUse where rows.count <= Self.phonesMax {
+            guard search.matches(token: Self.owner(of: entry), starts: cards.queries.starts(of: entry.keyState)),
+                listed.insert(entry.destination).inserted
+            else { continue }
+            rows.append(row(entry, now))
         }
-        for (keyState, start) in started where rows.count <= Self.phonesMax && search.matches(start.name) {
-            rows.append(PhoneRow(app: start.name.app, name: inspector.keyRow(keyState, now), start: start))
-        }
-        rows += search.sortedDevices.prefix(Self.phonesMax).flatMap { waitingStarts(of: $0, now) }
+        rows += pairs.map { row($0, now) }
         if context.shards.owns(Shard.registry) {
-            for device in search.sortedDevices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
+            for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
-        let isWhole =
-            inUse.isWhole && max(tokens.quarantine.count, started.count, registry.table.count) <= Self.phoneLookMax
-        return (Array(rows.prefix(Self.phonesMax)), isWhole && rows.count <= Self.phonesMax)
+        // All starts of an app that identifies its cards are found by index.
+        let hasAllStarts: Bool =
+            activities.count * max(1, devices.count) <= Self.probesMax && activities.count <= Self.phoneLookMax
+            || !direct.isEmpty && direct.allSatisfy { context.settings.cardPolicies[$0.app] != nil }
+        let isWhole: Bool =
+            (!direct.isEmpty || !isLarge && started.count < scanMax) && hasAllStarts && search.count == devices.count
+            && tokens.quarantine.count <= Self.phoneLookMax && rows.count <= Self.phonesMax
+        return PhoneFindings(rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe), isWhole: isWhole)
     }
 
-    /// Starts that are scheduled or queued, and so have no record of the device yet.
-    private func waitingStarts(of device: DeviceName, _ now: Moment) -> [PhoneRow] {
-        cards.queries.instances(awaitedBy: device).map { keyState, instance in
-            let start: ActivityStart = ActivityStart(
-                name: device, instance: instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,
-                reason: "")
-            return PhoneRow(app: device.app, name: inspector.keyRow(keyState, now), start: start)
+    /// Pairs each device with its activities, and with those that run on the other devices of its user.
+    private func pairs(_ devices: [DeviceName], among activities: [KeyState]) -> [Pair] {
+        var found: Set<Pair> = []
+        for device in devices where found.count <= Self.phonesMax {
+            let recorded: [KeyState] = activities.prefix(Self.probesMax / devices.count).filter {
+                $0.account.app == device.app && cards.queries.starts(of: $0).start(on: device) != nil
+            }
+            let siblings: [DeviceName] = devices.filter {
+                $0.app == device.app && $0.user == device.user && !$0.user.isEmpty && registry.table.slot(of: $0) != nil
+            }
+            for keyState in recorded + cards.activities(including: device).filter({ !$0.hasEnded })
+            where found.count <= Self.phonesMax {
+                for name in [device] + (keyState.hasEnded ? [] : siblings) {
+                    found.insert(Pair(keyState: keyState, device: name))
+                }
+            }
         }
+        return found.sorted { $0.keyState > $1.keyState }
+    }
+
+    private func indexedTokens(of devices: [DeviceName], _ pairs: [Pair]) -> [TokenEntry] {
+        let patterns: [DeviceName] = devices.filter { $0.isNamed || !$0.user.isEmpty }.map {
+            DeviceName(app: $0.app, user: $0.user, device: $0.user.isEmpty ? $0.device : [])
+        }
+        let reported: [Destination] = pairs.compactMap {
+            tokens.reportedToken(of: $0.device, instance: $0.keyState.instance, $0.keyState)
+        }
+        return Set(patterns).flatMap { tokens.active.tokens(matching: $0) } + reported.compactMap { tokens.active[$0] }
+    }
+
+    private func row(_ pair: Pair, _ now: Moment) -> PhoneRow {
+        let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
+        var row: PhoneRow = PhoneRow(
+            app: device.app, name: inspector.keyRow(keyState, now),
+            start: cards.queries.starts(of: keyState).start(on: device))
+        guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
+        row.card = PhoneRow.Card(
+            device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
+        // A reader of release 0.3 knows only starts, and a scheduled or queued one has no record yet.
+        if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
+            row.start = ActivityStart(
+                name: device, instance: keyState.instance, state: .wanted, sinceMilliseconds: now.wallMilliseconds,
+                reason: "")
+        }
+        return row
+    }
+
+    private func describe(_ name: DeviceName) -> DeviceRow {
+        let profile: DeviceProfile = registry.table.profile(of: name) ?? DeviceProfile()
+        let own: [DeviceToken] = registry.table.tokens(of: name)
+        let seenAt: Int64 = own.map(\.registeredAtMilliseconds).max() ?? 0
+        return DeviceRow(
+            name: name, profile: profile, seenAt: max(seenAt, profile.updatedAtMilliseconds, profile.cardsReportedAt),
+            hasStartToken: own.contains { $0.destination.kind == .startToken && $0.fault != .dead },
+            signedOutAt: registry.table.slot(of: name) == nil ? registry.signOuts.covering(name)?.stopsUpTo : nil)
+    }
+
+    private static func owner(of entry: TokenEntry) -> DeviceName {
+        let owner: TokenOwner = entry.owner
+        return DeviceName(app: entry.destination.app, user: owner.user, device: owner.device)
     }
 
     private func tokens(of device: DeviceName) -> [PhoneRow] {
@@ -129,16 +188,4 @@ package final class PhoneLookup {
             app: entry.destination.app, name: inspector.keyRow(entry.keyState, now), token: ActivityToken(entry),
             start: nil)
     }
-}
-
-/// One result of looking up a phone: a token, or the start of an activity on it.
-package struct PhoneRow: Hashable, Sendable {
-    /// Index of the app.
-    package var app: UInt16
-    /// The activity; nil for a token that belongs to the device.
-    package var name: KeyRow?
-    /// The token.
-    package var token: ActivityToken?
-    /// The state of the start.
-    package var start: ActivityStart?
 }

@@ -14,15 +14,17 @@ struct PhoneSearch {
 
     init(text: [UInt8]) { self.text = text }
 
-    /// Adds the devices that were asked about. `known` may repeat devices.
-    mutating func follow(_ direct: [DeviceName], among known: [DeviceName]) {
+    /// Adds the devices that were asked about. `known` may repeat devices, and proves a name unique only if complete.
+    mutating func follow(_ direct: [DeviceName], among known: [DeviceName], isComplete: Bool) {
         devices = Set(direct + known.filter(matches))
-        guard !devices.isEmpty else { return }
+        guard !devices.isEmpty, isComplete else { return }
         uniqueDevices = Set(devices.filter(\.isNamed).map(Self.withoutUser))
         for other in known where !other.user.isEmpty && uniqueDevices.contains(Self.withoutUser(other)) {
             if !matches(other) { uniqueDevices.remove(Self.withoutUser(other)) }
         }
     }
+
+    var count: Int { devices.count }
 
     var sortedDevices: [DeviceName] {
         devices.sorted { $0.device.lexicographicallyPrecedes($1.device) }

@@ -1,6 +1,6 @@
 import CarillonPrimitives
 
-/// When start records are checked for renewal. Neighboring records share a timer, so a million need 4,000.
+/// When start records are checked again. Neighboring records share a timer, so a million need 4,000.
 final class CardSchedule {
     private static let blockSize: Int = StartPages.recordsMax
 

@@ -1,0 +1,27 @@
+package import Wire
+
+/// A request about the cards of one device or user, for the owner of their activity.
+package struct CardInput: Hashable, Sendable {
+    package enum Operation: Hashable, Sendable {
+        /// Replaces the card quietly, even one that was dismissed or ended. A phone cannot undo a producer's `end`.
+        case restart
+        /// Removes the card, and starts no other until a restart.
+        case end
+        /// Asks what a phone should do with a card that it shows. It changes nothing.
+        case check(generation: UInt16)
+    }
+
+    /// The caller's connection and request.
+    package var origin: UInt64
+    package var operation: Operation
+    package var key: Key
+    /// Nil means the newest.
+    package var instance: UInt32?
+    /// An empty `device` means all devices of the user, except in a check.
+    package var name: DeviceName
+    package var producer: [UInt8] = []
+
+    package init(origin: UInt64, _ operation: Operation, key: Key, instance: UInt32? = nil, name: DeviceName) {
+        (self.origin, self.operation, self.key, self.instance, self.name) = (origin, operation, key, instance, name)
+    }
+}

@@ -1,0 +1,21 @@
+package import Wire
+
+/// Moves or cancels starts that are not due yet. The reply is `CardResponse.changed`, with the number of starts.
+package struct ScheduleInput: Hashable, Sendable {
+    package enum Operation: Hashable, Sendable {
+        /// In milliseconds since 1970. A time in the past means now.
+        case move(notBeforeMilliseconds: Int64)
+        case cancel
+    }
+
+    /// The caller's connection and request.
+    package var origin: UInt64
+    package var operation: Operation
+    package var key: Key
+    /// Nil means all scheduled starts of the activity.
+    package var eventID: [UInt8]?
+
+    package init(origin: UInt64, _ operation: Operation, key: Key, eventID: [UInt8]? = nil) {
+        (self.origin, self.operation, self.key, self.eventID) = (origin, operation, key, eventID)
+    }
+}

@@ -1,0 +1,68 @@
+package import CarillonActivityTypes
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+
+/// What `why` and the console read beside the decisions. Times are in milliseconds since 1970.
+extension CardLayer {
+    /// Most starts of one activity that are looked at.
+    private static let requestsMax: Int = 64
+
+    /// The activities whose audience includes the device, whether it has a record or not.
+    package func activities(including device: DeviceName) -> [KeyState] {
+        (audiences.plans(including: device) + index.plans(awaitedBy: device, in: registry.table)).map(\.keyState)
+    }
+
+    package func topics(of keyState: KeyState) -> Set<[UInt8]> { records[keyState]?.topics ?? [] }
+
+    /// How many devices have each state and reason, in a time that does not depend on their number.
+    package func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
+        records[keyState]?.ledger.totals.map { ($0.status.state, $0.status.reason, $0.count) } ?? []
+    }
+
+    /// When the first start is due; nil once one has been.
+    package func scheduledTime(of keyState: KeyState) -> Int64? {
+        guard schedules.count(of: keyState) > 0, let plan = records[keyState], !plan.mayHaveCards else { return nil }
+        let open = plan.requests.prefix(Self.requestsMax).filter { !$0.value.isCancelled }
+        return open.map(\.value.dueAt).min().flatMap { $0 > context.now.wallMilliseconds ? $0 : nil }
+    }
+
+    /// Whether its starts were all cancelled, and no phone has begun it on its own.
+    package func isCancelled(_ keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], plan.anchor?.isCancelled == true else { return false }
+        return plan.ledger.isEmpty && schedules.count(of: keyState) == 0 && keyState.tokenCount == 0
+            && plan.requests.prefix(Self.requestsMax).allSatisfy(\.value.isCancelled)
+    }
+
+    /// Whether phones were started on an automatic channel that is gone, as after a restore.
+    package func hasLostChannel(_ keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], !keyState.hasEnded,
+            plan.ledger.totals.contains(where: { $0.status.state == .channel })
+        else { return false }
+        let channels: [ChannelSubscriber] = keyState.channels(of: plan.instance)
+        let requests: [StartRequest] = plan.requests.prefix(Self.requestsMax).map(\.value)
+        guard channels.isEmpty else {
+            return channels.contains {
+                events.keys.channels.watch.wasReplaced($0.key, now: context.now.bootMilliseconds)
+            }
+        }
+        return requests.contains(where: \.wantsChannel) && !requests.contains(where: \.options.followsChannel)
+    }
+
+    /// When the current state goes stale on a device, or with nil on those that were started first.
+    package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> Int64? {
+        guard let record = keyState.current?.record, record.event != .end else { return nil }
+        let plan: StartPlan? = records[keyState]
+        let sent: Sent? = device.flatMap { plan?.ledger.place(of: $0) }.flatMap { plan?.ledger.sent(at: $0) }
+        var start: Moment = context.now
+        start.wallMilliseconds = sent?.card?.sentAt ?? sent?.status.since ?? plan?.anchor?.dueAt ?? 0
+        // A start that left after the state was published has a date of its own.
+        let isLater: Bool = start.wallMilliseconds > record.acceptedAtMilliseconds
+        let payload: [UInt8] = (isLater ? StaleDate.refreshed(in: record, now: start) : nil) ?? Array(record.payload)
+        guard let date = RawObject(RawObject(payload)?["aps"] ?? [])?["stale-date"] else { return nil }
+        return Double(String(decoding: date, as: UTF8.self)).flatMap { Int64(exactly: ($0 * 1_000).rounded()) }
+    }
+}

@@ -1,0 +1,85 @@
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+
+/// Finds the starts that include a device, also those that take no new device any more.
+final class Audiences {
+    private let index: AudienceIndex = AudienceIndex()
+    private let open: AudienceIndex
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let mutes: MuteFilter
+
+    init(open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, mutes: MuteFilter) {
+        (self.open, self.context, self.registry, self.mutes) = (open, context, registry, mutes)
+    }
+
+    var isEmpty: Bool { index.isEmpty }
+
+    func watch(_ request: StartRequest) {
+        let plan: StartPlan = request.plan
+        guard !request.isWatched, !request.isCancelled,
+            request.hasTopics || context.settings.cardPolicies[plan.ledger.app] != nil
+        else {
+            return
+        }
+        request.isWatched = true
+        index.add(request)
+        plan.topics.formUnion(request.targets.topics)
+        mutes.setTopics(plan.topics, of: plan.keyState)
+    }
+
+    func unwatch(_ request: StartRequest) {
+        if request.isWatched { index.remove(request) }
+        request.isWatched = false
+    }
+
+    /// Also takes the request's topics from its plan.
+    func forget(_ request: StartRequest) {
+        let plan: StartPlan = request.plan
+        unwatch(request)
+        for topic in request.targets.topics {
+            if !index.requests(topic: topic, app: plan.ledger.app).contains(where: { $0.plan === plan }) {
+                plan.topics.remove(topic)
+            }
+        }
+        mutes.setTopics(plan.topics, of: plan.keyState)
+    }
+
+    func plans(including name: DeviceName) -> [StartPlan] {
+        Self.plans(of: index.requests(naming: name) + index.requests(followedBy: name, in: registry.table))
+    }
+
+    func plans(of topics: [[UInt8]], app: UInt16) -> [StartPlan] {
+        Self.plans(of: topics.flatMap { index.requests(topic: $0, app: app) })
+    }
+
+    /// The start that the device's card came from if that still includes it, or else the earliest open one that does.
+    func request(including name: DeviceName, card: Card?, in plan: StartPlan) -> StartRequest? {
+        let table: DeviceTable = registry.table
+        if let own = card.flatMap({ plan.requests[$0.request] }), own.targets.stillIncludes(name, in: table) {
+            return own
+        }
+        // The shorter of the two lists of topics is gone through.
+        let followed: [StartRequest] =
+            plan.topics.count > table.topicCount(of: name)
+            ? index.requests(followedBy: name, in: table)
+            : plan.topics.filter { table.follows(name, anyOf: [$0]) }.flatMap {
+                index.requests(topic: $0, app: name.app)
+            }
+        func rank(_ request: StartRequest) -> (Int, Int64, UInt64) {
+            (request.closure == nil ? 0 : 1, request.dueAt, request.storedEvent.born)
+        }
+        return (followed + index.requests(naming: name) + open.requests(naming: name)).filter { $0.plan === plan }.min {
+            rank($0) < rank($1)
+        }
+    }
+
+    private static func plans(of requests: [StartRequest]) -> [StartPlan] {
+        var seen: Set<ObjectIdentifier> = []
+        return requests.map(\.plan).filter { seen.insert(ObjectIdentifier($0)).inserted }
+    }
+}

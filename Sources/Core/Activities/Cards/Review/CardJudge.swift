@@ -1,0 +1,192 @@
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Collects the facts about a device and an activity, and applies `CardRules` to them. It changes nothing.
+final class CardJudge {
+    /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
+    /// user has closed an activity.
+    private static let runningMilliseconds: Int64 = 600_000
+    /// Allows for a start that left before this node heard of a change, and for another node's clock.
+    private static let lagMilliseconds: Int64 = 60_000
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let tokens: UpdateTokens
+    private let audiences: Audiences
+    private let limits: StartLimits
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, audiences: Audiences, limits: StartLimits
+    ) {
+        (self.context, self.registry, self.tokens, self.audiences, self.limits) = (
+            context, registry, tokens, audiences, limits
+        )
+    }
+
+    func rules(for plan: StartPlan) -> CardRules {
+        CardRules(
+            policy: context.settings.cardPolicies[plan.ledger.app],
+            lateStartMilliseconds: context.settings.lateStartMilliseconds)
+    }
+
+    /// The hourly limit is costly to count, so that is done only for a device that would be started.
+    func decide(_ facts: CardFacts, by rules: CardRules, producer: UInt32? = nil) -> CardDecision {
+        let now: Int64 = context.now.wallMilliseconds
+        let decision: CardDecision = rules.decide(facts.wanted, facts.sent, facts.seen, now: now)
+        guard case .start = decision.action, let request = facts.request,
+            limits.isLimited(facts.name, producer ?? StartTime.number(of: request.storedEvent.record.producer))
+        else { return decision }
+        var wanted: Wanted = facts.wanted
+        wanted.isLimited = true
+        return rules.decide(wanted, facts.sent, facts.seen, now: now)
+    }
+
+    /// What all devices of a start have in common.
+    func wanted(by request: StartRequest) -> Wanted {
+        var wanted: Wanted = Wanted(dueAt: request.dueAt, isByTopic: request.hasTopics)
+        if request.storedEvent.record.notBeforeMilliseconds ?? .min > context.now.wallMilliseconds {
+            wanted.phase = .scheduled
+        }
+        wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
+        (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
+        return wanted
+    }
+
+    func facts(of name: DeviceName, in plan: StartPlan) -> CardFacts {
+        let place: Int? = plan.ledger.place(of: name)
+        let sent: Sent = place.map(plan.ledger.sent) ?? Sent()
+        let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
+        var wanted: Wanted = request.map(wanted) ?? Wanted(phase: .paused, isClosed: true)
+        if request == nil { wanted.audience = place == nil ? .never : departure(of: name, sent, from: plan) }
+        if plan.hasEnded(now: context.now) { wanted.phase = .ended }
+        var facts: CardFacts = facts(of: name, wanted, sent, request, in: plan)
+        facts.seen.missingSince = place.flatMap { plan.missingSince[$0] }
+        if facts.device == nil, let signOut = registry.signOuts.covering(name),
+            signOut.endsUpTo >= (sent.card?.sentAt ?? wanted.dueAt) - Self.lagMilliseconds, signOut.endsUpTo > 0
+        {
+            facts.wanted.audience = .signedOut
+        }
+        if !plan.attempts.isEmpty, let token = facts.device?.token {
+            facts.sent.isInLane = plan.attempts.contains(StartPlan.Token(token.destination))
+        }
+        return facts
+    }
+
+    /// Adds what the registry and the tokens say.
+    func facts(of name: DeviceName, _ common: Wanted, _ sent: Sent, _ request: StartRequest?, in plan: StartPlan)
+        -> CardFacts
+    {
+        let table: DeviceTable = registry.table
+        let device: StartCandidate? = table.candidate(
+            name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
+        var (wanted, seen): (Wanted, Seen) = (common, Seen())
+        (wanted.activitiesEnabled, wanted.startToken) = (device?.activitiesEnabled, device?.token)
+        if wanted.mayTryToken, let token = device?.token, token.fault != nil {
+            wanted.mayTryToken = registry.isWorthATrial(token)
+        }
+        wanted.isRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
+        if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
+            wanted.isMuted = isMuted(name, in: plan)
+            seen = read(profile, for: plan)
+        }
+        if plan.keyState.tokenCount > 0 {
+            seen.tokenSince =
+                tokens.reportedToken(of: name, instance: plan.instance, plan.keyState).flatMap { tokens.active[$0] }?
+                .followsSinceMilliseconds
+            if let request, seen.hasToken, sent.isVacant {
+                seen.startedItself = runsAlready(on: name, request, wanted.isFirstPass)
+            }
+        }
+        if !seen.hasToken, let token = tokens.suspendedToken(of: name, instance: plan.instance, plan.keyState) {
+            seen.tokenSince = tokens.quarantine[token]?.row.registeredAtMilliseconds
+        }
+        return CardFacts(wanted: wanted, sent: sent, seen: seen, name: name, device: device, request: request)
+    }
+
+    func isMuted(_ name: DeviceName, in plan: StartPlan) -> Bool {
+        registry.table.isMuted((name.user[...], name.device[...]), app: name.app, topics: plan.topics)
+    }
+
+    /// The standing of a device that has a record, and that no known start includes.
+    private func departure(of name: DeviceName, _ sent: Sent, from plan: StartPlan) -> Wanted.Audience {
+        // The start of a single user may have been forgotten.
+        guard sent.status.marks.contains(.ofTopic) || sent.card.flatMap({ plan.requests[$0.request] }) != nil else {
+            return .member
+        }
+        let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Self.lagMilliseconds
+        let ended: [DeviceProfile.EndedTopic] = registry.table.profileWithoutTopics(of: name)?.endedTopics ?? []
+        return ended.contains { $0.atMilliseconds >= since && plan.topics.contains($0.name) } ? .dropped : .left
+    }
+
+    private func read(_ profile: DeviceProfile, for plan: StartPlan) -> Seen {
+        // An older list may name an activity that had the same name.
+        let isCurrent: Bool =
+            profile.cardsReportedAt >= (plan.anchor?.storedEvent.record.acceptedAtMilliseconds ?? 0)
+            - Self.lagMilliseconds
+        let cards: [ReportedCard] = profile.cards.filter { card in
+            // A card that the app has started itself need not know its instance.
+            card.activity[...] == plan.keyState.stem.ownNameBytes
+                && (card.generation == 0 || isCurrent && card.instance == plan.instance)
+        }
+        let identifies: Bool = context.settings.cardPolicies[plan.ledger.app] != nil
+        return Seen(
+            reportedAt: identifies ? profile.cardsReportedAt : 0, cards: cards,
+            isComplete: profile.cards.count < ReportedCard.countMax)
+    }
+
+    /// Whether the app has begun the instance itself on the device.
+    private func runsAlready(on device: DeviceName, _ request: StartRequest, _ isFirstPass: Bool) -> Bool {
+        guard request.keyState.tokenCount > 0 else { return false }
+        guard request.isSingle, request === request.plan.anchor else {
+            return updateToken(of: device, user: device.user, request.keyState) != nil
+        }
+        let accepted = request.storedEvent.record.acceptedAtMilliseconds
+        // While an activity has one user, its app may register a token without naming the user.
+        return [device.user, []].contains { user in
+            guard let token = updateToken(of: device, user: user, request.keyState),
+                accepted - token.registeredAtMilliseconds < Self.runningMilliseconds
+            else { return false }
+            // A token that came right after the start without naming its instance may be one of the instance before.
+            return request.plan.instance == 1 || !isFirstPass || token.forestallsStart
+                || token.followsSinceMilliseconds < accepted
+        }
+    }
+
+    func updateToken(of device: DeviceName, user: [UInt8], _ keyState: KeyState) -> TokenEntry? {
+        tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
+    }
+
+    /// Why a card that the phone shows should go; nil if it may stay. The activity's end is left to its own push.
+    func reasonToRemove(_ generation: UInt16, from name: DeviceName, in plan: StartPlan) -> CardReason? {
+        var facts: CardFacts = facts(of: name, in: plan)
+        facts.wanted.phase = .running
+        let decision: CardDecision = decide(facts, by: rules(for: plan))
+        if decision.reason == .endedByProducer { return decision.reason }
+        // The app has started the card itself.
+        guard generation > 0 else { return nil }
+        if facts.wanted.audience == .never { return isForeign(to: name, plan) ? .notInAudience : nil }
+        if [.dropped, .signedOut].contains(facts.wanted.audience)
+            || [.dismissed, .endedByApp].contains(decision.reason)
+        {
+            return decision.reason
+        }
+        guard let card = facts.sent.card else { return nil }
+        let awaitsSuccessor: Bool = facts.sent.state.mayHaveCard && (card.fate == .restarted || card.isReplacing)
+        return generation < card.floor && !awaitsSuccessor || generation < card.confirmed && !card.isOnChannel
+            ? .replaced : nil
+    }
+
+    /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
+    /// After a restore, records may merely be missing.
+    func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
+        plan.ledger.place(of: name) == nil
+            && plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device)) == nil
+            && plan.anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } == true
+            && audiences.request(including: name, card: nil, in: plan) == nil
+    }
+}

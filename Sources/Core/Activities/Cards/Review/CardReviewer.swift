@@ -1,0 +1,145 @@
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+
+/// Decides again about a record when its device has changed or its time has come, a bounded number in each turn.
+final class CardReviewer {
+    private typealias Due = (place: Int, facts: CardFacts, decision: CardDecision)
+
+    /// Some milliseconds' work, and what a check costs apart from its records.
+    private static let recordsPerTurn: Int = 2_048
+    private static let checkCost: Int = 8
+    /// Most starts of one activity in flight.
+    private static let inFlightMax: Int = 2_048
+    /// A correction of the record can call for another, and then for a start.
+    private static let stepsMax: Int = 3
+
+    /// Each with the topics that it has left, if that is the change.
+    private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
+    /// The settings and the registry's generation under which the checks were scheduled.
+    private var policies: [UInt16: CardPolicy]
+    private var generation: Int = 0
+    private var lastTurnAt: Int64 = 0
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let audiences: Audiences
+    private let judge: CardJudge
+    private let editor: CardEditor
+    private let conditions: StartConditions
+    private let reconciler: StartReconciler
+
+    init(
+        context: OwnerContext, registry: DeviceRegistry, audiences: Audiences, judge: CardJudge, editor: CardEditor,
+        conditions: StartConditions, reconciler: StartReconciler
+    ) {
+        (self.context, self.registry, self.audiences, self.judge) = (context, registry, audiences, judge)
+        (self.editor, self.conditions, self.reconciler) = (editor, conditions, reconciler)
+        policies = context.settings.cardPolicies
+    }
+
+    private var now: Int64 { context.now.wallMilliseconds }
+    private var records: StartRecords { editor.records }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 {
+        let time: Int64? = changed.isEmpty ? records.schedule.nextTime : now
+        return time.map { context.now.bootMilliseconds + max(1, $0 - now) } ?? .max
+    }
+
+    /// Whether a card of the activity is still to be renewed.
+    func isRenewing(_ keyState: KeyState) -> Bool {
+        guard let plan = records[keyState], records.policy(of: plan)?.renews == true else { return false }
+        return !plan.hasEnded(now: context.now) && !conditions.isAbandoned(plan)
+            && plan.cardChecks.contains { $0 < .max }
+    }
+
+    func note(_ devices: [DeviceName], _ departures: [TopicDeparture]) {
+        guard !audiences.isEmpty else { return }
+        for departure in departures { changed.append((departure.device, departure.topics)) }
+        for device in devices where context.settings.cardPolicies[device.app] != nil { changed.append((device, [])) }
+    }
+
+    func takeTurn() {
+        let wasClockSetBack: Bool = context.now.isFarBefore(stored: lastTurnAt)
+        lastTurnAt = now
+        if wasClockSetBack || policies != context.settings.cardPolicies || generation != registry.generation {
+            (policies, generation) = (context.settings.cardPolicies, registry.generation)
+            for (_, plan) in records.plans.all { records.schedule.checkAll(of: plan, at: now) }
+        }
+        var left: Int = Self.recordsPerTurn
+        let effort = Effort(in: registry.table)
+        while left - effort.spent > Self.recordsPerTurn / 2, let (device, topics) = changed.removeFirst() {
+            left -= 1 + topics.count / Effort.topicsPerDevice
+            for plan in topics.isEmpty
+                ? audiences.plans(including: device) : audiences.plans(of: topics, app: device.app)
+            {
+                left -= 1
+                if let place = plan.ledger.place(of: device) { check(place..<place + 1, in: plan) }
+            }
+        }
+        while left > effort.spent, let (plan, places) = records.schedule.takeDue(now) {
+            left -= Self.checkCost + check(places, in: plan)
+        }
+    }
+
+    /// Returns how many records it has looked at.
+    @discardableResult
+    private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
+        guard !places.isEmpty, !plan.hasEnded(now: context.now) else { return 0 }
+        guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
+            plan.attempts.count < Self.inFlightMax, plan.anchor.map(conditions.hasStaleRegistry) != true
+        else {
+            // Spreading the blocks over a second lets them use the room as it appears.
+            records.schedule.check(places.lowerBound, in: plan, at: now + 100 + Int64(places.lowerBound % 997))
+            return 0
+        }
+        let rules: CardRules = judge.rules(for: plan)
+        var due: LargeMap<UInt64, [Due]> = LargeMap()
+        for place in places where plan.ledger.status(at: place).state != .wanted || plan.ledger.card(at: place) != nil {
+            guard let start = review(place, in: plan, by: rules), let request = start.facts.request else { continue }
+            if start.facts.sent.isVacant, request.closure == nil {
+                reconciler.admit(start.facts.name, to: request)
+            } else {
+                due.change(request.storedEvent.record.eventMark, from: []) { $0.append(start) }
+            }
+        }
+        for (mark, starts) in due.all {
+            guard let request = plan.requests[mark], let pause = reconciler.send(starts, of: request) else { continue }
+            records.schedule.check(places.lowerBound, in: plan, at: now + pause)
+        }
+        return places.count
+    }
+
+    /// Carries out the decisions about one record, apart from a start, which it returns.
+    private func review(_ place: Int, in plan: StartPlan, by rules: CardRules) -> Due? {
+        let name: DeviceName = plan.ledger.device(at: place)
+        // A start that a fast clock has dated would be neither renewed nor repeated until that time.
+        if var card = plan.ledger.card(at: place), context.now.isFarBefore(stored: card.sentAt) {
+            (card.sentAt, card.expiresAt) = (now, now + max(0, card.expiresAt - card.sentAt))
+            records.setCard(card, at: place, in: plan)
+        }
+        for _ in 0..<Self.stepsMax where name.isNamed {
+            let facts: CardFacts = judge.facts(of: name, in: plan)
+            let decision: CardDecision = judge.decide(facts, by: rules)
+            plan.missingSince.removeValue(forKey: place)
+            switch decision.action {
+            case .wait(let time):
+                if decision.reason == .startLost, time ?? .max < now + CardRules.freshMilliseconds {
+                    plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: place)
+                }
+                if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
+                return nil
+            case .confirm where !facts.sent.isVacant: editor.confirm(facts, at: place, in: plan)
+            case .end(let state, let fate, let sendsEnd):
+                // Older nodes could not store that the card is to return.
+                guard context.featureLevel.supports(.cardControl) else { return nil }
+                editor.end(as: state, fate, sendsEnd: sendsEnd, at: place, in: plan)
+            case .start, .fail, .confirm: return (place, facts, decision)
+            }
+        }
+        return nil
+    }
+}

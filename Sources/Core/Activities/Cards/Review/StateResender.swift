@@ -1,0 +1,74 @@
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Sends the newest state again to a listed card that may have missed it. APNs stores one push for an offline phone, so
+/// another card's push displaces it. This needs no start record, since the app may have started the card itself.
+final class StateResender {
+    private static let cardsPerTurn: Int = 512
+
+    /// By the boot clock.
+    private var waiting: FIFO<(at: Int64, device: DeviceName)> = FIFO()
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+
+    init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
+        (self.context, self.registry, self.events) = (context, registry, events)
+    }
+
+    var deadline: Int64 { waiting.first.map { max($0.at, context.now.bootMilliseconds + 1) } ?? .max }
+
+    func note(_ reporters: [DeviceName]) {
+        for device in reporters where events.tokens.tokenCount > 0 {
+            waiting.append((context.now.bootMilliseconds + CardRules.graceMilliseconds, device))
+        }
+    }
+
+    func takeTurn() {
+        var left: Int = Self.cardsPerTurn
+        while left > 0, let (time, device) = waiting.first, time <= context.now.bootMilliseconds {
+            waiting.removeFirst()
+            guard let profile = registry.table.profileWithoutTopics(of: device) else { continue }
+            left -= 1 + profile.cards.count
+            for card in profile.cards where card.status == nil || card.status == .running {
+                guard let token = token(of: card, on: device), mayHaveMissed(token, card, profile) else { continue }
+                // As a late subscriber, it gets the state without its alert.
+                let row: TokenRow = token.row
+                events.tokens.remove(token.destination)
+                let new: TokenEntry = events.tokens.addToken(token.destination, token.keyState, row)
+                context.buffer.write(new.keyState.shard, new.stored)
+                events.settler.welcome(new)
+            }
+        }
+    }
+
+    private func token(of card: ReportedCard, on device: DeviceName) -> TokenEntry? {
+        guard
+            let key = Key(
+                app: context.settings.apps[Int(device.app)], kind: .activity,
+                name: String(decoding: card.activity, as: UTF8.self)),
+            let keyState = events.keys.states[key], context.shards.releases(keyState.shard)
+        else { return nil }
+        let instance: UInt32 = card.generation == 0 ? keyState.instance : card.instance
+        return events.tokens.reportedToken(of: device, instance: instance, keyState).flatMap {
+            events.tokens.active[$0]
+        }
+    }
+
+    private func mayHaveMissed(_ token: TokenEntry, _ card: ReportedCard, _ profile: DeviceProfile) -> Bool {
+        let keyState: KeyState = token.keyState
+        guard let last = token.instance == keyState.instance ? keyState.current : keyState.protected,
+            token.follows(last),
+            token.has >= last.born, token.doubt == nil, !last.isExpired(now: context.now),
+            max(last.record.acceptedAtMilliseconds, last.dueAtMilliseconds) < profile.cardsReportedAt
+        else { return false }
+        if last.isEnd, card.status == .running { return true }
+        // Nothing shows whether it has arrived, so it is sent again only once.
+        return last.counts(token) && profile.cards.contains { $0.activity != card.activity }
+    }
+}

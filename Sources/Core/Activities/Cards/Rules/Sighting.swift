@@ -1,0 +1,57 @@
+import CarillonActivityTypes
+import Wire
+
+/// What the phone's list says about the latest start.
+enum Sighting: Equatable {
+    case unknown
+    /// A list without statuses has the card.
+    case arrived
+    case running
+    /// The user or the app has removed this generation, which may precede the latest.
+    case refused(StartState, generation: UInt16)
+    /// It went for a cause that is nobody's choice.
+    case gone(atTimeLimit: Bool)
+    /// A list from after the start lacks it.
+    case missing
+
+    /// iOS ends a card after this time.
+    static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
+    private static let lifetimeMarginMilliseconds: Int64 = 600_000
+    /// A list may have been made this long before it came, and so before a token that has overtaken it.
+    private static let transitMilliseconds: Int64 = 10_000
+
+    init(_ sent: Sent, _ seen: Seen) {
+        self = sent.card.map { Self.read($0, sent.status, seen) } ?? .unknown
+    }
+
+    private static func read(_ card: Card, _ status: StartLedger.Status, _ seen: Seen) -> Sighting {
+        let noticedAt: Int64 = status.state == .ended ? min(status.since, seen.reportedAt) : seen.reportedAt
+        let isOld: Bool = noticedAt >= card.sentAt + lifetimeMilliseconds - lifetimeMarginMilliseconds
+        // Generation 0 is a card that the app has started itself.
+        let current: [ReportedCard] = seen.cards.filter {
+            $0.generation >= card.generation || $0.generation == 0 && !card.isReplacing
+        }
+        let stopped: [ReportedCard] = seen.cards.filter { entry in
+            entry.generation >= max(card.floor, min(1, card.generation)) && entry.generation <= card.generation
+                && !seen.cards.contains { $0.status == .running && [0, entry.generation].contains($0.generation) }
+        }
+        for entry in stopped {
+            let isLatest: Bool = entry.generation == card.generation
+            switch entry.status {
+            case .dismissed,
+                .vanished where !isLatest || !isOld:
+                return .refused(.dismissed, generation: entry.generation)
+            case .closed,
+                .ended where isLatest && !isOld:
+                return .refused(.ended, generation: entry.generation)
+            default: break
+            }
+        }
+        if current.contains(where: { $0.status == .running }) { return .running }
+        if current.contains(where: { $0.status == nil }) { return .arrived }
+        if stopped.contains(where: { $0.generation == card.generation }) { return .gone(atTimeLimit: isOld) }
+        let hasNewerToken: Bool = !card.isReplacing && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
+        return seen.reportedAt > card.sentAt && seen.isComplete && !hasNewerToken && card.generation > 0
+            ? .missing : .unknown
+    }
+}

@@ -1,0 +1,162 @@
+package import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Codes
+import Wire
+
+/// Lists, moves, cancels and replaces scheduled starts.
+package final class ScheduleEditor {
+    private let context: OwnerContext
+    private let events: EventLayer
+    private let records: StartRecords
+    private let index: AudienceIndex
+    private let timetable: Timetable
+    private let reconciler: StartReconciler
+
+    init(
+        context: OwnerContext, events: EventLayer, records: StartRecords, index: AudienceIndex, timetable: Timetable,
+        reconciler: StartReconciler
+    ) {
+        (self.context, self.events, self.records) = (context, events, records)
+        (self.index, self.timetable, self.reconciler) = (index, timetable, reconciler)
+    }
+
+    private var now: Int64 { context.now.wallMilliseconds }
+
+    // MARK: Queries
+
+    /// Up to `count` of the activities that have a scheduled start, in no order.
+    package func activities(atMost count: Int = .max) -> [KeyState] { timetable.activities(atMost: count) }
+
+    package func count(of keyState: KeyState) -> Int { timetable.count(of: keyState) }
+
+    /// The earliest first.
+    package func starts(of keyState: KeyState, atMost count: Int = .max) -> [ScheduledStart] {
+        timetable.requests(of: keyState).prefix(count).map { request in
+            let record: EventRecord = request.storedEvent.record
+            return ScheduledStart(
+                eventID: record.eventID, dueAt: request.dueAt, expiresAt: record.expiresAtMilliseconds,
+                targets: request.targets)
+        }
+    }
+
+    // MARK: Moving and cancelling
+
+    package func serve(_ input: ScheduleInput) {
+        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
+        do throws(Fault) {
+            let requests: [StartRequest] = try find(input)
+            switch input.operation {
+            case .move(let time):
+                for request in requests { try checkMove(of: request, to: time) }
+                for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
+            case .cancel:
+                // An overdue idle end would otherwise come before the producer's next start.
+                if let last = requests.last { timetable.restartTimers(for: last, at: now) }
+                requests.forEach(cancel)
+            }
+            context.buffer.respondAfterWrites(shard, input.origin, .cards(.changed(devices: requests.count)))
+        } catch {
+            context.outbox.refuseWithoutRetry(input.origin, error)
+        }
+    }
+
+    /// Returns none for a cancellation that is repeated.
+    private func find(_ input: ScheduleInput) throws(Fault) -> [StartRequest] {
+        guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
+        guard let keyState = events.keys.states[input.key] else { throw Fault(.unknownKey) }
+        guard let plan = records[keyState], plan.anchor != nil else {
+            throw Fault(.unknownKey, "no start was published for this activity")
+        }
+        guard !plan.hasEnded(now: context.now) else { throw Fault(.ended) }
+        let named: [StartRequest] =
+            input.eventID.map { [plan.requests[EventID.mark(of: $0)]].compactMap(\.self) }
+            ?? plan.requests.all.map(\.value)
+        guard !named.isEmpty else {
+            throw Fault(.unknownKey, "the activity has no scheduled start with this ID", at: "id")
+        }
+        let ahead: [StartRequest] = named.filter(timetable.isAhead)
+        guard ahead.isEmpty else { return ahead }
+        guard named.allSatisfy(\.isCancelled) else {
+            throw Fault(.superseded, "the start has already left or expired; publish an update or an end instead")
+        }
+        guard input.operation == .cancel else {
+            throw Fault(.superseded, "the start was cancelled or replaced; publish a start with a new ID")
+        }
+        return []
+    }
+
+    private func checkMove(of request: StartRequest, to time: Int64) throws(Fault) {
+        if let fault = EventTimes.fault(notBefore: time, expiresAt: nil, now: now) { throw fault }
+        if let expiry = request.storedEvent.record.expiresAtMilliseconds, expiry <= time {
+            let detail: String = "is not before the start's expires_at_ms (\(expiry)); publish it again with a new ID"
+            throw Fault(.badField, detail, at: "not_before_ms")
+        }
+        if let fault = endFault(of: request.keyState, startingAt: time) { throw fault }
+    }
+
+    private func endFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
+        guard keyState.hasEnded, let end = keyState.newest?.record.dueAtMilliseconds, end <= time else { return nil }
+        return Fault(.badField, "is not before the activity's scheduled end (\(end))", at: "not_before_ms")
+    }
+
+    private func move(_ request: StartRequest, to time: Int64) {
+        reschedule(request, to: time)
+        records.store(request)
+        reconciler.noteMove(of: request)
+        guard request.keyState.newest === request.storedEvent else { return }
+        events.monitor.noteUnsent(request.keyState, since: context.now.bootMilliseconds)
+    }
+
+    private func cancel(_ request: StartRequest) {
+        reschedule(request, to: now)
+        request.storedEvent.cancel()
+        reconciler.cancel(request)
+        if request.keyState.newest === request.storedEvent { request.keyState.clearUnsent() }
+    }
+
+    private func reschedule(_ request: StartRequest, to time: Int64) {
+        let event: StoredEvent = request.storedEvent
+        event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: time))
+        guard request.keyState.newest === event else { return }
+        events.writer.touchRecord(request.keyState)
+        events.idleEnds.watch(request.keyState)
+    }
+
+    // MARK: Replacing
+
+    /// The scheduled start that has exactly the audience of this one.
+    func request(replacedBy start: PublishInput, _ keyState: KeyState) -> StartRequest? {
+        guard count(of: keyState) > 0, context.featureLevel.supports(.cardControl),
+            let targets = start.targets ?? start.audience.map(StartTargets.init)
+        else { return nil }
+        let candidates: [StartRequest]? =
+            targets.topics.first.map { index.requests(topic: $0, app: start.app) }
+            ?? targets.names(app: start.app).first.map(index.requests(naming:))
+        return candidates?.first {
+            $0.keyState === keyState && timetable.isAhead($0) && Set($0.targets.topics) == Set(targets.topics)
+                && Set($0.targets.recipients) == Set(targets.recipients)
+        }
+    }
+
+    func refusal(toReplace former: StartRequest, with start: PublishInput) -> Fault? {
+        if let revision = start.revision, let stored = former.storedEvent.record.revision, revision < stored {
+            return Fault(.superseded, "revision \(revision) is lower than the scheduled start's revision \(stored)")
+        }
+        return endFault(of: former.keyState, startingAt: start.notBeforeMilliseconds ?? now)
+    }
+
+    /// Cancels the start that an accepted one replaces. Returns whether the new one also replaces the activity's
+    /// state, which it does if nobody else has or awaits that.
+    package func makeWay(for start: PublishInput, in keyState: KeyState) -> Bool {
+        if let former = request(replacedBy: start, keyState) { cancel(former) }
+        guard let plan = records[keyState], plan.anchor?.isCancelled == true, count(of: keyState) == 0,
+            let state = keyState.newest, !state.isEnd, state.isDue(now: context.now), keyState.standing == nil
+        else { return false }
+        return (state.isStart || keyState.tokenCount == 0) && start.revision ?? .max >= state.record.revision ?? .min
+            && !plan.mayHaveCards && plan.requests.all.allSatisfy(\.value.isCancelled)
+    }
+}

@@ -1,0 +1,17 @@
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
+
+/// What it means for an instance that its starts never left.
+extension StartPlan {
+    var mayHaveCards: Bool { ledger.totals.contains { $0.status.state == .sending || $0.status.state.mayHaveCard } }
+
+    /// The outcome of an end that came before a scheduled start and has reached nobody, since no token will come for
+    /// it. Nil for any other event.
+    func outcome(ofEarlyEnd end: StoredEvent) -> EventOutcome? {
+        guard end.isEnd, end.isUnoffered, end.record.instance == instance, !mayHaveCards,
+            requests.all.contains(where: { $0.value.isCancelled || $0.value.dueAt > end.record.dueAtMilliseconds })
+        else { return nil }
+        return end.record.flags.contains(.fallback) ? .failed(reason: "no-follower") : .superseded
+    }
+}

@@ -1,0 +1,84 @@
+import CarillonActivityTypes
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+import Wire
+
+/// The starts that wait for their time. An activity's timers do not run out while it has one, and begin anew when one
+/// is due. Until then no other record depends on that time, so a move changes only the start.
+final class Timetable {
+    /// By `EventID.mark`. No inner map is empty.
+    private var waiting: LargeMap<KeyState, [UInt64: StartRequest]> = LargeMap()
+
+    private let context: OwnerContext
+    private let events: EventLayer
+
+    init(context: OwnerContext, events: EventLayer) { (self.context, self.events) = (context, events) }
+
+    func activities(atMost count: Int) -> [KeyState] { waiting.last(count).map(\.key) }
+
+    func count(of keyState: KeyState) -> Int { waiting[keyState]?.count ?? 0 }
+
+    /// The earliest first.
+    func requests(of keyState: KeyState) -> [StartRequest] {
+        (waiting[keyState] ?? [:]).values.map { (rank: ($0.dueAt, $0.storedEvent.born), request: $0) }
+            .sorted { $0.rank < $1.rank }.map(\.request)
+    }
+
+    /// Whether the request can still be changed. A former owner may have sent one that is due.
+    func isAhead(_ request: StartRequest) -> Bool { contains(request) && request.dueAt > context.now.wallMilliseconds }
+
+    /// Takes any request that is being opened.
+    func add(_ request: StartRequest) {
+        let record: EventRecord = request.storedEvent.record
+        guard record.dueAtMilliseconds > record.acceptedAtMilliseconds, !request.storedEvent.isRetired else { return }
+        if request.outcome.isFinal {
+            request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, request.dueAt)
+        } else {
+            waiting.change(request.keyState, from: [:]) { $0[record.eventMark] = request }
+        }
+    }
+
+    func remove(_ request: StartRequest) {
+        guard contains(request) else { return }
+        waiting.change(request.keyState) { $0[request.storedEvent.record.eventMark] = nil }
+        waiting.removeValue(forKey: request.keyState, if: \.isEmpty)
+    }
+
+    /// Call it before the request gets a channel or sends anything. A later owner may repeat it.
+    func beginIfDue(_ request: StartRequest) {
+        guard contains(request), !isAhead(request) else { return }
+        let (keyState, time): (KeyState, Int64) = (request.keyState, request.dueAt)
+        remove(request)
+        request.plan.lastScheduledAt = max(request.plan.lastScheduledAt, time)
+        restartTimers(for: request, at: time)
+        // The new cards get these updates as soon as they subscribe.
+        for case let state? in [keyState.standing, keyState.newest] where state.record.event == .update {
+            guard state.record.dueAtMilliseconds < time, !state.isExpired(now: context.now) else { continue }
+            state.redate(to: time, payload: StaleDate.payload(of: state.record, countingFrom: time))
+            if state === keyState.newest {
+                events.writer.touchRecord(keyState)
+            } else {
+                events.writer.writeProtected(keyState)
+            }
+        }
+    }
+
+    /// Counts the activity's age and idle time from `time`. The start's idle time applies, or else the newest event's.
+    func restartTimers(for request: StartRequest, at time: Int64) {
+        let keyState: KeyState = request.keyState
+        keyState.noteUse(now: context.now, notBefore: nil)
+        guard let former = keyState.idleEndMilliseconds,
+            let idle = request.storedEvent.record.idleSeconds ?? keyState.newest?.record.idleSeconds
+        else { return }
+        keyState.setIdleEnd(atSeconds: max(former / 1_000, (time + 999) / 1_000 + idle))
+        events.writer.touchRecord(keyState)
+        events.idleEnds.watch(keyState)
+    }
+
+    private func contains(_ request: StartRequest) -> Bool {
+        waiting[request.keyState]?[request.storedEvent.record.eventMark] === request
+    }
+}

@@ -1,0 +1,98 @@
+import CarillonActivityTypes
+import Codes
+import LiveActivity
+import Wire
+
+/// The `carillon` object in a start's attributes, by which the app knows what a card belongs to.
+struct CardLabel {
+    /// ActivityKit requires an alert in every start.
+    private static let emptyAlert: [UInt8] = Array(#"{"title":"","body":""}"#.utf8)
+    /// As long as the channel IDs that APNs issues.
+    private static let sampleChannel: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
+    /// More than both forms without their names, the empty alert, the subscription and the timestamp need together.
+    private static let additionsMax: Int = 450
+    private static let plainBytes: Set<UInt8> = Set(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
+
+    let activity: String
+    let instance: UInt32
+    let generation: UInt16
+    let isOnChannel: Bool
+    /// A string attribute that gets the same as a suffix, for types that cannot have a `carillon` property.
+    let attribute: String?
+
+    /// The start with this label. A quiet one also loses its alert text and sound.
+    func added(to start: [UInt8], isQuiet: Bool) -> [UInt8] {
+        guard var root = RawObject(start), var aps = RawObject(root["aps"] ?? []) else { return start }
+        if var attributes = RawObject(aps["attributes"] ?? []) {
+            let name: String = JSONValue.string(activity).line
+            let numbers: String = #""instance":\#(instance),"generation":\#(generation)"#
+            attributes["carillon"] = Array(#"{"activity":\#(name),\#(numbers),"channel":\#(isOnChannel)}"#.utf8)
+            if let attribute, let text = Self.text(of: attributes[attribute]) {
+                attributes[attribute] = Array(JSONValue.string(appended(to: text)).line.utf8)
+            }
+            aps["attributes"] = attributes.bytes
+        }
+        root["aps"] = aps.bytes
+        return isQuiet ? Self.silenced(root.bytes) : root.bytes
+    }
+
+    static func silenced(_ start: [UInt8]) -> [UInt8] {
+        guard var root = RawObject(start), var aps = RawObject(root["aps"] ?? []) else { return start }
+        aps["alert"] = emptyAlert
+        aps["sound"] = nil
+        aps["interruption-level"] = Array(#""passive""#.utf8)
+        root["aps"] = aps.bytes
+        return root.bytes
+    }
+
+    /// Whether the start fits into a push in every language and generation.
+    static func fits(_ start: [UInt8], activity: String, targets: StartTargets?, attribute: String?) -> Bool {
+        let longest: [UInt8]? = targets?.alerts.map(\.json).max { $0.count < $1.count }
+        let texts: Int = start.count + (longest?.count ?? 0) + 9 * activity.utf8.count + (attribute?.utf8.count ?? 0)
+        guard texts + additionsMax > RequestKind.start.payloadBytesMax else { return true }
+        var subscription: StartPayload.Subscription = .token
+        if targets?.topics.isEmpty == false { subscription = .channel(sampleChannel) }
+        if StartPayload.choosesSubscription(start) { subscription = .unchanged }
+        // `false` is longer than `true`, but `channel` is longer than `token` by more.
+        let label = CardLabel(
+            activity: activity, instance: .max, generation: .max, isOnChannel: attribute != nil, attribute: attribute)
+        let variants: [(isQuiet: Bool, alert: [UInt8]?)] = [(false, nil), (false, longest), (true, nil)]
+        return variants.allSatisfy { isQuiet, alert in
+            let labeled: [UInt8] = label.added(to: start, isQuiet: isQuiet)
+            return StartPayload(start: labeled, update: nil, alert: alert, subscription: subscription) != nil
+        }
+    }
+
+    static func fault(of start: PublishInput, attribute: String?) -> Fault? {
+        if let attribute, let aps = RawObject(RawObject(start.payload)?["aps"] ?? []),
+            text(of: RawObject(aps["attributes"] ?? [])?[attribute]) == nil
+        {
+            return Fault(.badField, "attributes.\(attribute) must be a string, because card_attribute names it")
+        }
+        guard !fits(start.payload, activity: start.key.name, targets: start.targets, attribute: attribute) else {
+            return nil
+        }
+        let detail: String =
+            "the start exceeds \(RequestKind.start.payloadBytesMax) bytes once attributes.carillon is added "
+            + "(\(attribute == nil ? "identify_cards" : "card_attribute")); "
+            + "shorten the alert, the attributes or the state"
+        return Fault(.tooLarge, detail)
+    }
+
+    /// Empty for a missing or null value, and nil for any other that is not a string.
+    private static func text(of json: [UInt8]?) -> String? {
+        guard let json, !json.elementsEqual("null".utf8) else { return "" }
+        return json.first == UInt8(ascii: "\"") ? JSONText.string(json.span, 1..<(json.count - 1)) : nil
+    }
+
+    /// The suffix is a URL fragment, so that a deep link keeps its path and query.
+    private func appended(to text: String) -> String {
+        let name: String = activity.utf8.map { byte -> String in
+            if Self.plainBytes.contains(byte) { return String(UnicodeScalar(byte)) }
+            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+        }.joined()
+        let separator: String = text.unicodeScalars.contains("#") ? "&" : "#"
+        return "\(text)\(separator)carillon=\(instance):\(generation):\(isOnChannel ? "channel" : "token"):\(name)"
+    }
+}

@@ -1,0 +1,49 @@
+import CarillonActivityTypes
+import CarillonPrimitives
+import LiveActivity
+import Wire
+
+/// Keeps a card from being stale when it appears.
+enum StaleDate {
+    /// The event's payload for a start that leaves now; nil if it needs no change. A date from `stale_after_s` counts
+    /// from now. The producer's own stays until it has passed, and is then left out.
+    static func refreshed(in record: EventRecord, now: Moment) -> [UInt8]? {
+        guard !hasDefault(record) else {
+            let time: Int64 = now.wallSeconds * 1_000
+            return time > record.dueAtMilliseconds ? payload(of: record, countingFrom: time) : nil
+        }
+        guard var root = RawObject(Array(record.payload)), var aps = RawObject(root["aps"] ?? []),
+            let date = aps["stale-date"].flatMap({ Double(String(decoding: $0, as: UTF8.self)) }),
+            date <= Double(now.wallSeconds)
+        else { return nil }
+        aps["stale-date"] = nil
+        root["aps"] = aps.bytes
+        return root.bytes
+    }
+
+    /// The payload with the date that `stale_after_s` gives an event that is due at `time`. Its layout stays valid.
+    static func payload(of record: EventRecord, countingFrom time: Int64) -> [UInt8] {
+        var payload: [UInt8] = Array(record.payload)
+        guard hasDefault(record), let aps = place(of: "aps", in: payload, within: payload.indices),
+            let digits = place(of: "stale-date", in: payload, within: aps),
+            let date = Int64(String(decoding: payload[digits], as: UTF8.self))
+        else { return payload }
+        let delay: Int64 = (time + 999) / 1_000 - (record.dueAtMilliseconds + 999) / 1_000
+        let moved: [UInt8] = Array(String(Moment.bounded(seconds: date) + delay).utf8)
+        if moved.count == digits.count { payload.replaceSubrange(digits, with: moved) }
+        return payload
+    }
+
+    /// Whether the payload is no longer the one that was published.
+    private static func hasDefault(_ record: EventRecord) -> Bool {
+        record.lifecycle.map { $0.payloadHash != RecentEvents.content(of: Array(record.payload), record.layout) }
+            ?? false
+    }
+
+    private static func place(of name: StaticString, in json: [UInt8], within range: Range<Int>) -> Range<Int>? {
+        let object: [UInt8] = Array(json[range])
+        var found: Range<Int>?
+        try? JSONScanner.forEachMember(object.span) { if $0.isNamed(name, in: object.span) { found = $0.value } }
+        return found.map { range.lowerBound + $0.lowerBound..<range.lowerBound + $0.upperBound }
+    }
+}

@@ -1,0 +1,13 @@
+import CarillonDevices
+
+/// A device that is to be started.
+struct StartChoice {
+    let place: Int
+    let device: StartCandidate
+    let token: DeviceToken
+    let key: StartPlan.Token
+    let purpose: StartPurpose
+    let generation: UInt16
+    let isQuiet: Bool
+    let isMuted: Bool
+}

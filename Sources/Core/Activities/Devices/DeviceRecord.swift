@@ -1,0 +1,75 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import Wire
+
+/// All that the registry has under one name. Two records merge when a token shows that they are the same phone.
+struct DeviceRecord {
+    let name: DeviceName
+    let isNew: Bool
+    private(set) var profile: DeviceProfile?
+    private(set) var tokens: [DeviceToken]
+
+    init(of name: DeviceName, in table: DeviceTable) {
+        let slot: Int? = table.slot(of: name)
+        (self.name, isNew) = (name, slot == nil)
+        (profile, tokens) = (slot.flatMap { table.profile(at: $0) }, slot.map { table.tokens(at: $0) } ?? [])
+    }
+
+    /// Its part of `DeviceTable.load`.
+    var load: Int { isNew ? 0 : max(1, tokens.count) }
+
+    /// Adds what the phone had under a former name. Newer values win, and older ones yield to the limits.
+    mutating func merge(_ former: DeviceRecord) {
+        let all: [DeviceToken] = (tokens + former.tokens).sorted {
+            $0.registeredAtMilliseconds > $1.registeredAtMilliseconds
+        }
+        tokens = []
+        for token in all where tokens.count < DeviceTable.tokensPerDeviceMax {
+            if !tokens.contains(where: { Self.replaces($0, token) }) { tokens.append(token) }
+        }
+        let (own, old): (DeviceProfile, DeviceProfile) = (profile ?? DeviceProfile(), former.profile ?? DeviceProfile())
+        var merged: DeviceProfile =
+            own.updatedAtMilliseconds >= old.updatedAtMilliseconds
+            ? Self.merged(own, over: old) : Self.merged(old, over: own)
+        // A new device ID may be a new installation, which has no cards.
+        let lister: DeviceProfile =
+            former.name.device == name.device && old.cardsReportedAt > own.cardsReportedAt ? old : own
+        (merged.cards, merged.cardsReportedAt) = (lister.cards, lister.cardsReportedAt)
+        let names: [StartTargets.Recipient] =
+            own.formerNames + old.formerNames + [
+                StartTargets.Recipient(user: former.name.user, device: former.name.device)
+            ]
+        var seen: Set<StartTargets.Recipient> = [StartTargets.Recipient(user: name.user, device: name.device)]
+        merged.formerNames = names.reversed().filter { seen.insert($0).inserted }.reversed()
+        profile = merged
+    }
+
+    private static func replaces(_ newer: DeviceToken, _ older: DeviceToken) -> Bool {
+        guard newer.destination.kind == older.destination.kind else { return false }
+        return newer.attributesType == older.attributesType
+            || newer.attributesType == DeviceToken.anyType
+                && newer.registeredAtMilliseconds > older.registeredAtMilliseconds
+    }
+
+    private static func merged(_ newer: DeviceProfile, over older: DeviceProfile) -> DeviceProfile {
+        var result: DeviceProfile = newer
+        result.traits = older.traits
+        result.traits.apply(newer.traits)
+        let ended: Set<[UInt8]> = Set(newer.endedTopics.map(\.name))
+        result.topics = union(newer.topics, older.topics.filter { !ended.contains($0) })
+        result.mutedTopics = union(newer.mutedTopics, older.mutedTopics, bytesMax: DeviceProfile.mutedBytesMax)
+        let decided: Set<[UInt8]> = ended.union(newer.topics)
+        result.endedTopics = older.endedTopics.filter { !decided.contains($0.name) } + newer.endedTopics
+        return result
+    }
+
+    private static func union(_ newer: [[UInt8]], _ older: [[UInt8]], bytesMax: Int = .max) -> [[UInt8]] {
+        let known: Set<[UInt8]> = Set(newer)
+        var room: Int = bytesMax
+        let all: [[UInt8]] = (newer + older.filter { !known.contains($0) }).prefix { topic in
+            room -= topic.count
+            return room >= 0
+        }
+        return all.prefix(DeviceUpdate.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
+    }
+}

@@ -1,0 +1,104 @@
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonDelivery
+package import CarillonKeys
+package import CarillonRows
+import Codes
+package import Wire
+
+/// Builds this node's part of a page of activities. It reads whole shards, and a bounded number of keys in each turn.
+package final class ActivityLister {
+    private static let visitsPerRequest: Int = 10_000
+    private static let visitsPerTurn: Int = 20_000
+    /// What listing an activity costs, in visits.
+    private static let entryCost: Int = 8
+
+    private var visitsInTurn: Int = 0
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let cards: CardLayer
+
+    package init(context: OwnerContext, keys: KeyStore, cards: CardLayer) {
+        (self.context, self.keys, self.cards) = (context, keys, cards)
+    }
+
+    package func endTurn() { visitsInTurn = 0 }
+
+    /// `scope` has the prefixes of the names that the caller may see.
+    package func serve(_ origin: UInt64, _ app: UInt16, _ listing: ActivityListing, _ scope: [[UInt8]]) {
+        guard visitsInTurn < Self.visitsPerTurn else {
+            return context.outbox.refuse(origin, .overloaded, "the node is busy with other lists of activities")
+        }
+        let prefix: [UInt8] = Array(listing.prefix.utf8)
+        let part: ActivityListPart = part(of: listing) { keyState in
+            guard !keyState.isChannel, keyState.account.app == app else { return false }
+            let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
+            guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
+            guard let wanted = listing.status else { return true }
+            return wanted == .scheduled ? cards.hasScheduledStart(keyState) : status(of: keyState) == wanted
+        }
+        context.outbox.emit(.reply(origin: origin, .activities(part)))
+    }
+
+    private func part(of listing: ActivityListing, where isListed: (KeyState) -> Bool) -> ActivityListPart {
+        let scheduled: [UInt16: [KeyState]]? = listing.status == .scheduled ? scheduledByShard() : nil
+        let visitsMax: Int = visitsInTurn + Self.visitsPerRequest
+        var (part, bytes): (ActivityListPart, Int) = (ActivityListPart(), 0)
+        for shard in listing.cursor.shard..<Shard.count where context.shards.serves(shard) {
+            guard visitsInTurn < visitsMax else { break }
+            let all: [KeyState] = scheduled.map { $0[shard] ?? [] } ?? keys.states(in: shard)
+            part.shards.append(shard)
+            visitsInTurn += all.count
+            let found: [(place: ActivityListing.Cursor, keyState: KeyState)] = all.filter(isListed).map {
+                (ActivityListing.Cursor(shard: shard, name: Array($0.stem.ownNameBytes)), $0)
+            }
+            for (place, keyState) in found.sorted(by: { $0.place < $1.place }) where place >= listing.cursor {
+                guard part.items.count < listing.limit, bytes < ActivityListing.pageBytesMax else {
+                    part.stop = place
+                    return part
+                }
+                let entry: ActivityList.Entry = entry(of: keyState)
+                part.items.append(ActivityListPart.Item(shard: shard, entry))
+                bytes += entry.byteCount
+                visitsInTurn += Self.entryCost + entry.scheduledCount
+            }
+        }
+        return part
+    }
+
+    /// Spares the caller many empty pages when few of many keys are scheduled. Nil if there are too many.
+    private func scheduledByShard() -> [UInt16: [KeyState]]? {
+        let all: [KeyState] = cards.schedules.activities(atMost: Self.visitsPerRequest)
+        visitsInTurn += all.count
+        return all.count < Self.visitsPerRequest ? Dictionary(grouping: all, by: \.shard) : nil
+    }
+
+    private func status(of keyState: KeyState) -> ActivityList.Status? {
+        guard let newest = keyState.newest else { return nil }
+        if newest.isEnd, newest.isDue(now: context.now) { return .ended }
+        let isScheduled: Bool = cards.hasScheduledStart(keyState)
+        guard isScheduled || newest.isCancelled, keyState.tokenCount == 0, cards.queries.starts(of: keyState).isEmpty
+        else { return .live }
+        return isScheduled ? .scheduled : nil
+    }
+
+    private func entry(of keyState: KeyState) -> ActivityList.Entry {
+        var entry: ActivityList.Entry = ActivityList.Entry(
+            activity: keyState.key.name, instance: keyState.instance, status: status(of: keyState)?.rawValue ?? "none")
+        entry.updatedAtMilliseconds = keyState.newest?.record.acceptedAtMilliseconds ?? 0
+        (entry.tokenCount, entry.scheduledCount) = (keyState.tokenCount, cards.schedules.count(of: keyState))
+        entry.scheduled = cards.schedules.views(of: keyState)
+        return entry
+    }
+}
+
+extension ScheduleEditor {
+    /// The earliest scheduled starts, as callers see them.
+    func views(of keyState: KeyState) -> [ScheduledStartView] {
+        starts(of: keyState, atMost: ScheduledStartView.listedMax).map { start in
+            ScheduledStartView(
+                id: start.eventID, notBeforeMilliseconds: start.dueAt, topics: start.targets.topics,
+                recipients: start.targets.recipients.lazy.map { (user: $0.user, device: $0.device) })
+        }
+    }
+}

@@ -1,0 +1,14 @@
+/// What can explain an activity's cards apart from the outcome of its events.
+package struct KeyDiagnosis: Sendable {
+    /// Some of its topics.
+    package var topics: [TopicRow] = []
+    /// How many of its quarantined tokens have each fault. Dead tokens are normal, and are left out.
+    package var tokenFaults: [String: Int] = [:]
+    /// How many starts were refused for each reason.
+    package var startRefusals: [String: Int] = [:]
+    package var hasLostChannel: Bool = false
+    /// In milliseconds since 1970.
+    package var staleAt: Int64?
+    /// Its events of priority 10 in its current hour, and `priority_10_per_hour` if that is set.
+    package var priorityUse: (count: Int, limit: Int?) = (0, nil)
+}

@@ -1,0 +1,40 @@
+package import CarillonActivityTypes
+package import CarillonDevices
+
+/// One result of looking up a phone: a token, or an activity's start and card on it.
+package struct PhoneRow: Hashable, Sendable {
+    /// The decision about one device's card.
+    package struct Card: Hashable, Sendable {
+        package var device: DeviceName
+        package var explanation: CardExplanation
+        /// When the state on this card goes stale, in milliseconds since 1970.
+        package var staleAt: Int64?
+    }
+
+    /// Index of the app.
+    package var app: UInt16
+    /// The activity; nil for a token that belongs to the device.
+    package var name: KeyRow?
+    package var token: ActivityToken?
+    package var start: ActivityStart?
+    package var card: Card?
+}
+
+/// What the registry knows of a device. Times are in milliseconds since 1970.
+package struct DeviceRow: Sendable {
+    package var name: DeviceName
+    package var profile: DeviceProfile
+    /// Its latest registration or report; 0 if it is not registered.
+    package var seenAt: Int64
+    package var hasStartToken: Bool
+    /// Nil if it has not signed out lately, or has registered since.
+    package var signedOutAt: Int64?
+}
+
+/// All that one node has found of a token, user or device.
+package struct PhoneFindings: Sendable {
+    package var rows: [PhoneRow]
+    package var devices: [DeviceRow]
+    /// False if the search or its result was cut short.
+    package var isWhole: Bool
+}

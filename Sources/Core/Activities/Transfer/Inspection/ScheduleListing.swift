@@ -1,0 +1,49 @@
+package import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonKeys
+package import Wire
+
+/// The next scheduled starts of one node, for the console.
+package struct ScheduleListing {
+    package struct Row {
+        package let key: Key
+        package let start: ScheduledStart
+        /// Some of the start's topics.
+        package let topics: [TopicRow]
+    }
+
+    /// Most activities that are scanned, and most starts that are sorted.
+    private static let lookMax: Int = 20_000
+    private static let topicsMax: Int = 8
+
+    /// The earliest first.
+    package private(set) var rows: [Row] = []
+    /// How many starts match.
+    package private(set) var count: Int = 0
+    package private(set) var isWhole: Bool
+
+    /// Lists the starts of the activities whose name contains `text`.
+    init(_ schedules: ScheduleEditor, topics: TopicInspector, holding text: [UInt8], atMost most: Int) {
+        let activities: [KeyState] = schedules.activities(atMost: Self.lookMax + 1)
+        isWhole = activities.count <= Self.lookMax
+        var found: [(keyState: KeyState, start: ScheduledStart)] = []
+        var effort: Int = 0
+        for keyState in activities where keyState.stem.ownNameBytes.holds(text) {
+            let number: Int = schedules.count(of: keyState)
+            count += number
+            guard effort + number <= Self.lookMax else {
+                isWhole = false
+                continue
+            }
+            effort += number
+            found += schedules.starts(of: keyState, atMost: most).map { (keyState, $0) }
+        }
+        rows = found.sorted { $0.start.dueAt < $1.start.dueAt }.prefix(most).map { keyState, start in
+            let own: [TopicRow] = start.targets.topics.prefix(Self.topicsMax).map {
+                topics.row($0, app: keyState.account.app)
+            }
+            return Row(key: keyState.key, start: start, topics: own)
+        }
+    }
+}

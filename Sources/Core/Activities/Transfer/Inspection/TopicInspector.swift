@@ -1,0 +1,93 @@
+package import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import Wire
+
+/// A topic in an operator's listing.
+package struct TopicRow: Sendable {
+    /// Index of the app.
+    package var app: UInt16
+    package var name: [UInt8]
+    package var followerCount: Int
+    /// A running or scheduled activity that has the topic; empty in a listing of the registry.
+    package var activity: String = ""
+    /// Some followers, for a topic that was asked for by its exact name.
+    package var followers: [DeviceName] = []
+}
+
+/// Answers the queries of operators about topics. No query depends on the number of followers.
+package struct TopicInspector {
+    /// Most topics or activities that one query scans.
+    private static let lookMax: Int = 20_000
+    private static let followersShown: Int = 20
+    /// Most topics of devices, and of activities, that are compared with each other.
+    private static let comparedMax: (own: Int, used: Int) = (32, 1_000)
+
+    let table: DeviceTable
+    let cards: CardLayer
+    let appCount: Int
+
+    /// How many topics have a follower.
+    package var count: Int { table.followedTopicCount }
+
+    /// The most followed topics that contain `text` among those from `first` on, and where the scan has ended.
+    package func largest(holding text: [UInt8], from first: Int, atMost most: Int) -> (rows: [TopicRow], next: Int?) {
+        let positions: Range<Int> = (0..<count).dropFirst(max(0, first)).prefix(Self.lookMax)
+        let found = positions.lazy.map(table.followedTopic).filter { $0.name != text && $0.name[...].holds(text) }
+        let rows: [TopicRow] = found.sorted { $0.followerCount > $1.followerCount }.prefix(most).map {
+            TopicRow(app: $0.app, name: $0.name, followerCount: $0.followerCount)
+        }
+        return (called(text) + rows, positions.upperBound < count ? positions.upperBound : nil)
+    }
+
+    /// The topics of this node's running and scheduled activities that contain `text`, once for each activity.
+    package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
+        var (rows, effort): ([TopicRow], Int) = ([], 0)
+        for keyState in cards.queries.activities(atMost: Self.lookMax + 1) {
+            let topics: Set<[UInt8]> = keyState.hasEnded ? [] : cards.topics(of: keyState)
+            effort += max(1, topics.count)
+            guard effort <= Self.lookMax else { return (rows, false) }
+            for topic in topics where topic[...].holds(text) {
+                guard rows.count < most else { return (rows, false) }
+                rows.append(row(topic, app: keyState.account.app, activity: keyState.key.name))
+            }
+        }
+        return (rows, true)
+    }
+
+    /// The topics in use that are spelled most like those of the devices, with how many bytes they share.
+    package func resembling(_ devices: [DeviceRow], atMost most: Int) -> [(row: TopicRow, likeness: Int)] {
+        guard !devices.isEmpty else { return [] }
+        let own: [[UInt8]] = Array(devices.lazy.flatMap(\.profile.topics).prefix(Self.comparedMax.own))
+        let apps: Set<UInt16> = Set(devices.map(\.name.app))
+        let rows: [TopicRow] = inUse(holding: [], atMost: Self.comparedMax.used).rows.filter { apps.contains($0.app) }
+        let ranked: [(row: TopicRow, likeness: Int)] = rows.map { row in
+            (row, own.map { Self.likeness($0, row.name) }.max() ?? 0)
+        }
+        return Array(ranked.sorted { $0.likeness > $1.likeness }.prefix(most))
+    }
+
+    func row(_ topic: [UInt8], app: UInt16, activity: String = "") -> TopicRow {
+        TopicRow(
+            app: app, name: topic, followerCount: table.slots(following: topic, app: app).count, activity: activity)
+    }
+
+    private func called(_ name: [UInt8]) -> [TopicRow] {
+        (0..<appCount).compactMap { (app: Int) -> TopicRow? in
+            var (row, cursor): (TopicRow, TopicCursor) = (row(name, app: UInt16(app)), TopicCursor())
+            row.followers = table.devices(following: name, app: row.app, cursor: &cursor, atMost: Self.followersShown)
+            return row.followers.isEmpty ? nil : row
+        }
+    }
+
+    /// The length of the common beginning and ending, whatever the case of ASCII letters.
+    private static func likeness(_ left: [UInt8], _ right: [UInt8]) -> Int {
+        let most: Int = min(left.count, right.count)
+        var (head, tail): (Int, Int) = (0, 0)
+        while head < most, left[head] | 0x20 == right[head] | 0x20 { head += 1 }
+        while head + tail < most, left[left.count - 1 - tail] == right[right.count - 1 - tail] { tail += 1 }
+        return head + tail
+    }
+}

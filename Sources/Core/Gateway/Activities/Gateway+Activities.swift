@@ -1,0 +1,112 @@
+import CarillonActivityTypes
+import CarillonCluster
+import CarillonCoordination
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonPrimitives
+import Codes
+import LiveActivity
+import Wire
+
+/// Routes requests about single cards and scheduled starts, and asks all owners for a page of activities.
+extension Gateway {
+    /// Checks the rights that these requests need besides the one to their activity's name.
+    func refusal(ofActivities request: DeviceRequest, by user: String, isAdmin: Bool) -> Fault? {
+        let (access, role): (AccessControl, Role) = (settings.access, isAdmin ? .admin : .producer)
+        switch request.action {
+        // The phone listener has confined its request to the device in the JWT.
+        case .operate(_, .restartCards) where user != ProducerProtocol.phoneCaller:
+            let owner: [UInt8] = Array(request.user.utf8)
+            if access.allows(user: user, role: role, app: request.app, startsFor: owner) { return nil }
+            return Fault(
+                .notAllowed, "\(user) may not start cards for this user: check `starts` and `apps`", at: "user")
+        case .listActivities where !access.covers(user: user, role: role, app: request.app):
+            return Fault(.notAllowed, "\(user) may not use the app \(request.app): add it to `apps`", at: "app")
+        default: return nil
+        }
+    }
+
+    /// A node without a route may have just started, and not know the cluster's level yet.
+    mutating func refuseBeforeUpgrade(_ request: DeviceRequest, _ fault: Fault, _ call: Call, _ way: Routing) {
+        let refused: PendingRequest = pending(request.sequence, .activity, call)
+        if case .nowhere(let cause) = way { return refuse(refused, cause) }
+        finish(refused, .nack(Nack(fault.code, sequence: request.sequence, detail: fault.detail, field: fault.place)))
+    }
+
+    mutating func carry(
+        _ operation: ActivityOperation, on target: Target, in request: DeviceRequest, _ app: UInt16, _ call: Call,
+        _ core: NodeCore, now: Moment
+    ) {
+        let way: Routing = core.route(target.name, now: now)
+        let kind: PendingRequest.Kind =
+            switch operation {
+            case .checkCard: .activity
+            case .restartCards, .endCards: .cards
+            case .moveStarts, .cancelStarts: .schedule
+            }
+        guard core.featureLevel.supports(.cardControl) else {
+            // A phone would retry a refused check, and its tokens would wait behind it.
+            guard operation.isCheck, !way.isNowhere else {
+                return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
+            }
+            let check: PendingRequest = pending(request.sequence, kind, call)
+            return finish(check, GatewayMessage(card: .keep(nil), to: check))
+        }
+        direct(.devices(request), kind, call, way, core, now: now) { origin in
+            func cards(_ action: CardInput.Operation) -> NodeInput {
+                let name = DeviceName(app: app, user: Array(request.user.utf8), device: Array(request.device.utf8))
+                var input = CardInput(origin: origin, action, key: target.name, instance: target.instance, name: name)
+                input.producer = call.user
+                return .request(.cards(input))
+            }
+            func schedule(_ action: ScheduleInput.Operation, _ id: EventID?) -> NodeInput {
+                .request(.schedule(ScheduleInput(origin: origin, action, key: target.name, eventID: id?.bytes)))
+            }
+            switch operation {
+            case .restartCards: return cards(.restart)
+            case .endCards: return cards(.end)
+            case .checkCard(let generation): return cards(.check(generation: generation))
+            case .moveStarts(let id, let time): return schedule(.move(notBeforeMilliseconds: time), id)
+            case .cancelStarts(let id): return schedule(.cancel, id)
+            }
+        }
+    }
+
+    mutating func carry(
+        _ listing: ActivityListing, in request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore,
+        now: Moment
+    ) {
+        let way: Routing = core.route(shard: listing.partOf ?? listing.cursor.shard, now: now)
+        guard core.featureLevel.supports(.cardControl) else {
+            return refuseBeforeUpgrade(request, Fault(.upgradeIncomplete), call, way)
+        }
+        if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
+        let scope: [[UInt8]] = settings.access.prefixes(
+            user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
+        direct(.devices(request), .activity, call, way, core, now: now) { origin in
+            .request(.listActivities(origin: origin, app: app, listing, scope: scope))
+        }
+    }
+
+    private mutating func askOwners(
+        _ listing: ActivityListing, in request: DeviceRequest, _ app: UInt16, _ call: Call, _ core: NodeCore,
+        now: Moment
+    ) {
+        var owners: Set<NodeID?> = []
+        let placement = core.state.placement
+        let shards: [UInt16] = (listing.cursor.shard..<Shard.count).filter {
+            owners.insert(placement.owner(of: $0)).inserted
+        }
+        let page = ListingCall(pending(request.sequence, .activity, call), listing, partCount: shards.count)
+        var (part, request) = (listing, request)
+        for shard in shards {
+            part.partOf = shard
+            request.action = .listActivities(part)
+            carry(part, in: request, app, Call(caller: .listing(page), user: call.user), core, now: now)
+        }
+    }
+}
+
+extension Routing {
+    fileprivate var isNowhere: Bool { if case .nowhere = self { true } else { false } }
+}

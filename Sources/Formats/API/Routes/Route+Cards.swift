@@ -1,0 +1,34 @@
+internal import Wire
+
+/// The routes for single cards, scheduled starts and the list of activities.
+extension Route {
+    private static let activity: String = "/v1/apps/{app}/activities/{activity}"
+    private static let holder: [Member] = [
+        user, .text("device", 128, "Your ID for the device. Default: all devices of the user."), instance,
+    ]
+    private static let startID: Member = .text("id", 64, "The start's event ID. Default: all unsent starts.")
+    private static let newTime: Member = .integer(
+        "not_before_ms", ActivityOperation.timesMilliseconds, "The new time, in milliseconds since 1970.")
+
+    static let cards: [Route] = [
+        Route(
+            .get, "/v1/apps/{app}/activities", "List activities with their scheduled starts", .command("activities"),
+            query: [
+                .text("prefix", 200, "Only names that begin with this."),
+                .word("status", ActivityList.Status.allCases.map(\.rawValue), "Only activities with this status."),
+            ] + paging),
+        operation("cards", "restart", "Quietly start the card of a user or device again", holder),
+        operation("cards", "end", "End the card of a user or device", holder),
+        operation(
+            "cards", "check", "Ask whether a phone should keep a card, and get its latest state",
+            [user, device.required, instance, generation.required]),
+        operation("schedule", "move", "Change the time of scheduled starts", [newTime.required, startID]),
+        operation("schedule", "cancel", "Cancel scheduled starts", [startID]),
+    ]
+
+    private static func operation(_ command: String, _ action: String, _ summary: String, _ body: [Member]) -> Route {
+        Route(
+            .post, "\(activity)/\(command)/\(action)", summary, .command(command, ["action": action]),
+            body: .members(body))
+    }
+}

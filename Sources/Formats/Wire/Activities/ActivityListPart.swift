@@ -1,0 +1,56 @@
+package import LiveActivity
+
+/// One node's share of a page of activities.
+package struct ActivityListPart: Hashable, Sendable {
+    package struct Item: Hashable, Sendable {
+        let shard: UInt16
+        let entry: ActivityList.Entry
+
+        package init(shard: UInt16, _ entry: ActivityList.Entry) { (self.shard, self.entry) = (shard, entry) }
+
+        var place: ActivityListing.Cursor { ActivityListing.Cursor(shard: shard, name: Array(entry.activity.utf8)) }
+    }
+
+    package var items: [Item] = []
+    /// The shards that the node has read.
+    package var shards: [UInt16] = []
+    /// The first place that it has left unread.
+    package var stop: ActivityListing.Cursor = .end
+
+    package init() {}
+
+    package init(_ json: JSONValue) {
+        items = (json["items"]?.array ?? []).map {
+            Item(shard: UInt16(clamping: $0.number("shard")), ActivityList.Entry($0["entry"] ?? JSONValue.null))
+        }
+        shards = (json["shards"]?.array ?? []).compactMap { $0.integer.map { UInt16(clamping: $0) } }
+        stop = ActivityListing.Cursor(json.word("stop")) ?? ActivityListing.Cursor(shard: 0)
+    }
+
+    package var json: JSONValue {
+        [
+            "items": .array(items.map { ["shard": .count($0.shard), "entry": $0.entry.json] }),
+            "shards": .array(shards.map { .count($0) }), "stop": .string(stop.text),
+        ]
+    }
+
+    /// The page ends at the first place that nobody has read, so a move or an outage never hides an activity. Nil if
+    /// that is the cursor itself.
+    package static func merge(_ parts: [ActivityListPart], for listing: ActivityListing) -> ActivityList? {
+        let read: Set<UInt16> = Set(parts.flatMap(\.shards))
+        let gap: UInt16 = (listing.cursor.shard..<Shard.count).first { !read.contains($0) } ?? Shard.count
+        var next: ActivityListing.Cursor = parts.map(\.stop).reduce(ActivityListing.Cursor(shard: gap), min)
+        guard listing.cursor < next else { return nil }
+        let found = Dictionary(parts.flatMap(\.items).map { ($0.place, $0.entry) }) { first, _ in first }
+        var (entries, bytes): ([ActivityList.Entry], Int) = ([], 0)
+        for (place, entry) in found.sorted(by: { $0.key < $1.key }) where place < next {
+            guard entries.count < listing.limit, bytes < ActivityListing.pageBytesMax else {
+                next = place
+                break
+            }
+            entries.append(entry)
+            bytes += entry.byteCount
+        }
+        return ActivityList(entries.sorted { $0.activity < $1.activity }, next: next < .end ? next.text : nil)
+    }
+}

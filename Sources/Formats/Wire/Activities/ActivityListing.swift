@@ -1,0 +1,65 @@
+/// The command `activities`: selects a page of an app's activities.
+package struct ActivityListing: Hashable, Sendable {
+    /// A place in the order of shards and names. All owners agree on it, so it stays valid when shards move.
+    package struct Cursor: Hashable, Comparable, Sendable {
+        package static let end: Cursor = Cursor(shard: Shard.count)
+
+        package let shard: UInt16
+        package let name: [UInt8]
+
+        package init(shard: UInt16, name: [UInt8] = []) { (self.shard, self.name) = (shard, name) }
+
+        /// Reads the shard, a dot, and the name in hexadecimal digits.
+        package init?(_ text: String) {
+            let parts: [Substring] = text.split(separator: ".", omittingEmptySubsequences: false)
+            guard parts.count == 2, let shard = UInt16(parts[0]), shard <= Shard.count else { return nil }
+            let digits: [Int] = parts[1].compactMap(\.hexDigitValue)
+            guard digits.count == parts[1].utf8.count, digits.count.isMultiple(of: 2) else { return nil }
+            self.shard = shard
+            name = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+        }
+
+        package var text: String { "\(shard)." + name.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
+
+        package static func < (left: Cursor, right: Cursor) -> Bool {
+            left.shard == right.shard ? left.name.lexicographicallyPrecedes(right.name) : left.shard < right.shard
+        }
+    }
+
+    /// A page ends once its entries have this size, so that it fits a document.
+    package static let pageBytesMax: Int = 256 << 10
+
+    package var prefix: String
+    package var status: ActivityList.Status?
+    /// The first place that the page may have.
+    package var cursor: Cursor
+    package var limit: Int
+    /// Set between nodes: the owner of this shard responds with an `ActivityListPart` for all its shards.
+    package var partOf: UInt16?
+
+    package init(
+        prefix: String = "", status: ActivityList.Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100
+    ) {
+        (self.prefix, self.status, self.cursor, self.limit) = (prefix, status, cursor, limit)
+    }
+
+    init(_ header: inout HeaderReader) throws(WireFault) {
+        prefix = try header.text("prefix", limit: Key.nameBytesMax)
+        status = try header.text("status").isEmpty ? nil : header.requireWord("status", ActivityList.Status.self)
+        let text: String = try header.text("cursor")
+        guard let cursor = text.isEmpty ? Cursor(shard: 0) : Cursor(text), cursor < .end else {
+            throw header.fault("cursor", "must be the `next` of the previous page")
+        }
+        self.cursor = cursor
+        limit = Int(try header.integer("limit", in: 1...Int64(DeviceRequest.pageMax)) ?? 100)
+        partOf = try header.integer("part_of", in: 0...Int64(Shard.count - 1)).map { UInt16($0) }
+    }
+
+    func write(_ header: inout HeaderWriter) {
+        header.text("prefix", prefix)
+        header.text("status", status?.rawValue ?? "")
+        header.string("cursor", cursor.text)
+        header.integer("limit", Int64(limit))
+        header.integer("part_of", partOf.map { Int64($0) })
+    }
+}

@@ -1,0 +1,75 @@
+/// The commands `cards` and `schedule`. `DeviceRequest` carries them, with their activity, user and device.
+package enum ActivityOperation: Hashable, Sendable {
+    case restartCards
+    case endCards
+    case checkCard(generation: UInt16)
+    /// Without an ID, it applies to all unsent starts.
+    case moveStarts(EventID?, toMilliseconds: Int64)
+    case cancelStarts(EventID?)
+
+    private enum CardAction: String, CaseIterable {
+        case restart, end, check
+    }
+
+    private enum ScheduleAction: String, CaseIterable {
+        case move, cancel
+    }
+
+    /// A smaller time is in seconds, and would send the start at once.
+    package static let timesMilliseconds: ClosedRange<Int64> = 100_000_000_000...99_999_999_999_999
+
+    package var isCheck: Bool { if case .checkCard = self { true } else { false } }
+
+    package var words: (command: StaticString, action: String) {
+        switch self {
+        case .restartCards: ("cards", "restart")
+        case .endCards: ("cards", "end")
+        case .checkCard: ("cards", "check")
+        case .moveStarts: ("schedule", "move")
+        case .cancelStarts: ("schedule", "cancel")
+        }
+    }
+
+    init(cards header: inout HeaderReader) throws(WireFault) {
+        let (user, device) = (try header.subject("user"), try header.subject("device"))
+        guard !(user + device).isEmpty else { throw header.fault("user", "specify a user, a device or both") }
+        switch try header.requireWord("action", CardAction.self) {
+        case .restart: self = .restartCards
+        case .end: self = .endCards
+        case .check:
+            guard !device.isEmpty else { throw header.fault("device", "specify the device that shows the card") }
+            self = .checkCard(generation: UInt16(try header.require("generation", in: 0...Int64(UInt16.max))))
+        }
+    }
+
+    init(schedule header: inout HeaderReader) throws(WireFault) {
+        for name: StaticString in ["user", "device"] where try !header.subject(name).isEmpty {
+            throw header.fault(name, "a schedule covers the whole audience of a start; select the start by `id`")
+        }
+        guard try header.count("instance") == 0 else {
+            throw header.fault("instance", "only the latest instance has scheduled starts; select one by `id`")
+        }
+        let id: EventID? = try header.name("id", limit: EventID.bytesMax).map { EventID(checked: Array($0)) }
+        switch try header.requireWord("action", ScheduleAction.self) {
+        case .cancel: self = .cancelStarts(id)
+        case .move:
+            let time: Int64 = try header.require("not_before_ms", in: 0...Int64.max)
+            guard Self.timesMilliseconds.contains(time) else {
+                throw header.fault("not_before_ms", "must be a time in milliseconds since 1970")
+            }
+            self = .moveStarts(id, toMilliseconds: time)
+        }
+    }
+
+    func write(_ header: inout HeaderWriter) {
+        header.string("action", words.action)
+        switch self {
+        case .restartCards, .endCards: break
+        case .checkCard(let generation): header.integer("generation", Int64(generation))
+        case .moveStarts(let id, let time):
+            if let id { header.string("id", id.bytes) }
+            header.integer("not_before_ms", time)
+        case .cancelStarts(let id): if let id { header.string("id", id.bytes) }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package import LiveActivity
+
+/// A start that is not due yet.
+public struct ScheduledStartView: Hashable, Sendable {
+    /// One device, or all devices of a user.
+    public struct Recipient: Hashable, Sendable {
+        /// Your ID for the user; empty for a device without one.
+        public let user: String
+        /// Your ID for the device; empty for all devices of the user.
+        public let device: String
+    }
+
+    /// With these bounds, an activity's report fits one header.
+    package static let listedMax: Int = 20
+    private static let namesMax: Int = 5
+
+    /// The start's event ID.
+    public let id: String
+    /// When it is due, in milliseconds since 1970.
+    public let notBeforeMilliseconds: Int64
+    /// The first five topics.
+    public let topics: [String]
+    /// How many topics it has.
+    public let topicCount: Int
+    /// The first five users and devices.
+    public let recipients: [Recipient]
+    /// How many users and devices it names.
+    public let recipientCount: Int
+
+    package init(
+        id: [UInt8], notBeforeMilliseconds: Int64, topics: [[UInt8]],
+        recipients: some Collection<(user: [UInt8], device: [UInt8])>
+    ) {
+        func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
+        (self.id, self.notBeforeMilliseconds) = (text(id), notBeforeMilliseconds)
+        (topicCount, recipientCount) = (topics.count, recipients.count)
+        self.topics = topics.prefix(Self.namesMax).map(text)
+        self.recipients = recipients.prefix(Self.namesMax).map {
+            Recipient(user: text($0.user), device: text($0.device))
+        }
+    }
+
+    init(_ json: JSONValue) {
+        (id, notBeforeMilliseconds) = (json.word("id"), json["not_before_ms"]?.integer ?? 0)
+        (topicCount, recipientCount) = (json.number("topic_count"), json.number("recipient_count"))
+        topics = (json["topics"]?.array ?? []).compactMap(\.string)
+        recipients = (json["recipients"]?.array ?? []).map {
+            Recipient(user: $0.word("user"), device: $0.word("device"))
+        }
+    }
+
+    package var json: JSONValue {
+        let names: [JSONValue] = recipients.map { ["user": .string($0.user), "device": .string($0.device)] }
+        return [
+            "id": .string(id), "not_before_ms": .integer(notBeforeMilliseconds),
+            "topics": .array(topics.map(JSONValue.string)), "topic_count": .count(topicCount),
+            "recipients": .array(names), "recipient_count": .count(recipientCount),
+        ]
+    }
+}

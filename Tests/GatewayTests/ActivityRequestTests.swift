@@ -1,0 +1,97 @@
+import Codes
+import Testing
+import Wire
+
+@testable import CarillonGateway
+
+/// The rights and the feature level that cards, schedules and the list of activities need.
+@Suite struct ActivityRequestTests {
+    private let node: LoneNode = LoneNode()
+
+    private func signIn(_ user: String, _ role: Role) {
+        node.change { $0.ended(1) }
+        _ = node.greet(Visitor(user: user, credential: user, role: role))
+    }
+
+    private func request(_ fields: String, body: String? = nil) throws -> ProducerMessage {
+        let texts: [String] = ["CRL1", #"{"seq":1,"app":"shop","command":\#(fields)}"#] + (body.map { [$0] } ?? [])
+        return try ProducerMessage.decode(texts.map { Array($0.utf8) }).get()
+    }
+
+    @Test func aProducerListsOnlyItsOwnActivities() throws {
+        signIn("ops", .admin)
+        for name in ["match/1", "order/1"] {
+            let update: String = #"{"aps":{"event":"update","content-state":{"a":1}}}"#
+            _ = node.take(try request(#""publish","activity":"\#(name)","id":"e""#, body: update))
+        }
+        let list: ProducerMessage = try request(#""activities","from_admin":true"#)
+        #expect(node.take(list).joined().contains("order/1"))
+        signIn("scores", .producer)
+        let page: String = node.take(list).joined()
+        #expect(page.contains("match/1") && !page.contains("order/1"))
+    }
+
+    @Test(arguments: [
+        (#""cards","action":"restart","activity":"match/1","user":"fan-1""#, true),
+        (#""cards","action":"restart","activity":"match/1","user":"anna""#, false),
+        (#""cards","action":"end","activity":"match/1","user":"anna""#, true),
+        (#""cards","action":"end","activity":"order/1","user":"fan-1""#, false),
+        (#""cards","action":"check","activity":"order/1","device":"d","generation":1"#, false),
+        (#""schedule","action":"cancel","activity":"order/1""#, false),
+    ])
+    func bothNodesCheckTheRights(fields: String, isAllowed: Bool) throws {
+        signIn("scores", .producer)
+        #expect(try node.take(request(fields)).contains("1/1 not-allowed") != isAllowed)
+        node.hand(try request(fields), of: "scores")
+        #expect(node.gateway.counters.forwardsNotAllowed == (isAllowed ? 0 : 1))
+    }
+
+    @Test(arguments: ["end_topics", "mute_topics", "unmute_topics"])
+    func topicRightsCoverEveryList(field: String) throws {
+        let rights = DeviceRights(caller: "teams", users: [[]], topics: [Array("team.".utf8)])
+        let line = try DeviceLine(Array(#"{"device":"d","\#(field)":["team.red","staff"]}"#.utf8))
+        #expect(rights.refusal(of: line)?.place == field)
+    }
+
+    @Test func nothingNewIsRoutedBeforeTheUpgrade() throws {
+        signIn("ops", .admin)
+        let update: String = #""devices","action":"update""#
+        let cases: [(fields: String, line: String?, response: String)] = [
+            (#""activities""#, nil, "upgrade-incomplete"),
+            (#""schedule","action":"cancel","activity":"m""#, nil, "upgrade-incomplete"),
+            (#""cards","action":"end","activity":"m","user":"u""#, nil, "upgrade-incomplete"),
+            (#""cards","action":"check","activity":"m","device":"d","generation":1"#, nil, #"{"keep":true}"#),
+            (update, #"{"device":"d","muted":false}"#, "upgrade-incomplete"),
+            (update, #"{"device":"d","end_topics":[]}"#, "upgrade-incomplete"),
+            (update, #"{"device":"d","cards":[{"activity":"m","status":"running"}]}"#, "bad-field"),
+            (update, #"{"device":"d","cards":[{"activity":"m"}]}"#, #"{"accepted":1"#),
+        ]
+        for (fields, line, response) in cases {
+            #expect(try node.take(beforeUpgrade: request(fields, body: line)).joined().hasPrefix("1/1 " + response))
+        }
+    }
+
+    @Test(arguments: [
+        (#""cards","action":"end","activity":"m""#, "user"),
+        (#""cards","action":"end","activity":"m","user":"u","device":"""#, "device"),
+        (#""schedule","action":"cancel","activity":"m","user":"u""#, "user"),
+        (#""schedule","action":"cancel","activity":"m","id":"""#, "id"),
+        (#""schedule","action":"move","activity":"m","not_before_ms":1800000000"#, "not_before_ms"),
+        (#""activities","cursor":"4096.""#, "cursor"),
+    ])
+    func aMistakeNeverWidensARequest(fields: String, field: String) {
+        let fault = #expect(throws: WireFault.self) { try request(fields) }
+        #expect(fault?.field == field)
+    }
+
+    @Test func aPageEndsAtAShardThatNobodyHasRead() throws {
+        var part = ActivityListPart()
+        part.shards = (0..<Shard.count).filter { $0 != 7 }
+        part.items = [3, 9].map {
+            .init(shard: $0, ActivityList.Entry(activity: "a\($0)", instance: 1, status: "live"))
+        }
+        let page = try #require(ActivityListPart.merge([part, part], for: ActivityListing()))
+        #expect(page.activities.map(\.activity) == ["a3"] && page.next == "7.")
+        #expect(ActivityListPart.merge([part], for: ActivityListing(cursor: .init(shard: 7))) == nil)
+    }
+}
