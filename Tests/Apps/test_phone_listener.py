@@ -96,6 +96,7 @@ class OneNodeTests(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.nodes = cls.enterClassContext(Nodes(1))
         cls.nodes.use_tls()
+        cls.nodes.override("APP_CRICKET_IDENTIFY_CARDS", "true")
         cls.nodes.override("LIMITS_PHONE_REQUESTS_PER_MINUTE", "20")
         cls.nodes.override("LIMITS_PHONE_TOKENS_PER_DAY", "3")
         cls.nodes.override("NETWORK_TRUSTED_PROXIES", "127.0.0.1")
@@ -149,7 +150,7 @@ class OneNodeTests(unittest.TestCase):
         self.assertEqual(self.nodes.devices("u"), [])
         wait_for("the client's address", lambda: "192.0.2.7" in (self.nodes.directory / "n1.log").read_text())
 
-    def test_only_five_routes_of_the_api_are_served(self) -> None:
+    def test_only_seven_routes_of_the_api_are_served(self) -> None:
         served = set()
         for path, methods in self.nodes.call("GET /v1/openapi.json")["paths"].items():
             for method in methods.keys() - {"parameters"}:
@@ -158,7 +159,7 @@ class OneNodeTests(unittest.TestCase):
                     served.add(line.replace(f"{APP}/", ""))
         tokens = "POST activities/activity/tokens"
         expected = {"POST devices", "POST devices/remove", tokens, f"{tokens}/remove", "GET channels/channel"}
-        self.assertEqual(served, expected)
+        self.assertEqual(served, expected | {f"POST activities/activity/cards/{name}" for name in ("restart", "check")})
 
     def test_requests_stay_within_the_claims(self) -> None:
         token = sign("anna")
@@ -168,6 +169,9 @@ class OneNodeTests(unittest.TestCase):
             ("POST devices", {"remove_topics": ["staff"]}), ("POST devices", {"topic_prefixes": [""]}),
             ("POST devices/remove", {"device": ""}), ("POST activities/order%2F1/tokens", {"token": "a1"}),
             ("POST activities/order%2F1/tokens/remove", {}), ("GET channels/staff", None),
+            ("POST devices", {"mute_topics": ["staff"]}), ("POST devices", {"end_topics": ["staff"]}),
+            ("POST activities/match%2F1/cards/restart", {"device": "pad"}),
+            ("POST activities/order%2F1/cards/check", {"generation": 1}),
         ]:
             self.expect(403, token, line, body)
         self.expect(403, sign("anna", topics=None), body={"topics": ["team.red"]})
@@ -189,6 +193,38 @@ class OneNodeTests(unittest.TestCase):
         self.assertEqual([entry["device"] for entry in self.nodes.devices("cleo")], ["pad"])
         self.nodes.run("import -", stdin=export.replace('"cleo"', '"copy"'))
         self.assertIn(device | {"user": "copy"}, self.nodes.devices("copy"))
+
+    def test_a_phone_and_the_command_line_control_a_card(self) -> None:
+        token, match, run = sign("dora"), "activities/match%2Fcard", self.nodes.run
+
+        def publish(event_id: str, event: str, query: str = "", **fields: Any) -> Any:
+            payload = {"aps": {"event": event, "content-state": {"step": event_id}} | fields}
+            return self.nodes.call(f"POST {APP}/{match}/events?{query}", payload, event_id)
+
+        start = {"attributes-type": "Score", "attributes": {}, "alert": {"title": "Toss", "body": "Now"}}
+        self.expect(404, token, f"POST {match}/cards/restart")
+        self.expect(200, token, body={"os_version": "18", "cards": [{"activity": "match/0", "status": "vanished"}]})
+        for user in ("dora", "nobody"):
+            publish(user, "start", f"user={user}&not_before_ms={int(time.time() + 3600) * 1000}", **start)
+        self.assertEqual(json.loads(run("schedule cancel match/card --id nobody -o json")), {"starts": 1})
+        for command in ("activity list --status scheduled", "activity show match/card"):
+            self.assertRegex(run(command), r"scheduled .* dora at 20\S+ for dora\n")
+        run(f"schedule move match/card --to {int(time.time())}")
+        self.assertEqual(self.expect(200, token, f"POST {match}/cards/restart"), {"devices": 1})
+        run("card end match/card --user dora")
+        self.assertEqual(self.expect(200, token, f"POST {match}/cards/restart"), {"devices": 0})
+        self.assertIn("card: ended-by-producer", run("activity show match/card"))
+        wait_for("the audit log", lambda: "card end" in (self.nodes.directory / "n1.log").read_text())
+
+        publish("over", "end")
+        self.expect(409, token, f"POST {match}/cards/restart")
+        check, other = f"{match}/cards/check", {"device": "x", "generation": 0}
+        wait_for("the end", lambda: "payload" in self.nodes.call(f"POST {APP}/{check}", other))
+        verdict = self.expect(200, sign("emil"), f"POST {check}", {"generation": 0})
+        self.assertEqual(verdict["payload"]["aps"]["content-state"], {"step": "over"})
+        self.assertAlmostEqual(verdict["timestamp"], time.time(), delta=60)
+        warnings = publish("late", "start", "user=dora", **start)["warnings"]
+        self.assertIn("activity-reopened", [warning["rule"] for warning in warnings])
 
     def test_an_invalid_optional_field_is_named_and_costs_no_token(self) -> None:
         body = {"user": "olga", "device": "d", "start_token": "01a7", "os_version": "iOS 18.2", "language": "?"}

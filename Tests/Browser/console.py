@@ -104,13 +104,18 @@ class Cluster:
                     raise SystemExit(f"not taken: {answer}")
         return not events
 
-    def break_apns(self):
-        """APNs answers 503 to everything from now on."""
+    def control(self, command):
         with socket.socket(socket.AF_UNIX) as control:
             control.connect(str(pathlib.Path(self.home.name) / "data/simulator/control.sock"))
-            control.sendall(b'{"command":"fault","sick":"unavailable","sick_connections":0}\n')
-            if not json.loads(control.makefile().readline())["ok"]:
-                raise SystemExit("the simulator takes no fault")
+            control.sendall(json.dumps(command).encode() + b"\n")
+            answer = json.loads(control.makefile().readline())
+        if not answer["ok"]:
+            raise SystemExit(f"the simulator refuses: {answer}")
+        return answer
+
+    def break_apns(self):
+        """APNs answers 503 to everything from now on."""
+        self.control({"command": "fault", "sick": "unavailable", "sick_connections": 0})
 
     def kill(self, name):
         child = next(child for child in self.children if child.args[-1] == name)
@@ -165,10 +170,44 @@ def fill(cluster):
     start = {"event": "start", "attributes-type": "Match", "attributes": {}, "content-state": {"home": 0},
              "alert": {"title": "Kick-off", "body": "The match begins."}, "input-push-token": 1}
     cluster.ask("POST", "activities/match%2Fbob/events?event=start&user=bob&device=bob-phone", {"aps": start}, "start")
+    fill_match(cluster, {name: value for name, value in start.items() if name != "input-push-token"})
     # Faster than the budget: what is newest has to wait.
     for number in range(2, 16):
         cluster.publish("match/7", number)
         time.sleep(0.25)
+
+
+def fill_match(cluster, start):
+    """Twelve fans on a channel, one bad token, a second phone with another topic, and a scheduled match."""
+    add = {"command": "add-devices", "count": 12, "app": "com.example.cricket", "tokens": "start",
+           "attributes_type": "Match"}
+    for number, token in enumerate(cluster.control(add)["tokens"] + ["ef" * 32]):
+        cluster.ask("POST", "devices", {"user": f"fan{number}", "device": "phone", "os_version": "18.2",
+                                        "topics": ["match/red"], "start_token": token})
+    cluster.ask("POST", "devices", {"user": "fan0", "device": SCRIPT, "topics": ["match/rde"]})
+    cluster.ask("POST", "activities/match%2Ffinal/events?topic=match/red", {"aps": start}, "final")
+    later = f"topic=match/red&topic=match/blue&not_before_ms={int(time.time()) + 7200}000"
+    cluster.ask("POST", f"activities/match%2Freplay/events?{later}", {"aps": start}, "replay")
+
+
+def answer_a_customer(page, views):
+    """From a match to its topic, a fan, and what is scheduled."""
+    page.goto(ADDRESS + views["match"])
+    page.wait_for_selector("#followers:has-text('12 phones on a channel')")
+    page.wait_for_selector(".answer.good:has-text('APNs accepted')")
+    page.wait_for_selector(".findings:has-text('BadDeviceToken')")
+    page.click("main a:has-text('match/red')")
+    page.wait_for_selector(".lead:has-text('13 followers')")
+    page.click("main a:has-text('fan0')")
+    page.wait_for_selector(".verdict:has-text('It follows match/rde')")
+    page.wait_for_selector(".device:has-text('subscribed on a channel'):has-text('Starts of all types')")
+    page.click("nav a:text-is('Scheduled')")
+    page.wait_for_selector("tr:has-text('match/replay'):has-text('in 1 h'):has-text('match/blue (no follower)')")
+    page.goto(ADDRESS + "/console/names?status=live")
+    page.wait_for_selector("tbody:has-text('12 phones'):not(:has-text('match/replay'))")
+    page.select_option("select", "scheduled")
+    page.click("main button")
+    page.wait_for_selector("main:has-text('1 match among') tr:has-text('match/replay')")
 
 
 def is_problem(said):
@@ -189,34 +228,39 @@ def open_page(browser, cluster, problems, scheme="light", size="wide"):
 
 def look(browser, cluster, pictures, views, looks):
     problems = []
-    for scheme, size in looks:
-        page = open_page(browser, cluster, problems, scheme, size)
-        for view, path in views.items():
+    page = open_page(browser, cluster, problems)
+    for view, path in views.items():
+        statuses = []
+        # While a name changes its owner nobody can say anything of it.
+        until(lambda: statuses.append(page.goto(ADDRESS + path).status) or statuses[-1] not in LATER)
+        if statuses[-1] != 200:
+            problems.append(f"{view}: status {statuses[-1]}")
+        page.evaluate(Axe().axe_script)  # once for both looks
+        for scheme, size in looks:
             place = f"{view}-{size}-{scheme}"
-            statuses = []
-            # While a name changes its owner nobody can say anything of it.
-            until(lambda: statuses.append(page.goto(ADDRESS + path).status) or statuses[-1] not in LATER)
-            if statuses[-1] != 200:
-                problems.append(f"{place}: status {statuses[-1]}")
+            page.set_viewport_size(dict(zip(("width", "height"), WIDTHS[size])))
+            page.emulate_media(color_scheme=scheme)
             overflow = page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
             if overflow > 0:
                 problems.append(f"{place}: {overflow} px too wide")
             if "`" in page.inner_text("main"):
                 problems.append(f"{place}: raw backtick")
             page.screenshot(path=pictures / f"{place}.png", full_page=True)
-            for found in Axe().run(page).response["violations"]:
+            for found in page.evaluate("axe.run({resultTypes: ['violations']}).then(result => result.violations)"):
                 targets = [node["target"] for node in found["nodes"]][:3]
                 problems.append(f"{place}: {found['impact']} {found['id']} {targets}")
-        page.context.close()
+    page.context.close()
     return problems
 
 
 def look_at_all(browser, cluster, pictures):
     views = {
         "now": "/", "names": "/console/names", "name": name_page("match/7"), "script": name_page(SCRIPT),
-        "activity": name_page("match/ann", "activity"), "why": "/console/why?phone=ann",
+        "activity": name_page("match/ann", "activity"), "why": "/console/why?phone=fan0",
         "event": "/console/event?id=match/7-1", "apns": "/console/apns", "cluster": "/console/cluster",
         "publish": "/console/publish", "starts": name_page("match/bob", "activity"),
+        "match": name_page("match/final", "activity"), "devices": "/console/devices?phone=fan0",
+        "topics": "/console/topics", "scheduled": "/console/scheduled",
     }
     problems = []
     page = open_page(browser, cluster, problems)
@@ -229,6 +273,7 @@ def look_at_all(browser, cluster, pictures):
     page.goto(ADDRESS + "/")
     page.wait_for_selector(".busiest tbody tr:first-child:has-text('match/7')")
     page.wait_for_selector(".chart:has-text('Pushes') small:text-matches('peak .*[1-9]')")
+    answer_a_customer(page, views)
     page.goto(ADDRESS + "/console/why")
     page.fill("#phone", "ab" * 32)
     page.keyboard.press("Enter")
@@ -295,7 +340,7 @@ def use(browser, cluster, _):
     page.focus("#text")
     page.keyboard.type("match/8")
     page.keyboard.press("Enter")
-    page.wait_for_url("**text=match%2F8")
+    page.wait_for_url("**text=match%2F8&status=")
     page.click("main a:has-text('match/8')")
     page.wait_for_selector("h1:has-text('match/8')")
     cluster.publish("match/8", 7)

@@ -16,8 +16,8 @@ import Wire
     private static let token: JSONValue = ["name": ride, "token": ["kind": "update", "device": "d"]]
     private static let start: JSONValue = ["name": ride, "start": ["state": "joined", "user": "ann", "device": "d"]]
 
-    private func why(_ document: JSONValue) -> (isWell: Bool, text: String, json: JSONValue) {
-        PlainAnswer.why("ann", [NodeResponse(name: "n1", result: .success(document))])
+    private func why(_ document: JSONValue, isWide: Bool = false) -> (isWell: Bool, text: String, json: JSONValue) {
+        PlainAnswer.why("ann", [NodeResponse(name: "n1", result: .success(document))], isWide: isWide)
     }
 
     /// What n1 knows while n2 is down.
@@ -33,7 +33,10 @@ import Wire
     @Test func acceptanceIsNotCalledDelivery() {
         let found = why(["is_whole": true, "time_ms": 5_000, "found": [Self.token, Self.start]])
         #expect(found.isWell && found.text.hasPrefix("APNs accepted the latest update of ride, published 4.0 s ago."))
-        for part in ["does not confirm", "throttles", "8 hours", "priority 5"] { #expect(found.text.contains(part)) }
+        let wide: String = why(["is_whole": true, "found": [Self.token]], isWide: true).text
+        for part in ["does not confirm", "throttles", "8 hours", "priority 5"] {
+            #expect(wide.contains(part) && !found.text.contains(part))
+        }
     }
 
     @Test func theFunnelShowsFailuresByReasonAndEscapesTopics() {
@@ -108,7 +111,7 @@ import Wire
 
     @Test func singleMatchIsLabeledAndNotRepeated() {
         let text = searches(["name": "r", "event_id": "s1"], start: "overdue")[1].text
-        #expect(text.hasSuffix("Found: user u, device a (start of activity r, app shop, last event ID s1)\n"))
+        #expect(text.hasSuffix("\n\nuser u, device a (app shop)\n"))
     }
 
     @Test func badTokenMayBeIncomplete() {

@@ -5,12 +5,15 @@ internal import LiveActivity
 /// The layout that all pages share: head, navigation and footer.
 struct Frame {
     enum Place: String, CaseIterable {
-        case now, names, why, apns, cluster, publish
+        case now, names, devices, topics, scheduled, why, apns, cluster, publish
 
         var title: HTML {
             switch self {
             case .now: "Overview"
             case .names: "Names"
+            case .devices: "Devices"
+            case .topics: "Topics"
+            case .scheduled: "Scheduled"
             case .why: "Why?"
             case .apns: "APNs"
             case .cluster: "Cluster"

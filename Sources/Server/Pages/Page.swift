@@ -7,7 +7,10 @@ internal import Wire
 public struct Page: Sendable {
     enum View: Sendable, Hashable {
         case now
-        case names(text: String, after: [String: Int64])
+        case names(text: String, status: DocumentQuery.List?, after: [String: Int64])
+        case devices(String)
+        case topics(text: String, after: Int64)
+        case scheduled(text: String)
         /// `at`: what its phones showed then. `text` and `after` choose a page of its followers.
         case name(Target, at: Int64?, text: String = "", after: Int64 = 0)
         case why(String)
@@ -39,7 +42,13 @@ public struct Page: Sendable {
         func value(_ name: String) -> String { target.query.last { $0.name == name }?.value ?? "" }
         switch target.path.dropFirst().first ?? "" {
         case "" where target.path.count <= 2: view = .now
-        case "names": view = .names(text: value("text"), after: Self.places(value("after")))
+        case "names":
+            let status: DocumentQuery.List? = KeyListPage.statuses.first { $0.rawValue == value("status") }
+            guard status != nil || value("status").isEmpty else { return nil }
+            view = .names(text: value("text"), status: status, after: Self.places(value("after")))
+        case "devices": view = .devices(value("phone"))
+        case "topics": view = .topics(text: value("text"), after: Int64(value("after")) ?? 0)
+        case "scheduled": view = .scheduled(text: value("text"))
         case "name":
             let isChannel = !value("channel").isEmpty
             guard
@@ -76,14 +85,16 @@ public struct Page: Sendable {
     public func questions(_ nodes: [String]) -> [Question] {
         switch view {
         case .now: nodes.map { Question(.waiting, of: $0) }
-        case .names(let text, let after):
+        case .names(let text, let status, let after):
             // After the first page, a node without a cursor has no more names.
             nodes.filter { after.isEmpty || after[$0] != nil }.map {
-                Question(.names(holding: text, after: after[$0] ?? 0), of: $0)
+                Question(status, holding: text, after: after[$0] ?? 0, of: $0)
             }
         case .name(let target, let time, let text, let after):
             [Question(.name(target, at: time, holding: text, after: after))]
-        case .why(let text):
+        case .topics(let text, let after): nodes.map { Question(.topics, holding: text, after: after, of: $0) }
+        case .scheduled(let text): nodes.map { Question(.starts, holding: text, of: $0) }
+        case .why(let text), .devices(let text):
             text.isEmpty ? [] : nodes.map { Question(.phone(text), of: $0) }
         case .event(let id, _): nodes.map { Question(.trace(id), of: $0) }
         case .apns, .cluster, .publish: []
@@ -97,15 +108,27 @@ public struct Page: Sendable {
             // The answer is in the title, so that a tab in the background says it too.
             let page = NowPage(known)
             return Frame(known, .now, title: page.verdict.word, command: "carillon status").response(page.body)
-        case .names(let text, _):
+        case .names(let text, let status, _):
             let command = text.isEmpty ? "carillon names" : "carillon names \(ShellWord.argument(text))"
             return Frame(known, .names, title: "Names", command: command)
-                .response(KeyListPage(known, text: text).body)
+                .response(KeyListPage(known, text: text, status: status).body)
+        case .devices(let text):
+            let page = DevicesPage(found: Diagnosis(known, text: text))
+            return Frame(known, .devices, title: "Devices", command: page.found.command).response(page.body)
+        case .topics(let text, _):
+            let command: String = "carillon device list --topic " + (text.isEmpty ? "TOPIC" : ShellWord.quoted(text))
+            return Frame(known, .topics, title: "Topics", command: command).response(TopicsPage(known, text: text).body)
+        case .scheduled(let text):
+            return Frame(
+                known, .scheduled, title: "Scheduled starts", command: "carillon activity list --status scheduled"
+            )
+            .response(SchedulePage(known, text: text).body)
         case .name(let target, let time, let text, let after):
             return KeyPage(known, target, at: time, text: text, after: after).response
         case .why(let text):
-            let page = WhyPage(known, text: text)
-            return Frame(known, .why, title: "Why is a phone not updating?", command: page.command).response(page.body)
+            let page = WhyPage(found: Diagnosis(known, text: text))
+            return Frame(known, .why, title: "Why is a phone not updating?", command: page.found.command).response(
+                page.body)
         case .event(let id, let key):
             return Frame(known, .names, title: "Event \(id)", command: "carillon trace \(ShellWord.argument("\(id)"))")
                 .response(EventPage(known, id, key: key).body)

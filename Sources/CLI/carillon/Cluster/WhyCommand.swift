@@ -10,9 +10,9 @@ enum WhyCommand {
     static let command = Command(
         "why", "Find out why a phone is not updating.",
         details: """
-            Searches every node, and follows a user to that user's devices, starts and tokens. Exits with status 1 if \
-            it finds a problem, finds no activity, or cannot complete the search. APNs does not confirm delivery, so \
-            status 0 means only that Carillon knows of no problem.
+            Says for each of a user's devices why it has or lacks each card. -o wide adds tokens and general causes. \
+            Exits with status 1 if it finds a problem, finds no activity, or cannot complete the search. APNs does not \
+            confirm delivery, so status 0 means only that Carillon knows of no problem.
             """,
         arguments: [CommandArgument("PHONE", "A push token, or the name of a user, device, activity or channel.")],
         options: Program.askingOptions,
@@ -33,7 +33,7 @@ enum WhyCommand {
         for response in responses {
             if case .failure(let fault) = response.result { program.console.say("\(response.name): \(fault)") }
         }
-        let why = PlainAnswer.why(text, responses) { owner, app, name in
+        let why = PlainAnswer.why(text, responses, isWide: program.console.format == .wide) { owner, app, name in
             guard let target = Target(app: app, kind: .activity, name: name) else { return nil }
             return circle.ask(.name(target), except: responses.map(\.name).filter { $0 != owner }).first?.document
         }

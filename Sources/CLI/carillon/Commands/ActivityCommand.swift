@@ -12,23 +12,18 @@ enum ActivityCommand {
         details: """
             The funnel counts the devices of all starts; up to 100 starts and 100 tokens are listed. \
             Tokens are abbreviated. A start is `pending` until the app registers its update token, `overdue` if that \
-            takes too long, and `unknown` if the APNs response was lost. None of these is resent. A quarantined token \
+            takes too long, and `unknown` if the APNs response was lost. A quarantined token \
             is retried only occasionally until it is registered again.
             """,
         arguments: [CommandArgument("NAME", "Activity name.")],
-        options: [
-            .text("app", "APP", "App name, as in [app.NAME].").variable("CARILLON_APP").required()
-        ] + Program.askingOptions,
+        options: [Program.appOption] + Program.askingOptions,
         examples: [
-            CommandExample("carillon activity show order/4711 --app cricket", "Lists its tokens and starts."),
+            CommandExample("carillon activity show order/4711", "Lists its tokens and starts."),
             CommandExample("carillon activity show order/4711 --app cricket -o json", "Prints them as JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let name = invocation.argument("NAME") ?? ""
-        guard let target = Target(app: invocation.text("app") ?? "", kind: .activity, name: name) else {
-            throw Fault(.badOptionValue, "the app name must be 1 to 128 bytes, and the activity name 1 to 200 bytes")
-        }
+        let target: Target = try program.activity(invocation)
         let report = try program.ask(invocation) { client throws(Refusal) in try await client.activity(target) }
         program.console.show(table(report), json: json(report))
         return .success
@@ -39,18 +34,25 @@ enum ActivityCommand {
     }
 
     private static func table(_ report: ActivityReport) -> Table {
+        let tokens: String = report.tokenCount == 1 ? "1 token" : "\(report.tokenCount) tokens"
         var rows: [[Table.Cell]] = [
             [
                 .init("activity"), .init(report.key.description), .init(""), .init(report.state), .init(""),
-                .init("\(report.tokenCount) tokens" + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
+                .init(tokens + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
             ]
         ]
+        rows += report.scheduled.map { start in
+            ["start", "", "", "scheduled", "", start.summary].map { (text: String) in Table.Cell(text) }
+        }
         rows += report.funnel.map(Self.rows) ?? []
         rows += report.starts.map { start in
-            [
+            let details: [String] = [
+                "instance \(start.instance)", start.reason, start.card.isEmpty ? "" : "card: \(start.card)",
+            ]
+            return [
                 .init("start"), .init(start.user), .init(start.device), .init(start.state),
                 .init(age(start.sinceMilliseconds)),
-                .init("instance \(start.instance)" + (start.reason.isEmpty ? "" : ", \(start.reason)")),
+                .init(details.filter { !$0.isEmpty }.joined(separator: ", ")),
             ]
         }
         rows += report.tokens.map { token in
@@ -82,12 +84,13 @@ enum ActivityCommand {
             "key": .string(report.key.description), "instance": .count(report.key.instance),
             "state": .string(report.state), "event": .string(report.event), "token_count": .count(report.tokenCount),
             "funnel": report.funnel?.json ?? JSONValue.null,
+            "scheduled_count": .count(report.scheduledCount), "scheduled": .array(report.scheduled.map(\.json)),
             "starts": .array(
                 report.starts.map {
                     [
                         "user": .string($0.user), "device": .string($0.device), "instance": .count($0.instance),
                         "state": .string($0.state), "since_ms": .integer($0.sinceMilliseconds),
-                        "reason": .string($0.reason),
+                        "reason": .string($0.reason), "card": .string($0.card),
                     ]
                 }),
             "tokens": .array(

@@ -16,6 +16,9 @@ enum DeviceCommands {
     private static let topicsAndTokens: [CommandOption] = [
         .text("topic", "NAME", "A topic to follow.").repeatable(),
         .text("remove-topic", "NAME", "A topic to stop following.").repeatable(),
+        .text("end-topic", "NAME", "A topic to stop following, and whose cards end.").repeatable(),
+        .text("mute-topic", "NAME", "A topic whose cards update without alerts.").repeatable(),
+        .text("unmute-topic", "NAME", "A topic that alerts again.").repeatable(),
         .flag("replace-topics", "Stop following all topics that --topic does not name."),
         .text("start-token", "TOKEN", "The push-to-start token, hexadecimal."),
         .text("attributes-type", "NAME", "The type that the push-to-start token starts. Defaults to all types."),
@@ -85,6 +88,8 @@ enum DeviceCommands {
             attributesType: invocation.text("attributes-type") ?? "",
             ordinaryToken: try token("ordinary-token", invocation),
             environment: invocation.text("environment").flatMap(TokenEnvironment.init(word:)))
+        (device.muteTopics, device.unmuteTopics) = (invocation.all("mute-topic"), invocation.all("unmute-topic"))
+        device.endTopics = invocation.all("end-topic")
         for field in DeviceTraits.fields { device.traits[field] = field.value(in: invocation) }
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
             try await client.register(devices: [device], app: app)
@@ -119,13 +124,15 @@ enum DeviceCommands {
         }
         let shown: [DeviceTraits.Field] = DeviceTraits.fields.filter { $0.help.column != nil }
         let headings: [String] = shown.compactMap(\.help.column)
-        var table = Table((["USER", "DEVICE"] + headings + ["TOPICS", "TOKENS"]).map { Table.Column.text($0) })
+        var table = Table(
+            (["USER", "DEVICE"] + headings + ["TOPICS", "TOKENS", "MUTED"]).map { Table.Column.text($0) })
         for device in pages.flatMap(\.devices) {
             let tokens = device.tokens.map { token -> String in
                 let notes: [String] = [token.environment?.rawValue ?? "", token.quarantine].filter { !$0.isEmpty }
                 return "\(token.kind) \(token.token)" + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
             }
-            let lists: [String] = [device.topics, tokens].map { $0.joined(separator: ", ") }
+            let muted: [String] = device.muted ? ["all"] : device.mutedTopics
+            let lists: [String] = [device.topics, tokens, muted].map { $0.joined(separator: ", ") }
             let traits: [String] = shown.map { device.traits[$0]?.string ?? "" }
             let texts: [String] = [device.user, device.device] + traits + lists
             table.append(texts.map { Table.Cell($0.isEmpty ? "-" : Printable.text($0)) })

@@ -12,7 +12,10 @@ enum SimulatorStateText {
         ]).with(
             state.channels.map { channel in
                 row("channel \(channel.id)", channel.app, channel.accepted, channel.shown)
-            } + state.tokensByApp.map { row("\($0.count) tokens", $0.app, $0.accepted, $0.shown) })
+            }
+                + state.tokensByApp.map {
+                    row($0.count == 1 ? "1 token" : "\($0.count) tokens", $0.app, $0.accepted, $0.shown)
+                })
     }
 
     private static func row(

@@ -14,32 +14,19 @@ enum UserEraseCommand {
             minutes, or 35 while a node is down. Docs/Security.md lists what is not covered.
             """,
         arguments: [CommandArgument("USER", "Your ID for the user.")],
-        options: [.text("app", "APP", "Required if the cluster has several apps.").variable("CARILLON_APP")]
-            + Program.askingOptions,
+        options: [Program.appOption] + Program.askingOptions,
         examples: [
             CommandExample("carillon user erase u1", "Erases a user of the cluster's only app."),
             CommandExample("carillon user erase u1 --app cricket -o json", "Prints the counts as JSON."),
         ])
 
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
-        let app: String
-        if let given = invocation.text("app") { app = given } else { app = try onlyApp(program, invocation) }
+        let app: String = try program.app(invocation)
         let removed = try program.ask(invocation) { client throws(Refusal) in
             try await client.erase(user: invocation.argument("USER") ?? "", app: app)
         }
         DeviceCommands.show(removed, program.console)
         program.console.say("The erasure is recorded. Update tokens, starts and activities follow in the background.")
         return .success
-    }
-
-    /// The same ID may be different people in different apps, so there is no default among several.
-    private static func onlyApp(_ program: Program, _ invocation: Invocation) throws(Fault) -> String {
-        let status: [UInt8] = try program.ask(invocation) { client throws(Refusal) in try await client.nodeStatus() }
-        let entries: [JSONValue] = (try? JSONValue(parsing: status.span))?["apps"]?.array ?? []
-        let apps: [String] = Set(entries.compactMap { $0["app"]?.string }).sorted()
-        guard apps.count == 1 else {
-            throw Fault(.argumentMissing, "specify --app; the cluster has \(apps.joined(separator: ", "))")
-        }
-        return apps[0]
     }
 }

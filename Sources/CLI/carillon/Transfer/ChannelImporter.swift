@@ -4,6 +4,11 @@ internal import Wire
 
 /// Adopts the APNs channels of an export under their names. It never creates one.
 struct ChannelImporter: Sendable {
+    private enum Outcome {
+        case adopted, known
+        case skipped(Fault)
+    }
+
     /// Refusals that concern one line. Any other stops the import.
     private static let lineCodes: [Code] = [.badField, .malformed, .unknownApp, .producerLimit]
 
@@ -11,15 +16,16 @@ struct ChannelImporter: Sendable {
     let isDryRun: Bool
 
     func add(_ lines: JSONLines) async throws(Refusal) -> ImportResult {
-        let tasks: [Task<Result<Bool, Refusal>, Never>] = (0..<lines.count).map { index in
+        let tasks: [Task<Result<Outcome, Refusal>, Never>] = (0..<lines.count).map { index in
             Task { await outcome(of: lines[index] ?? []) }
         }
         var result = ImportResult()
         for (index, task) in tasks.enumerated() {
             switch await task.value {
-            case .success(let isNew):
+            case .success(let outcome):
                 result.lines.accepted += 1
-                result.lines.created += isNew ? 1 : 0
+                if case .adopted = outcome { result.lines.created += 1 }
+                if case .skipped(let reason) = outcome { result.lines.ignore(line: index + 1, reason) }
             case .failure(let refusal):
                 guard Self.lineCodes.contains(refusal.fault.code) else { throw refusal }
                 result.lines.refuse(line: index + 1, refusal.fault)
@@ -28,7 +34,7 @@ struct ChannelImporter: Sendable {
         return result
     }
 
-    private func outcome(of line: [UInt8]) async -> Result<Bool, Refusal> {
+    private func outcome(of line: [UInt8]) async -> Result<Outcome, Refusal> {
         let record: TransferRecord
         do { record = try TransferRecord(line) } catch { return .failure(Refusal(error.fault)) }
         guard case .channel(let channel) = record else { return .failure(Refusal(Fault(.badField, "not a channel"))) }
@@ -36,7 +42,7 @@ struct ChannelImporter: Sendable {
     }
 
     /// Each ID is made the name's channel in turn, which keeps the earlier ones subscribed.
-    private func add(_ channel: TransferRecord.Channel) async throws(Refusal) -> Bool {
+    private func add(_ channel: TransferRecord.Channel) async throws(Refusal) -> Outcome {
         var ids: [String] = (channel.formerIDs + [channel.channelID]).map { String(decoding: $0, as: UTF8.self) }
         var request = ChannelRequest(action: .show, app: channel.key.app, channel: channel.key.name)
         let current: String? = try await currentID(request)
@@ -55,11 +61,12 @@ struct ChannelImporter: Sendable {
                 guard error.fault.code == .badField else { throw error }
                 if id != ids.last { continue }
                 guard request.channel.hasPrefix("auto/") else { throw error }
-                return false
+                let detail: String = "skipped the channel \(request.channel), so its phones get no updates"
+                return .skipped(Fault(.badField, "\(detail): \(error.fault.detail)"))
             }
             request.action = .restore
         }
-        return !ids.isEmpty
+        return ids.isEmpty ? .known : .adopted
     }
 
     private func currentID(_ request: ChannelRequest) async throws(Refusal) -> String? {

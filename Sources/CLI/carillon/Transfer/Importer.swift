@@ -117,7 +117,7 @@ final class Importer {
         }
         result.add(batch, numbers: numbers)
         if group == .keys, batch.refused > 0 { mayLackStarts = true }
-        for error in batch.errors where numbers.indices.contains(error.line - 1) {
+        for error in batch.errors + batch.ignored where numbers.indices.contains(error.line - 1) {
             progress.say("line \(numbers[error.line - 1]): \(error.fault.detail)")
         }
         progress.show(result.accepted + result.refused)

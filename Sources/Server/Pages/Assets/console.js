@@ -9,6 +9,7 @@ const attemptsMax = 10;
 
 const twoDigits = '2-digit';
 const clockForm = { hour: twoDigits, minute: twoDigits, second: twoDigits, hourCycle: 'h23' };
+const dateForm = { ...clockForm, month: 'short', day: 'numeric', timeZoneName: 'short' };
 const clock = date => date.toLocaleTimeString([], clockForm);
 
 function localise(root) {
@@ -16,7 +17,7 @@ function localise(root) {
     const date = new Date(Number(time.dataset.ms));
     time.dateTime = date.toISOString();
     time.title = date.toLocaleString();
-    time.textContent = clock(date);
+    time.textContent = time.matches('.date') ? date.toLocaleString([], dateForm) : clock(date);
   }
 }
 
@@ -60,8 +61,8 @@ document.addEventListener('submit', event => {
   const token = event.target.querySelector('#phone')?.value.trim() ?? '';
   if (!/^[0-9a-f]{32,}$/i.test(token)) return;
   event.preventDefault();
-  privateAddress = `/console/why?phone=${token}`;
-  history.replaceState(null, '', '/console/why');
+  privateAddress = `${location.pathname}?phone=${token}`;
+  history.replaceState(null, '', location.pathname);
   renew();
 });
 

@@ -6,10 +6,16 @@ public struct Question: Hashable, Sendable {
     public let subject: DocumentQuery.Subject
     /// The node to ask; nil means the node that serves the page, or the owner of the name.
     public let node: String?
+    private var list: DocumentQuery.List?
 
     /// Asks for a document.
     public init(_ subject: DocumentQuery.Subject, of node: String? = nil) {
         (self.subject, self.node) = (subject, node)
+    }
+
+    init(_ list: DocumentQuery.List?, holding text: String, after: Int64 = 0, of node: String) {
+        self.init(.names(holding: text, after: after), of: node)
+        self.list = list
     }
 
     /// Whether everybody who may ask gets the same answer.
@@ -18,7 +24,7 @@ public struct Question: Hashable, Sendable {
     /// The request to the node.
     public func message(sequence: Int64) -> ProducerMessage {
         var query = DocumentQuery(sequence: sequence, subject, of: node)
-        query.wantsPayloads = true
+        (query.wantsPayloads, query.list) = (true, list)
         return .nodeStatus(query)
     }
 }

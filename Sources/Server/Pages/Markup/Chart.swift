@@ -1,4 +1,4 @@
-/// A time chart as inline SVG, so that it needs no script. The scale runs from zero to the peak.
+/// A time chart as inline SVG, so that it needs no script. The scale runs from zero to a round number.
 struct Chart {
     private static let height: Int = 100
 
@@ -13,18 +13,30 @@ struct Chart {
         let latest: String = points.suffix(2).compactMap(\.self).last.map(format) ?? "–"
         let scale: String = peak.map { "peak \(format($0))" } ?? "no data yet"
         let kind: String = isAlarming && (peak ?? 0) > 0 ? "chart alarming" : "chart"
+        let top: Double = Self.top(above: peak ?? 0)
+        let ticks: [HTML] = [top, top / 2, 0].map { "<span>\(format($0))</span>" }
         return """
             <figure class="\(kind)"><figcaption>\(title)<strong>\(latest)</strong></figcaption><small>\(scale)</small>
+            <div class="plot"><p class="values">\(ticks)</p>
             <svg viewBox="0 0 \(String(points.count)) \(String(Self.height))" preserveAspectRatio="none" role="img" \
-            aria-label="\(title), last 15 minutes: \(scale)">\(paths(peak: peak ?? 0))</svg>
-            <p><span>15 min ago</span><span>now</span></p></figure>
+            aria-label="\(title), last 15 minutes: \(scale)">\
+            <path class="grid" d="M0 0H\(String(points.count))m0 \(String(Self.height / 2))H0"/>\(paths(top: top))</svg>
+            <p class="times"><span>−15 min</span><span class="wide">−10</span><span class="wide">−5</span>\
+            <span>now</span></p></div></figure>
             """
     }
 
-    private func paths(peak: Double) -> [HTML] {
+    /// The least round number that is not below the peak, and whose half is round too.
+    private static func top(above peak: Double) -> Double {
+        var unit: Double = 1
+        while unit * 10 < peak { unit *= 10 }
+        return unit * ([2, 4, 6].first { $0 * unit >= peak } ?? 10)
+    }
+
+    private func paths(top: Double) -> [HTML] {
         points.split(separator: nil).map { run -> HTML in
             let corners: [String] = run.indices.map { index in
-                let share: Double = peak > 0 ? (run[index] ?? 0) / peak : 0
+                let share: Double = (run[index] ?? 0) / top
                 return "\(index) \(Self.height - Int((share * Double(Self.height)).rounded()))"
             }
             let line: String = "M" + corners.joined(separator: "L") + "h1"

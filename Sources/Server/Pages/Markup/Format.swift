@@ -50,6 +50,41 @@ enum Format {
             .joined(separator: ":")
     }
 
+    /// `2026-12-29 21:47:05 UTC`, which a script may write in the reader's own zone.
+    static func date(_ milliseconds: Int64) -> HTML {
+        let time: Int64 = min(max(0, milliseconds), lastMilliseconds)
+        var (year, month, day): (Int64, Int64, Int64) = (1970, 1, time / 86_400_000)
+        while day >= days(inMonth: month, of: year) {
+            day -= days(inMonth: month, of: year)
+            (year, month) = month == 12 ? (year + 1, 1) : (year, month + 1)
+        }
+        let parts: [String] = [year, month, day + 1].map { $0 < 10 ? "0\($0)" : "\($0)" }
+        return "<time class=\"date\" data-ms=\"\(time)\">\(parts.joined(separator: "-")) \(clock(time)) UTC</time>"
+    }
+
+    /// `2026-12-29 21:47:05 UTC, in 10 min`.
+    static func due(_ milliseconds: Int64, now: Int64) -> HTML {
+        "\(date(milliseconds)), in \(duration(milliseconds - now))"
+    }
+
+    /// The end of the year 9999.
+    private static let lastMilliseconds: Int64 = 253_402_300_799_999
+
+    private static func days(inMonth month: Int64, of year: Int64) -> Int64 {
+        switch month {
+        case 2: year.isMultiple(of: year.isMultiple(of: 100) ? 400 : 4) ? 29 : 28
+        case 4, 6, 9, 11: 30
+        default: 31
+        }
+    }
+
+    /// `a, b and 7 more`. `total` counts the items that the node has left out too.
+    static func list(_ items: [HTML], atMost most: Int = 8, of total: Int64 = 0) -> HTML {
+        let shown: [HTML] = items.prefix(most).enumerated().map { $0 == 0 ? $1 : ", \($1)" }
+        let rest: Int64 = max(total, Int64(items.count)) - Int64(shown.count)
+        return rest > 0 ? "\(shown) and \(count(rest)) more" : "\(shown)"
+    }
+
     /// A time of day that a script may write in the reader's own zone.
     static func time(_ milliseconds: Int64?) -> HTML {
         guard let milliseconds, milliseconds > 0 else { return "–" }

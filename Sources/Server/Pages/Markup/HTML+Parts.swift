@@ -61,6 +61,14 @@ extension HTML {
         return html
     }
 
+    static func topic(_ name: String) -> HTML {
+        "<a href=\"\(Link(Frame.Place.topics.address, ("text", name)).text)\"><bdi>\(name)</bdi></a>"
+    }
+
+    static func activity(_ name: String, app: String) -> HTML {
+        "<a href=\"\(Link("/console/name", ("app", app), ("activity", name)).text)\"><bdi>\(name)</bdi></a>"
+    }
+
     static func section(_ title: HTML, _ body: HTML) -> HTML { "<section><h2>\(title)</h2>\(body)</section>" }
 
     /// The answer that a page begins with.

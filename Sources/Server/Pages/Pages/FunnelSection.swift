@@ -12,7 +12,7 @@ struct FunnelSection {
         var html: HTML = "<ol class=\"funnel\">\(rows)</ol>"
         if funnel.isInProgress { html += "<p>A start is scheduled or still being sent.</p>" }
         if !funnel.topics.isEmpty {
-            let topics: [HTML] = funnel.topics.map { " <code><bdi>\($0)</bdi></code>" }
+            let topics: [HTML] = funnel.topics.map { " \(.topic($0))" }
             html += "<p>Topics:\(topics)</p>"
         }
         if !funnel.channelID.isEmpty { html += "<p>Automatic channel: <code>\(funnel.channelID)</code></p>" }

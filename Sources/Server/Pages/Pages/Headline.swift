@@ -55,18 +55,17 @@ struct Headline {
             sentence = "<a href=\"/console/publish\">Publish an event</a> to see its delivery here."
         } else {
             mood = .good
-            (word, sentence) = Self.upToDate(known, refused: refused)
+            (word, sentence) = Self.upToDate(known)
         }
     }
 
-    private static func upToDate(_ known: Knowledge, refused: Int64) -> (String, HTML) {
+    private static func upToDate(_ known: Knowledge) -> (String, HTML) {
         let apps: [JSONValue] = known.documents.flatMap { $0["apps"]?.array ?? [] }
         let earlier: Int64 = known.responses { $0.subject == .waiting }
             .reduce(0) { $0 + $1.document.metric("missed_earlier_count") }
-        var words: HTML = "Only updates from the last 3 s and scheduled updates can still be pending."
+        var words: HTML = "No update is more than 3 s late."
         let lost: Int64 = apps.reduce(0) { $0 + $1.metric("answers_lost") }
         if lost > 0 { words += " \(Format.count(lost, "request")) got no response from APNs." }
-        if refused > 0 { words += " APNs rejects \(Format.count(refused, "token"))." }
         if earlier > 0 { words += " \(Format.count(earlier, "update")) failed more than 15 minutes ago." }
         words += " APNs does not confirm delivery to the phone."
         let isAccepted: Bool = earlier == 0 && apps.contains { $0.metric("accepted") > 0 }

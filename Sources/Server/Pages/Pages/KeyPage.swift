@@ -40,15 +40,19 @@ struct KeyPage {
     }
 
     private func body(_ document: JSONValue, _ row: KeyRow) -> HTML {
-        let status = Finding(key: row, events: document["events"]?.array ?? [], now: known.now)
+        let findings: [Finding] = Finding.all(of: row, events: document["events"]?.array ?? [], now: known.now)
+        let status: Finding = findings[0]
+        let others: [HTML] = findings.dropFirst().map { "<li>\($0.html)</li>" }
+        let notes: HTML = others.isEmpty ? "" : .section("Other findings", "<ul class=\"findings\">\(others)</ul>")
         let instance: HTML = row.instance > 1 ? ", instance \(row.instance)" : ""
         return """
             <section class="answer \(status.isCause ? "bad" : "good") name">
             <p class="question">\(row.app), \(row.kind)\(instance)</p><h1><bdi>\(row.name)</bdi></h1>
-            <p class="lead">\(status.fact) \(.prose(status.advice))</p></section>
+            <p class="lead">\(status.fact)</p><p class="advice">\(.prose(status.advice))</p></section>
             \(PhoneStates(document, row, at: time).body)
             <div class="pair uneven">\(Timeline(document: document, row: row).body)
-            <div>\(budget(document))\(starts(document))\(subscribers(document))\(facts(document, row))</div></div>
+            <div>\(notes)\(budget(document))\(starts(document))\(subscribers(document))
+            \(facts(document, row))</div></div>
             """
     }
 
@@ -120,17 +124,18 @@ struct KeyPage {
                 state = token["is_on_channel"]?.bool == true ? "on a channel" : "has no update token"
             }
             if !problem.isEmpty { state = "<mark>token rejected</mark>" }
-            let address = Link(
-                "/console/why", ("phone", token.text("device").isEmpty ? token.text("user") : token.text("device")))
             let name: HTML =
-                who.isEmpty
-                ? "<code>\(token.text("token"))</code>" : "<a href=\"\(address.text)\"><bdi>\(who)</bdi></a>"
+                who.isEmpty ? "<code>\(token.text("token"))</code>" : Device(token, app: target.name.app).link
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
         }
         let columns: [Column] = [.text("Device"), .text("Status")]
         let table: HTML = rows.isEmpty ? "" : .table(columns, rows)
         let count = document.metric("tokens")
-        let words = count == 0 ? "No active update tokens." : "\(Format.count(count, "active update token"))."
+        let onChannel: Int64 = document["name"]?["on_channel"]?.integer ?? document.metric("start_counts", "channel")
+        var words: String = "\(Format.count(count, "phone")) with an update token."
+        if onChannel > 0 {
+            words = "\(Format.count(onChannel, "phone")) on a channel" + (count > 0 ? ", and " + words : ".")
+        }
         let list: HTML = paged(table, isEmpty: rows.isEmpty, next: document["next"]?.integer)
         return "<section id=\"followers\"><h2>Subscribers</h2><p>\(words)</p>\(list)</section>"
     }

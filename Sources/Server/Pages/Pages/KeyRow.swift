@@ -58,6 +58,29 @@ struct KeyRow {
         self.node = node
     }
 
+    /// When its first start is due, if that is still to come.
+    var startsAt: Int64? { details["starts_at_ms"]?.integer }
+
+    var isCancelled: Bool { details["is_cancelled"]?.bool == true }
+
+    /// The phones that get its updates by token or on a channel; nil from a node that does not count both.
+    var phoneCount: Int64? { details["on_channel"]?.integer.map { $0 + details.metric("tokens") } }
+
+    var audience: String {
+        if kind == "channel" { return "broadcast" }
+        if let phoneCount { return startsAt != nil && phoneCount == 0 ? "–" : Format.count(phoneCount, "phone") }
+        return details["tokens"]?.integer.map { Format.count($0, "token") } ?? "–"
+    }
+
+    var topics: [HTML] { (details["topics"]?.array ?? []).map { .topic($0.text("topic")) } }
+
+    /// Whether trouble with so many devices leaves the activity healthy: ten times as many get its updates.
+    func isFew(_ count: Int64) -> Bool { count > 0 && count <= (phoneCount ?? 0) / 10 }
+
+    /// Whether the last state has missed only devices whose own token is at fault.
+    var missesOnlyBadTokens: Bool { isPartial && outcome == "failed" && Words.tokenFault(reason) != nil }
+    var isMissMinor: Bool { missesOnlyBadTokens && isFew(max(1, details.metric("refused"))) }
+
     /// What to call the latest event in a sentence.
     var latest: String { event == "start" || event == "end" ? event : "latest update" }
 

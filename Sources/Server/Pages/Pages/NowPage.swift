@@ -65,7 +65,8 @@ struct NowPage {
         return """
             <dl class="figures">
             <div><dt>Channels and activities</dt><dd>\(Format.count(known.sum("stages", "route", "keys")))</dd></div>
-            <div><dt>Update tokens</dt><dd>\(Format.count(known.sum("stages", "route", "tokens")))</dd></div>
+            <div><dt>Update tokens</dt><dd>\(Format.count(known.sum("stages", "route", "tokens")))</dd>
+            <dd class="more">\(Format.count(known.sum("stages", "route", "tokens_quarantined"))) rejected</dd></div>
             <div><dt>Ack latency, p50</dt>\(Self.spread(ack))</div>
             <div><dt>APNs latency, p50</dt>\(Self.spread(apns))</div>
             </dl>

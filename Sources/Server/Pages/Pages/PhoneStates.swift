@@ -33,8 +33,8 @@ struct PhoneStates {
 
     private func now(_ newest: LockScreen) -> HTML {
         let taken = document["taken"]
-        if row.kind == "activity", document.metric("tokens") == 0, taken == nil {
-            return newest.card("Latest state", "\(published); no active token")
+        if row.kind == "activity", row.phoneCount ?? document.metric("tokens") == 0, taken == nil {
+            return newest.card("Latest state", row.startsAt == nil ? "\(published); no active token" : published)
         }
         let waits = row.isLate || row.delay == "not-before"
         if row.isPartial, !waits { return newest.card("Latest state", "\(published); failed for some devices") }

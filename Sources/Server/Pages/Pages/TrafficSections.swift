@@ -28,15 +28,14 @@ struct TrafficSections {
     var busiest: HTML {
         func rank(_ row: JSONValue) -> (Double, Int64, String) {
             let rate = Double(row.metric("events")) / Double(max(1, row.metric("window_ms")))
-            return (rate, row.metric("tokens"), row.text("name"))
+            return (rate, row.metric("tokens") + row.metric("on_channel"), row.text("name"))
         }
         let all: [JSONValue] = responses.flatMap { $0.document["busiest"]?.array ?? [] }
         let rows = all.sorted { rank($0) > rank($1) }.prefix(6).map { document -> HTML in
             let row = KeyRow(document, node: "")
-            let audience: String =
-                row.kind == "channel" ? "broadcast" : Format.count(document.metric("tokens"), "token")
             return """
-                <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td><td class="wide">\(audience)</td>
+                <tr><th scope="row">\(row.link)</th><td class="wide">\(row.app)</td>
+                <td class="wide">\(row.audience)</td>
                 <td>\(KeyListPage.state(of: row))</td><td class="number">\(Format.count(document.metric("events"))) in \
                 \(Format.duration(document.metric("window_ms")))</td></tr>
                 """

@@ -22,8 +22,12 @@ struct Undelivered {
         rows = found.sorted { $0.name < $1.name }
     }
 
-    /// Nil when there are none.
+    /// Nil when there are none, apart from scheduled activities and healthy ones with a few bad tokens.
     var sentence: HTML? {
+        let serious: [KeyRow] = self.rows.filter { !$0.isMissMinor && $0.startsAt == nil && !$0.isCancelled }
+        // Keys beyond the sample may be worse.
+        let rows: [KeyRow] = serious.isEmpty && self.count > self.rows.count ? self.rows : serious
+        let count: Int64 = self.count - Int64(self.rows.count - rows.count)
         guard let first = rows.first, let miss = first.miss else { return nil }
         var list: HTML = ""
         for (index, row) in rows.dropFirst().prefix(4).enumerated() {
@@ -38,7 +42,7 @@ struct Undelivered {
     var table: HTML {
         guard !rows.isEmpty else { return "" }
         let lines = rows.prefix(8).map { row -> HTML in
-            let why: String = row.miss ?? ""
+            let why: String = (row.isPartial ? "for some devices, " : "") + (row.miss ?? "")
             return "<tr><th scope=\"row\">\(row.link)</th><td>\(why.capitalisedFirst). \(.prose(row.remedy))</td></tr>"
         }
         return .section("Failed updates", .table([.text("Name"), .text("Reason")], lines))

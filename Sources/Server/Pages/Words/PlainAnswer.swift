@@ -5,37 +5,52 @@ internal import Wire
 /// The console's answers as plain text, so that the command line uses the same wording.
 public enum PlainAnswer {
     /// Why a phone is wrong, from what the nodes have answered to `phone`. `activity` fetches the document of an
-    /// activity from its owner, which has the outcome of an earlier start.
+    /// activity from its owner, which has the outcome of an earlier start. `isWide` adds tokens and general causes.
     public static func why(
-        _ text: String, _ nodes: [NodeResponse],
+        _ text: String, _ nodes: [NodeResponse], isWide: Bool = false,
         activity: (_ node: String, _ app: String, _ name: String) -> JSONValue? = { _, _, _ in nil }
     ) -> (isWell: Bool, text: String, json: JSONValue) {
         var responses: [Question: Knowledge.Response] = [:]
         for node in nodes { responses[Question(.phone(text), of: node.name)] = node.result }
-        let page = WhyPage(Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0), text: text) {
-            activity($0.node, $0.app, $0.name)?["events"]?.array ?? []
-        }
-        let (mood, fact, advice) = page.verdict
-        var lines: [String] = [fact.plain, printable(advice)]
+        let known = Knowledge(own: "", nodes: nodes, responses: responses, earlier: [:], now: 0)
+        let found = Diagnosis(known, text: text) { activity($0.node, $0.app, $0.name)?["events"]?.array ?? [] }
+        let (mood, fact, advice) = found.verdict
         var findings: [JSONValue] = []
-        for finding in page.findings {
-            let isHeadline: Bool = page.findings.count == 1 && finding.fact.plain == fact.plain
-            lines.append(
-                isHeadline ? "Found: \(finding.about.plain)" : "- \(finding.about.plain): \(finding.fact.plain)")
-            if !finding.advice.isEmpty, finding.advice != advice { lines.append("  " + printable(finding.advice)) }
+        for finding in found.findings.filter(\.isCause) + found.findings.filter({ !$0.isCause }) {
             let entry: JSONValue = [
                 "about": .string(finding.about.plain), "is_cause": .bool(finding.isCause),
                 "fact": .string(finding.fact.plain), "advice": .string(finding.advice),
+                "reason": .string(finding.reason),
             ]
             findings.append(entry)
         }
-        if !page.isWhole { lines.append(WhyPage.partly.plain) }
         let isWell = mood == "good" && nodes.allSatisfy { $0.document != nil }
         let json: JSONValue = [
             "is_well": .bool(isWell), "verdict": .string(fact.plain), "advice": .string(advice),
-            "is_whole": .bool(page.isWhole), "findings": .array(findings),
+            "is_whole": .bool(found.isWhole), "findings": .array(findings),
         ]
-        return (isWell, lines.joined(separator: "\n") + "\n", json)
+        return (isWell, lines(of: found, isWide: isWide).joined(separator: "\n") + "\n", json)
+    }
+
+    private static func lines(of found: Diagnosis, isWide: Bool) -> [String] {
+        let (mood, fact, advice) = found.verdict
+        var lines: [String] = [fact.plain, printable(advice)].filter { !$0.isEmpty }
+        var said: Set<String> = ["", advice]
+        for group in found.groups {
+            lines += ["", group.title.plain]
+            for finding in group.findings where found.groups.count > 1 || finding.fact != fact {
+                lines.append("- " + finding.fact.plain)
+                if said.insert(finding.advice).inserted { lines.append("  " + printable(finding.advice)) }
+            }
+            if isWide { lines += group.details.map { "- \($0.about.plain): \($0.fact.plain)" } }
+        }
+        if !found.isWhole { lines += ["", Diagnosis.partly] }
+        if isWide {
+            lines += [""] + found.caveats
+        } else if mood == "good" {
+            lines += ["", "For causes that Carillon cannot see, add -o wide."]
+        }
+        return lines
     }
 
     /// App, kind, name and state of a name in a node's list.
@@ -50,7 +65,7 @@ public enum PlainAnswer {
 
 extension HTML {
     /// The text without markup; the content of `<small>` is put in parentheses.
-    fileprivate var plain: String {
+    var plain: String {
         let signs: [String: String] = [
             "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": "\"", "&#39;": "'", "<small>": " (", "</small>": ")",
         ]

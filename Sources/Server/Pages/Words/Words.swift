@@ -53,6 +53,17 @@ enum Words {
         }
     }
 
+    /// The fault of a token that APNs has refused for this reason; nil if the token is not to blame.
+    static func tokenFault(_ reason: String) -> String? {
+        switch reason {
+        case "BadDeviceToken": "wrong-environment"
+        case "DeviceTokenNotForTopic": "wrong-topic"
+        case "Unregistered", "ExpiredToken": "dead"
+        case "wrong-environment", "wrong-topic", "dead", "environment-unavailable": reason
+        default: nil
+        }
+    }
+
     /// What a refusal of APNs means.
     static func reason(_ reason: String) -> String {
         switch reason {
@@ -97,11 +108,11 @@ enum Words {
         switch state {
         case "sending": ("The start is being sent to APNs.", "")
         case "pending":
-            ("APNs accepted the start. The app has not registered an update token yet.", "Check again shortly.")
-        case "overdue": ("APNs accepted the start, but the app did not register an update token.", Self.noToken)
+            ("APNs accepted the start. The app has not registered an update token yet.", allowPrompt)
+        case "overdue": ("APNs accepted the start, but the app did not register an update token.", allowPrompt)
         case "unknown":
             (
-                "The response to the start was lost. Starts are not retried, to avoid a duplicate activity.",
+                "The response to the start was lost. The phone may or may not have the card.",
                 "If the phone shows nothing, the app can start the activity itself and register its update token."
             )
         case "joined": ("The app registered an update token after the start.", "")
@@ -132,13 +143,12 @@ enum Words {
         }
     }
 
-    private static let noToken = """
-        The app must observe `pushTokenUpdates` when it is woken in the background, too. If many devices are affected, \
-        check their iOS version: an upgrade can invalidate push-to-start tokens without an error from APNs.
+    static let allowPrompt: String = """
+        iOS withholds the token until the user taps Allow on the Lock Screen (Docs/Kit.md#the-allow-prompt). The app \
+        must also observe `pushTokenUpdates` in the background.
         """
     private static let noStartToken: String = """
-        Register the token from `pushToStartTokenUpdates` with the same user, device and attributes type. The device \
-        is started if the token arrives within `delivery.late_start_ms`; after that, publish another start. If the \
-        start had `fallback`, an ordinary notification may have been sent instead.
+        Register the token from `pushToStartTokenUpdates` (iOS 17.2 or later) with the same user, device and \
+        attributes type. A start with `fallback` sends an ordinary notification instead.
         """
 }

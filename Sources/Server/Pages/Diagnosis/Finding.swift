@@ -4,30 +4,54 @@ internal import LiveActivity
 struct Finding {
     /// Whether it can explain a phone that is not updating.
     var isCause: Bool = true
-    let fact: HTML
+    var fact: HTML
     var advice: String = ""
     var about: HTML = ""
+    /// The reason of the decision about a card, as in the API; empty for other findings.
+    var reason: String = ""
+
+    var html: HTML {
+        let next: HTML = advice.isEmpty ? "" : "<small>\(.prose(advice))</small>"
+        return isCause ? "<mark>\(fact)</mark>\(next)" : "\(fact)\(next)"
+    }
 }
 
 extension Finding {
     /// The reason of a `refused` start that was never sent to APNs.
     private static let activitiesOff: String = "activities-off"
+    /// Apple does not publish a phone's budget. This is the allowance that `carillon init` sets.
+    private static let busyHourCount: Int64 = 60
+    /// A larger count of token faults may come from a sample.
+    private static let sampleMin: Int64 = 1_000
 
-    /// The status of a channel or activity as a whole. `events` is its timeline, if that was fetched.
-    init(key: KeyRow, events: [JSONValue], now: Int64) {
-        if let problem = Self.failedStart(of: key, events: events) ?? Self.problem(of: key)
-            ?? Self.audienceProblem(of: key)
-        {
-            self = problem
-        } else if key.event == "end", key.unsent == nil {
-            self.init(
+    /// All that is known of a channel or activity as a whole, the result first. `events` is its timeline, if fetched.
+    static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
+        if key.isCancelled { return [Finding(isCause: false, fact: "The start of \(key.link) was cancelled.")] }
+        let problems: [Finding?] = [
+            lostChannel(of: key), failedStart(of: key, events: events) ?? problem(of: key), channelProblem(of: key),
+            staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now),
+        ]
+        var facts: Set<HTML> = []
+        let found: [Finding] = (problems.compactMap(\.self) + audienceProblems(of: key)).filter {
+            facts.insert($0.fact).inserted
+        }
+        let causes: [Finding] = found.filter(\.isCause)
+        return (causes.isEmpty ? [status(of: key, now: now)] : causes) + found.filter { !$0.isCause }
+    }
+
+    private static func status(of key: KeyRow, now: Int64) -> Finding {
+        if let time = key.startsAt {
+            return Finding(isCause: false, fact: "\(key.link) is scheduled for \(Format.due(time, now: now)).")
+        }
+        if key.event == "end", key.unsent == nil {
+            return Finding(
                 isCause: false, fact: "\(key.link) has ended.",
                 advice: "To use the name again, publish with `begin=true`.")
-        } else if key.event == "start", key.unsent == nil, let pending = Self.starts(of: key, in: "pending") {
-            self.init(isCause: false, fact: pending.fact, advice: pending.advice)
-        } else {
-            self = Self.progress(of: key, now: now)
         }
+        if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
+            return Finding(isCause: false, fact: pending.fact, advice: pending.advice)
+        }
+        return progress(of: key, now: now)
     }
 
     /// The status of a token. `key` is nil for a token that belongs to the device.
@@ -37,7 +61,7 @@ extension Finding {
         } else if let key {
             let first = Finding(fact: "The first update for this token is still pending.")
             let isBehind: Bool = token["is_behind"]?.bool == true
-            self = Self.problem(of: key) ?? (isBehind ? first : Self.progress(of: key, now: now))
+            self = Self.problem(of: key, isReached: true) ?? (isBehind ? first : Self.progress(of: key, now: now))
         } else if token.text("kind") == "start" {
             let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
             self.init(isCause: false, fact: "A push-to-start token is registered for \(type).")
@@ -46,7 +70,8 @@ extension Finding {
         }
     }
 
-    /// The status of a push-to-start. `lacksToken` means that a complete search found no update token for it.
+    /// The status of a push-to-start on a node of release 0.3 or older, which gives no decision. `lacksToken` means
+    /// that a complete search found no update token for it.
     init(start: JSONValue, key: KeyRow, lacksToken: Bool) {
         let state: String = start.text("reason") == Self.activitiesOff ? Self.activitiesOff : start.text("state")
         if state == "channel", let problem = Self.channelProblem(of: key) {
@@ -55,8 +80,8 @@ extension Finding {
             self.init(isCause: false, fact: "APNs accepted the start. \(key.link) has ended since.")
         } else if state == "channel", key.event == "update", key.details["has_automatic_channel"] != nil {
             self = Self.problem(of: key) ?? Self.progress(of: key, now: 0)
-        } else if state == "refused", ["expired", "ended", "unregistered"].contains(start.text("reason")) {
-            self.init(fact: "The start was withdrawn before it was sent (\(start.text("reason"))).")
+        } else if state == "refused" {
+            self = Self.refusal(start.text("reason"), of: key)
         } else if state == "sending", let problem = Self.stall(of: key) {
             self = problem
         } else if state == "joined", lacksToken, key.event != "end" {
@@ -65,24 +90,34 @@ extension Finding {
                 advice: "It was unregistered, or APNs reported it as invalid. The app must register a new token.")
         } else {
             let words = Words.start(state)
-            let reason: HTML = start.text("reason").isEmpty ? "" : " <code>\(start.text("reason"))</code>"
             self.init(
-                isCause: !["joined", "channel", "sending", "pending", "ended"].contains(state),
-                fact: "\(words.fact)\(reason)",
+                isCause: !["joined", "channel", "sending", "pending", "ended", "wanted"].contains(state),
+                fact: "\(words.fact)",
                 advice: state == "channel" ? Self.channelHint(key) : words.advice)
         }
     }
 
-    private static func rejection(_ quarantine: String, app: String) -> Finding? {
+    /// A start that failed for this reason.
+    static func refusal(_ reason: String, of key: KeyRow) -> Finding {
+        if ["expired", "ended", "unregistered"].contains(reason) {
+            return Finding(fact: "The start of \(key.link) was withdrawn before it was sent (\(reason)).")
+        }
+        guard let found = Words.tokenFault(reason).flatMap({ rejection($0, app: key.app) }) else {
+            return Finding(
+                fact: "APNs rejected the start of \(key.link)\(reason.isEmpty ? "" : " (\(reason))").",
+                advice: reason.isEmpty ? Words.start("refused").advice : Words.reason(reason))
+        }
+        return Finding(fact: "\(key.link) was not started. \(found.fact)", advice: found.advice)
+    }
+
+    static func rejection(_ quarantine: String, app: String) -> Finding? {
         switch quarantine {
         case "wrong-environment":
             Finding(
                 fact: "APNs rejected a token as invalid in this environment (BadDeviceToken).",
                 advice: """
-                    The token may be incomplete or from the other environment. \
-                    Xcode debug builds use sandbox tokens; TestFlight and App Store builds use production tokens. \
-                    Register the token with its `environment`, or check `environment` in `[app.\(app)]`. \
-                    The token is retried when the app's settings change.
+                    The token is incomplete or from the other environment: only Xcode debug builds use the sandbox. \
+                    Register it with its `environment`, or check `environment` in `[app.\(app)]`.
                     """)
         case "environment-unavailable":
             Finding(
@@ -111,7 +146,7 @@ extension Finding {
     }
 
     /// A pending event that is late, or that APNs refuses because of the app's settings.
-    private static func stall(of key: KeyRow) -> Finding? {
+    static func stall(of key: KeyRow) -> Finding? {
         guard let unsent = key.unsent else { return nil }
         if let advice = Words.settingsAdvice(key.deferral) {
             return Finding(
@@ -124,8 +159,8 @@ extension Finding {
             advice: key.waitAdvice)
     }
 
-    /// A problem with the key's latest event.
-    private static func problem(of key: KeyRow) -> Finding? {
+    /// A problem with the key's latest event. `isReached` leaves out what cannot concern a device with a working card.
+    static func problem(of key: KeyRow, isReached: Bool = false) -> Finding? {
         if let found = stall(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
@@ -140,14 +175,16 @@ extension Finding {
         if key.event == "start", key.reason == "no-follower" {
             return Finding(
                 fact: "No device followed the topics of \(key.link) when its start was due.",
-                advice: "Check each topic with `carillon topic show`. Devices that follow one later are still started.")
+                advice: "Check their spelling. Devices that follow one later are still started.")
         }
         if key.miss != nil, let off = starts(of: key, in: activitiesOff),
             key.details.metric("start_counts", activitiesOff) == key.details.metric("start_counts", "known")
         {
             return off
         }
-        if let miss = key.miss {
+        let isExcused: Bool =
+            key.isMissMinor || isReached && key.missesOnlyBadTokens || key.isTokenless && key.startsAt != nil
+        if let miss = key.miss, !isExcused {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return Finding(
                 fact: "The \(key.latest) of \(key.link) \(key.reach): \(miss).",
@@ -166,16 +203,26 @@ extension Finding {
             advice: "If the phone is out of date, publish the state again with a new event ID.")
     }
 
-    /// A problem with some of the key's devices, which the outcome of its latest event does not show.
-    private static func audienceProblem(of key: KeyRow) -> Finding? {
-        if let found = channelProblem(of: key) ?? rejection(key.details.text("quarantine"), app: key.app) {
-            return found
-        }
-        guard key.event != "end" else { return nil }
-        for state in ["refused", "limited", "no-start-token", "overdue", "unknown"] {
-            if let found = starts(of: key, in: state) { return found }
-        }
-        return nil
+    /// The problems with some of the key's devices, which the outcome of its latest event does not show.
+    private static func audienceProblems(of key: KeyRow) -> [Finding] {
+        var found: [Finding?] =
+            key.details["token_faults"]?.object?.map { fault in
+                // The node counts by fault only among the first tokens, so their total decides.
+                var finding: Finding? = rejection(fault.name, app: key.app)?.affecting(
+                    fault.value.integer ?? 0, of: key)
+                if fault.value.integer ?? 0 > sampleMin { finding?.isCause = !key.isFew(key.details.metric("refused")) }
+                return finding
+            } ?? [rejection(key.details.text("quarantine"), app: key.app)]
+        guard key.event != "end" else { return found.compactMap(\.self) }
+        found +=
+            key.details["start_refusals"]?.object?.filter { $0.name != activitiesOff }.map {
+                refusal($0.name, of: key).affecting($0.value.integer ?? 0, of: key)
+            } ?? [starts(of: key, in: "refused")]
+        found += ["limited", "no-start-token", "overdue", "unknown"].map { starts(of: key, in: $0) }
+        // That is the users' choice, and no fault of the activity.
+        var off: Finding? = starts(of: key, in: activitiesOff)
+        off?.isCause = false
+        return (found + [off]).compactMap(\.self)
     }
 
     private static func starts(of key: KeyRow, in state: String) -> Finding? {
@@ -183,24 +230,53 @@ extension Finding {
         let count: Int64 = key.details.metric("start_counts", state) - unsent
         guard count > 0 else { return nil }
         let words = Words.start(state)
-        return Finding(fact: "\(Format.count(count, "device")): \(words.fact)", advice: words.advice)
+        return Finding(fact: "\(words.fact)", advice: words.advice).affecting(count, of: key)
     }
 
-    private static func channelProblem(of key: KeyRow) -> Finding? {
+    private func affecting(_ count: Int64, of key: KeyRow) -> Finding {
+        Finding(isCause: !key.isFew(count), fact: "\(Format.count(count, "device")): \(fact)", advice: advice)
+    }
+
+    static func staleness(of key: KeyRow, at time: Int64?, now: Int64) -> Finding? {
+        guard let time, time > 0, time <= now, key.startsAt == nil else { return nil }
+        return Finding(
+            fact: "The card of \(key.link) has been stale for \(Format.duration(now - time)): no newer state has come.",
+            advice: "Publish an update or the end, or allow more time with `stale_after_s` or `stale-date`.")
+    }
+
+    static func lostChannel(of key: KeyRow) -> Finding? {
+        guard key.details["is_channel_lost"]?.bool == true else { return nil }
+        return Finding(
+            fact: "The channel of \(key.link) was lost, so the cards that were started on it get no updates.",
+            advice: "It was deleted, or is missing after a restore. End the activity and start it again.")
+    }
+
+    /// Says that iOS or Carillon may be holding back updates of priority 10; empty if there were few.
+    static func budgetAdvice(_ key: KeyRow) -> String {
+        let count: Int64 = key.details.metric("priority_10_count")
+        let limit: Int64? = key.details["priority_10_per_hour"]?.integer
+        guard key.event != "end", count >= min(limit ?? .max, busyHourCount) else { return "" }
+        let fact: String = "It has had \(Format.count(count, "event")) of priority 10 within an hour"
+        return count >= limit ?? .max
+            ? "\(fact), so `priority_10_per_hour` demotes plain updates to priority 5, which iOS may delay."
+            : "\(fact), which may have used up the phone's budget. Send routine updates at priority 5."
+    }
+
+    static func channelProblem(of key: KeyRow) -> Finding? {
         guard key.details["is_input_channel_unknown"]?.bool == true else { return nil }
         return Finding(
             fact: "The start of \(key.link) names a channel that this cluster does not know.",
             advice: "Set `input-push-channel` to an ID from `carillon channel list --app \(key.app)`.")
     }
 
-    private static func channelHint(_ key: KeyRow) -> String {
+    static func channelHint(_ key: KeyRow) -> String {
         guard key.details.metric("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
             return ""
         }
         return "Updates for this activity must be published to its channel. Check that channel by its name, too."
     }
 
-    private static func progress(of key: KeyRow, now: Int64) -> Finding {
+    static func progress(of key: KeyRow, now: Int64) -> Finding {
         guard !key.event.isEmpty else { return Finding(isCause: false, fact: "\(key.link) has no events yet.") }
         let event: HTML = "\(key.latest) of \(key.link)"
         let age: String =
@@ -208,13 +284,14 @@ extension Finding {
         let fact: HTML =
             if key.unsent != nil {
                 "The \(event) is pending: \(key.wait)."
-            } else if key.outcome == "apns_accepted" {
+            } else if key.outcome == "apns_accepted" || key.missesOnlyBadTokens {
                 "APNs accepted the \(event)\(age)."
             } else if key.event == "start", key.outcome == "failed" {
                 "APNs accepted the \(event) for devices that registered after it was due."
             } else {
                 "No response from APNs is on record for the \(event)\(age)."
             }
-        return Finding(isCause: false, fact: fact, advice: channelHint(key))
+        return Finding(
+            isCause: false, fact: fact, advice: channelHint(key).isEmpty ? budgetAdvice(key) : channelHint(key))
     }
 }

@@ -1,0 +1,226 @@
+internal import LiveActivity
+
+/// Puts the owner's decision about one card into words, and adds what is known of its token and its updates.
+struct CardStatus {
+    private static let restart: String = "`carillon card restart` brings it back."
+
+    private let key: KeyRow
+    private let device: Device
+    private let card: JSONValue
+    private let start: JSONValue?
+    /// A working token if there is one.
+    private let token: JSONValue?
+    private let now: Int64
+
+    /// `rows` are the search results for this device and activity.
+    init(_ key: KeyRow, on device: Device, rows: [JSONValue], now: Int64) {
+        let tokens: [JSONValue] = rows.compactMap { $0["token"] }
+        (self.key, self.device, self.now) = (key, device, now)
+        card = rows.compactMap { $0["card"] }.first ?? [:]
+        start = rows.compactMap { $0["start"] }.first
+        token = tokens.first { $0.text("quarantine").isEmpty } ?? tokens.first
+    }
+
+    private var reason: String { card.text("reason") }
+    private var isOnChannel: Bool { card["is_on_channel"]?.bool == true }
+    private var nextAt: Int64? { card["next_at_ms"]?.integer }
+    private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
+
+    /// `isWhole` says that the search has missed no token.
+    func finding(isWhole: Bool) -> Finding {
+        // The app may start a card itself, whatever has become of the pushed start.
+        let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
+        var found: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
+        found.reason = reason
+        return found
+    }
+
+    /// A card that the app has started, or whose owner runs an older release.
+    private func undecided(isWhole: Bool) -> Finding {
+        if device.isOff, key.event != "end" { return Self.off(key) }
+        // A node of release 0.2, which sends no start counts, does not follow a start to its token.
+        guard let token else {
+            return Finding(start: start ?? [:], key: key, lacksToken: isWhole && key.details["start_counts"] != nil)
+        }
+        let found: Finding = Finding(token: token, key: key, app: key.app, now: now)
+        return found.isCause
+            ? found : Finding.staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now) ?? found
+    }
+
+    private var decided: Finding {
+        if reason == "activity-ended" {
+            let failure: Finding? = key.isTokenless ? nil : Finding.problem(of: key, isReached: true)
+            return failure ?? Finding(isCause: false, fact: "\(key.link) has ended.")
+        }
+        if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
+        return present ?? coming ?? failed ?? removed
+            ?? Finding(fact: "The card of \(key.link) has the status \(reason).")
+    }
+
+    // MARK: A card that is on the phone
+
+    private var present: Finding? {
+        switch reason {
+        case "shown":
+            let update: Finding = Finding.progress(of: key, now: now)
+            let way: String = isOnChannel ? "on a channel" : "by its update token"
+            let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
+            return updateProblem
+                ?? Finding(
+                    isCause: false, fact: "The card is subscribed \(way)\(muted). \(update.fact)", advice: update.advice
+                )
+        case "renewing":
+            return Finding(
+                isCause: false,
+                fact: "The card of \(key.link) is being renewed. The phone has not confirmed the new one.")
+        case "replacing":
+            return Finding(
+                isCause: false, fact: "The card of \(key.link) is being replaced after a restart or a change of muting."
+            )
+        case "no-update-token":
+            return rejection
+                ?? Finding(
+                    fact: "\(key.link) was started, but has no update token. The user may not have tapped Allow yet.",
+                    advice: Words.allowPrompt)
+        case "token-lost":
+            return rejection
+                ?? Finding(
+                    fact: "The card of \(key.link) gets no updates: its update token is no longer registered.",
+                    advice: "APNs retires the token when the card or the app is removed. \(Self.restart)")
+        default: return nil
+        }
+    }
+
+    private var updateProblem: Finding? {
+        if isOnChannel, let found = Finding.lostChannel(of: key) ?? Finding.channelProblem(of: key) { return found }
+        // The updates of a channel that the producer has chosen are not this activity's.
+        if isOnChannel, key.details["has_automatic_channel"] == nil { return Finding.problem(of: key, isReached: true) }
+        return Finding.problem(of: key, isReached: true)
+            ?? Finding.staleness(of: key, at: card["stale_at_ms"]?.integer, now: now)
+    }
+
+    private var rejection: Finding? {
+        Finding.rejection(token?.text("quarantine") ?? "", app: key.app).map {
+            Finding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
+        }
+    }
+
+    // MARK: A card that is on its way
+
+    private var coming: Finding? {
+        switch reason {
+        case "scheduled":
+            let fact: HTML = "\(key.link) is scheduled for \(Format.due(nextAt ?? now, now: now))."
+            guard device.isOff || device.lacksStartToken else { return Finding(isCause: false, fact: fact) }
+            let obstacle: Finding = device.isOff ? Self.off(key) : tokenless
+            return Finding(fact: "\(fact) \(obstacle.fact)", advice: obstacle.advice)
+        case "starting":
+            return Finding.stall(of: key)
+                ?? Finding(
+                    isCause: false, fact: "The start of \(key.link) is queued or on its way to APNs.",
+                    advice: "`carillon budget` shows how many starts are waiting.")
+        case "awaiting-phone":
+            let age: String = Format.duration(now - (start?["since_ms"]?.integer ?? now))
+            let sent: String = start?.text("state") == "unknown" ? "APNs may have accepted" : "APNs accepted"
+            let waiting: Finding = Finding(
+                isCause: false,
+                fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
+                advice: isOnChannel
+                    ? "It does when the app next runs." : "It has sent no update token. \(Words.allowPrompt)")
+            return (isOnChannel ? updateProblem : rejection) ?? waiting
+        case "start-lost":
+            let next: String = nextAt.map { " The next start is due in \(Format.duration($0 - now))." } ?? ""
+            return Finding(
+                fact:
+                    "The phone has reported that the start of \(key.link) did not arrive.\(next)",
+                advice:
+                    "APNs keeps one push for an offline phone, and iOS limits starts. Opening the app repeats it."
+            )
+        default: return nil
+        }
+    }
+
+    // MARK: A card that could not be started
+
+    private var failed: Finding? {
+        switch reason {
+        case "activities-off": return Self.off(key)
+        case "no-start-token": return tokenless
+        case "refused": return Finding.refusal(start?.text("reason") ?? "", of: key)
+        case "limited":
+            return Finding(
+                fact: "\(key.link) was not started: the device has reached its hourly limit of starts.",
+                advice: Words.start(reason).advice)
+        case "too-late":
+            return Finding(
+                fact: "The device has no card of \(key.link): the start no longer takes devices.",
+                advice:
+                    "It has expired or was cancelled, or `delivery.late_start_ms` has passed. Publish another start.")
+        case "not-in-audience":
+            guard !key.topics.isEmpty else {
+                return Finding(
+                    fact: "The device has no card of \(key.link): no open start names it.",
+                    advice: "Publish a start for it.")
+            }
+            return Finding(
+                fact: """
+                    The device has no card of \(key.link), which is for followers of \(Format.list(key.topics)). \
+                    It follows \(device.topics()).
+                    """, advice: "Each device follows its own topics.")
+        default: return nil
+        }
+    }
+
+    /// `key` is nil for a device without an activity.
+    static func off(_ key: KeyRow?) -> Finding {
+        let card: HTML = key?.link ?? "a card"
+        return Finding(
+            fact: "Live Activities are turned off on the device, so it cannot show \(card).",
+            advice: Words.start("activities-off").advice)
+    }
+
+    private var tokenless: Finding {
+        guard device.predatesPushToStart else {
+            return Finding(
+                fact: "The device has no push-to-start token for the attributes type of \(key.link).",
+                advice: Words.start("no-start-token").advice)
+        }
+        return Finding(
+            fact: "A push cannot start \(key.link) on iOS \(device.osVersion); that needs iOS 17.2.",
+            advice: "Start the card in the app, or publish with `fallback` to send a notification.")
+    }
+
+    // MARK: A card that has gone
+
+    private var removed: Finding? {
+        switch reason {
+        case "time-limit":
+            Finding(
+                fact: "iOS has ended the card of \(key.link) after 8 hours.",
+                advice: "Set `renew_after_ms` to renew cards in time. \(Self.restart)")
+        case "dismissed": Finding(fact: "The user dismissed the card of \(key.link).", advice: Self.restart)
+        case "ended-by-app":
+            Finding(isCause: false, fact: "The app has ended the card of \(key.link).", advice: Self.restart)
+        case "ended-by-producer":
+            Finding(
+                isCause: false, fact: "A producer has ended the card of \(key.link) for this user or device.",
+                advice: "Only a producer can restart it.")
+        case "replaced": Finding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
+        case "unfollowed":
+            Finding(
+                isCause: false, fact: "The device no longer follows a topic of \(key.link).",
+                advice: "A card that it has kept still updates, but is not renewed.")
+        default: nil
+        }
+    }
+
+    private var signedOut: Finding {
+        let age: String = device.signedOutAt.map { " \(Format.duration(now - $0)) ago" } ?? ""
+        let result: HTML =
+            isOnChannel
+            ? "The card of \(key.link) is on a channel, so only the app can end it."
+            : "\(key.link) is no longer sent to it."
+        return Finding(
+            fact: "The user signed out of this device\(age). \(result)", advice: Words.start("signed-out").advice)
+    }
+}

@@ -1,0 +1,126 @@
+internal import LiveActivity
+
+/// The search results of all nodes for one device.
+struct DeviceReport {
+    let device: Device
+    private(set) var rows: [JSONValue] = []
+    /// Whether it has lost its tokens or signed out, and its user has registered another device since.
+    private(set) var isFormer: Bool = false
+
+    /// Sorts the results by device, the one that was heard of last first.
+    static func all(in documents: [JSONValue]) -> [DeviceReport] {
+        let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
+        let described: [Device] = documents.flatMap { $0["devices"]?.array ?? [] }.map {
+            Device($0, app: $0.text("app"))
+        }
+        var ids: Set<[String]> = []
+        let devices: [Device] = (described + rows.map(owner)).filter { ids.insert($0.id).inserted }
+        var byDevice: [[String]: [JSONValue]] = [:]
+        for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
+        // A sign-out of all devices of a user names none.
+        let reports: [DeviceReport] = devices.map { DeviceReport(device: $0, rows: byDevice[$0.id] ?? []) }.filter {
+            !$0.rows.isEmpty || $0.seenAt > 0
+                || $0.device.signedOutAt != nil && (!$0.device.name.isEmpty || devices.count == 1)
+        }
+        var activeUsers: Set<[String]> = []
+        return reports.sorted { ($0.seenAt, $1.device.name) > ($1.seenAt, $0.device.name) }.map { report in
+            let user: [String] = [report.device.app, report.device.user]
+            if !report.isGone, !report.device.user.isEmpty { activeUsers.insert(user) }
+            return DeviceReport(
+                device: report.device, rows: report.rows, isFormer: report.isGone && activeUsers.contains(user))
+        }
+    }
+
+    private static func owner(of row: JSONValue) -> Device {
+        Device(row["card"] ?? row["start"] ?? row["token"] ?? [:], app: row.text("app"))
+    }
+
+    /// An update token may lack its user or device. It then belongs to the only device that fits.
+    private static func holder(of row: JSONValue, among devices: [Device]) -> Device {
+        let own: Device = owner(of: row)
+        guard row["token"]?.text("kind") == "update", own.user.isEmpty || own.name.isEmpty else { return own }
+        let fitting: [Device] = devices.filter {
+            $0.app == own.app && $0.id != own.id && ["", $0.user].contains(own.user)
+                && ["", $0.name].contains(own.name)
+        }
+        return fitting.count == 1 ? fitting[0] : own
+    }
+
+    var seenAt: Int64 {
+        rows.reduce(device.details.metric("seen_at_ms")) { max($0, $1.metric("token", "registered_at_ms")) }
+    }
+
+    private var isGone: Bool {
+        if rows.contains(where: { $0["token"]?.text("kind") == "update" && $0["token"]?.text("quarantine") == "" }) {
+            return false
+        }
+        return device.signedOutAt != nil
+            || rows.contains { row in
+                row["token"]?.text("quarantine") == "dead" || row["card"]?.text("reason") == "token-lost"
+                    || Words.tokenFault(row["start"]?.text("reason") ?? "") == "dead"
+            }
+    }
+
+    var title: HTML { isFormer ? "Probably an earlier installation: \(device.title)" : device.title }
+
+    /// One finding for each activity and each refused token: the problems first, and then the latest activity.
+    func findings(isWhole: Bool, topicsInUse: [JSONValue], now: Int64) -> [Finding] {
+        let byKey: [String: [JSONValue]] = Dictionary(grouping: rows.filter { $0["name"] != nil }) {
+            $0["name"]?.text("name") ?? ""
+        }
+        let keys: [KeyRow] = byKey.values.compactMap { $0[0]["name"] }.map { KeyRow($0, node: "") }
+        func rank(_ key: KeyRow) -> (Int, Int64, String) {
+            (key.event == "end" ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
+        }
+        var found: [Finding] = keys.sorted { rank($0) > rank($1) }.map { key in
+            var finding: Finding = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now).finding(
+                isWhole: isWhole)
+            finding.about = about("activity \(key.name)", key)
+            return finding
+        }
+        if !found.contains(where: { $0.reason == "refused" }) {
+            found += rows.filter { $0["name"] == nil }.compactMap { token($0, now: now) }.filter(\.isCause)
+        }
+        if keys.isEmpty, isWhole || device.isOff || device.signedOutAt != nil {
+            found.append(idleness(topicsInUse, now: now))
+            found[found.count - 1].about = about("no activity", nil)
+        }
+        for index in found.indices where isFormer { (found[index].isCause, found[index].advice) = (false, "") }
+        return found.filter(\.isCause) + found.filter { !$0.isCause }
+    }
+
+    /// The tokens that need no action.
+    func tokens(now: Int64) -> [Finding] { rows.compactMap { token($0, now: now) }.filter { !$0.isCause } }
+
+    private func token(_ row: JSONValue, now: Int64) -> Finding? {
+        guard let token = row["token"] else { return nil }
+        let key: KeyRow? = row["name"].map { KeyRow($0, node: "") }
+        var found: Finding = Finding(token: token, key: key, app: device.app, now: now)
+        found.about = about("token \(token.text("token"))" + (key.map { " of \($0.kind) \($0.name)" } ?? ""), key)
+        return found
+    }
+
+    private func idleness(_ topicsInUse: [JSONValue], now: Int64) -> Finding {
+        if let time = device.signedOutAt {
+            return Finding(
+                isCause: false, fact: "The user signed out of this device \(Format.duration(now - time)) ago.")
+        }
+        if device.isOff {
+            return Finding(isCause: false, fact: CardStatus.off(nil).fact, advice: CardStatus.off(nil).advice)
+        }
+        let used: [HTML] = topicsInUse.filter { $0.text("app") == device.app }.prefix(3).map {
+            "\(.activity($0.text("activity"), app: device.app)) is for \(.topic($0.text("topic")))"
+        }
+        var fact: HTML = "The device is registered, but has no activity."
+        if !used.isEmpty { fact += " It follows \(device.topics()), while \(Format.list(used))." }
+        return Finding(
+            isCause: false, fact: fact,
+            advice: "A start must name its user or one of its topics. Register update tokens with `user` and `device`.")
+    }
+
+    /// A label for a finding: user and device, app and last event.
+    private func about(_ what: String, _ key: KeyRow?) -> HTML {
+        let event: String = key.flatMap { $0.eventID.isEmpty ? nil : ", last event ID \($0.eventID)" } ?? ""
+        return "<bdi>\(device.label)</bdi><small>\(what), app \(device.app)\(event)</small>"
+    }
+}

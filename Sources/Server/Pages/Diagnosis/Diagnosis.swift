@@ -1,0 +1,125 @@
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// What all nodes know of a token, user, device or key, and the one finding that answers the question best.
+struct Diagnosis {
+    /// The findings about one device or key, the most important first.
+    struct Group {
+        let title: HTML
+        let findings: [Finding]
+        /// What is shown only on request.
+        var details: [Finding] = []
+        var report: DeviceReport?
+
+        var hasActivity: Bool { report?.rows.contains { $0["name"] != nil } ?? true }
+    }
+
+    static let partly: String = "There is too much for a complete search. Search by user, update token or activity."
+
+    let text: String
+    let groups: [Group]
+    let isWhole: Bool
+    /// The channels and activities that the search led to.
+    private let keys: [KeyRow]
+    /// Names the nodes that did not answer; empty if all did.
+    private let silence: String
+    /// How many shards none of the answering nodes serves, so that nobody has searched them.
+    private let unserved: Int64
+
+    /// `timeline` fetches the recent events of an activity that has no update token.
+    init(_ known: Knowledge, text: String, timeline: (KeyRow) -> [JSONValue] = { _ in [] }) {
+        self.text = text
+        let responses = known.responses { $0.subject == .phone(text) }
+        let documents: [JSONValue] = responses.map(\.document)
+        let rows: [JSONValue] = documents.flatMap { $0["found"]?.array ?? [] }
+        silence = known.absence(of: known.silent { $0.subject == .phone(text) })
+        // A node of an older version does not say what it serves.
+        let shards: [JSONValue] = documents.compactMap { $0["shards"] }
+        let total: Int64 = shards.count == responses.count ? shards.map { $0.metric("total") }.max() ?? 0 : 0
+        unserved = shards.reduce(max(0, total)) { max(0, $0 - max(0, $1.metric("active"))) }
+        let keyRows: [KeyRow] = responses.flatMap { node, document in
+            (document["names"]?.array ?? []).map { KeyRow($0, node: node) }
+        }
+        // Keys and update tokens are found by index, however large the tables are.
+        let isUpdateToken: Bool =
+            rows.count == 1 && rows[0]["name"] != nil
+            && rows[0]["token"]?.text("token") == (PushToken(text)?.description ?? "-")
+        let isScanned: Bool = documents.allSatisfy { $0["is_whole"]?.bool == true }
+        isWhole = isScanned || isUpdateToken || !keyRows.isEmpty
+        keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
+        let now: Int64 = documents.map { $0.metric("time_ms") }.max() ?? 0
+        let topics: [JSONValue] = documents.flatMap { $0["topics_in_use"]?.array ?? [] }
+            .sorted { $0.metric("likeness") > $1.metric("likeness") }
+        let missesNothing: Bool = isScanned && silence.isEmpty && unserved == 0
+        let devices: [Group] = DeviceReport.all(in: documents).map {
+            Group(
+                title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
+                details: $0.tokens(now: now), report: $0)
+        }
+        groups = keyRows.map { Self.group(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) } + devices
+    }
+
+    private static func group(of key: KeyRow, events: [JSONValue], now: Int64) -> Group {
+        var facts: HTML = "\(key.kind), app \(key.app)"
+        if key.phoneCount ?? 0 > 0 { facts += ", \(key.audience)" }
+        if !key.eventID.isEmpty { facts += ", last event ID \(key.eventID)" }
+        if !key.topics.isEmpty { facts += "; for followers of \(Format.list(key.topics))" }
+        let title: HTML = "\(key.link)<small>\(facts)</small>"
+        var findings: [Finding] = Finding.all(of: key, events: events, now: now)
+        for index in findings.indices { findings[index].about = title }
+        return Group(title: title, findings: findings)
+    }
+
+    var findings: [Finding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }
+
+    /// The search text, unless it is a push token: people share pages and screenshots.
+    var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 ? "" : text }
+
+    var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.argument(shown)) }
+
+    var verdict: (mood: String, fact: HTML, advice: String) {
+        let current: [Group] = groups.filter { !$0.findings.isEmpty && $0.report?.isFormer != true }
+        let cause: Group? = current.first { $0.findings[0].isCause }
+        if cause == nil, !silence.isEmpty || unserved > 0 || !isWhole {
+            return ("late", "The search is incomplete.", unsearched)
+        }
+        guard let group = cause ?? current.first(where: \.hasActivity) ?? current.first else {
+            return ("bad", "No match was found.", Self.unknown)
+        }
+        let name: String = groups.count > 1 ? group.report?.device.name ?? "" : ""
+        let first: Finding = group.findings[0]
+        let fact: HTML = name.isEmpty ? first.fact : "Device <bdi>\(name)</bdi>: \(first.fact)"
+        return (first.isCause ? "bad" : group.hasActivity ? "good" : "late", fact, first.advice)
+    }
+
+    /// Why finding no problem proves nothing, and what to do.
+    private var unsearched: String {
+        if unserved > 0 {
+            return "\(silence)\(Format.count(unserved, "shard")) could not be searched. Run `carillon shards`."
+        }
+        return silence
+            + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
+    }
+
+    /// What can go wrong after APNs has accepted a push.
+    var caveats: [String] {
+        var all: [String] = [
+            "APNs does not confirm delivery. The phone may be offline, or may not have reported a change yet.",
+            "iOS throttles frequent updates and starts, and ends a card after 8 hours.",
+            "An iOS upgrade can invalidate push-to-start tokens without an error from APNs.",
+        ]
+        if keys.contains(where: { $0.details.metric("priority") == 5 }) {
+            all.append("The latest update has priority 5, which iOS may delay; use priority 10 for urgent updates.")
+        }
+        if keys.contains(where: \.typeName.isEmpty) {
+            all.append("Decoding was not checked: that needs exactly one matching type in the app's `schema_file`.")
+        }
+        return all
+    }
+
+    private static let unknown: String = """
+        Check that the app registers its tokens from `pushTokenUpdates` and `pushToStartTokenUpdates`. If you \
+        published a start for this user, search for the activity's name.
+        """
+}

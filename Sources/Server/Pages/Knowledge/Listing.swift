@@ -1,0 +1,41 @@
+internal import CarillonOverview
+internal import LiveActivity
+internal import Wire
+
+/// The nodes' responses to the query for a list, and what is missing from them.
+struct Listing {
+    /// Sorted by node.
+    let responses: [(node: String, document: JSONValue)]
+    let warning: HTML
+
+    init(_ known: Knowledge, _ list: DocumentQuery.List?) {
+        let all = known.responses { if case .names = $0.subject { true } else { false } }
+        // A node of release 0.3 ignores `list`, and responds with all its names.
+        responses = all.filter { $0.document["list"]?.string == list?.rawValue }
+        let older: [String] = all.filter { $0.document["list"]?.string != list?.rawValue }.map {
+            "\($0.node) runs an older release, which lacks this list. "
+        }
+        // A later page skips the nodes that have no more names, so only failures count as missing.
+        let failed: [String] = known.responses.compactMap { (try? $0.value.get()) == nil ? $0.key.node : nil }
+        let down: [String] = known.nodes.filter { $0.document == nil }.map(\.name)
+        let absence: String = known.absence(of: Array(Set(failed + down))) + older.joined()
+        warning = absence.isEmpty ? "" : "<p><mark>\(absence)The list may be incomplete.</mark></p>"
+    }
+
+    /// False if a node had too much to scan.
+    var isWhole: Bool { responses.allSatisfy { $0.document["is_whole"]?.bool != false } }
+
+    func rows(_ name: String) -> [JSONValue] { responses.flatMap { $0.document[name]?.array ?? [] } }
+
+    func sum(_ name: String) -> Int64 { responses.reduce(0) { $0 + $1.document.metric(name) } }
+
+    /// The title, the result in one line, and the search. `filter` is a further field of the form.
+    func head(_ place: Frame.Place, _ result: HTML, label: String, text: String, filter: HTML = "") -> HTML {
+        """
+        <section class="head"><h1>\(place.title)</h1><p class="lead">\(result)</p>
+        <form action="\(place.address)" role="search"><label for="text">\(label)</label>
+        <div class="row"><input id="text" name="text" type="search" value="\(text)" maxlength="200" autocomplete="off">
+        \(filter)<button>Search</button></div></form></section>\(warning)
+        """
+    }
+}

@@ -1,0 +1,124 @@
+import CarillonAPI
+import CarillonOverview
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonPages
+
+/// `why` leads with the decision about each card, and the console's lists say what they lack.
+@Suite struct CardStatusTests {
+    private typealias Answer = (isWell: Bool, text: String, json: JSONValue)
+
+    private func merged(_ base: JSONValue, _ more: JSONValue) -> JSONValue {
+        .object((base.object ?? []).filter { more[$0.name] == nil } + (more.object ?? []))
+    }
+
+    private func match(_ more: JSONValue) -> JSONValue {
+        merged(["name": "match", "event": "update", "outcome": "apns_accepted", "on_channel": 300], more)
+    }
+
+    private func row(_ card: JSONValue, key: JSONValue = [:]) -> JSONValue {
+        ["name": match(key), "card": merged(["user": "ann", "device": "new"], card)]
+    }
+
+    private func why(_ document: JSONValue) -> Answer {
+        let whole: JSONValue = merged(["is_whole": true, "time_ms": 60_000], document)
+        return PlainAnswer.why("ann", [NodeResponse(name: "n1", result: .success(whole))])
+    }
+
+    private func why(card: JSONValue, key: JSONValue = [:], device: JSONValue = [:]) -> Answer {
+        why(["found": [row(card, key: key)], "devices": [merged(["user": "ann", "device": "new"], device)]])
+    }
+
+    private func expect(_ found: Answer, isWell: Bool, _ words: String, at place: SourceLocation = #_sourceLocation) {
+        #expect(
+            found.isWell == isWell && found.text.prefix { $0 != "\n" }.contains(words), "\(found.text)",
+            sourceLocation: place)
+    }
+
+    @Test func eachReasonHasItsWordsAndExitStatus() {
+        let fine: [String: String] = [
+            "shown": "APNs accepted", "scheduled": "scheduled for", "starting": "queued", "renewing": "renewed",
+            "awaiting-phone": "not confirmed", "replacing": "being replaced", "ended-by-app": "The app has",
+            "ended-by-producer": "A producer", "replaced": "newer card", "unfollowed": "no longer follows",
+            "activity-ended": "has ended",
+        ]
+        let causes: [String: String] = [
+            "no-update-token": "Allow", "start-lost": "did not arrive", "time-limit": "8 hours",
+            "token-lost": "no longer registered", "no-start-token": "push-to-start", "refused": "rejected",
+            "limited": "hourly", "too-late": "no longer takes", "activities-off": "turned off",
+            "dismissed": "The user dismissed", "not-in-audience": "no card", "signed-out": "signed out",
+            "of-a-later-release": "status of-a-later-release",
+        ]
+        for (reason, words) in Array(fine) + Array(causes) {
+            expect(why(card: ["reason": .string(reason)]), isWell: fine[reason] != nil, words)
+        }
+    }
+
+    @Test func theEventLayerAndTheRegistryAddWhatTheyKnow() {
+        let onChannel: JSONValue = ["reason": "shown", "is_on_channel": true]
+        expect(why(card: ["reason": "shown", "stale_at_ms": 30_000]), isWell: false, "stale for 30 s")
+        expect(why(card: onChannel, key: ["unsent_ms": 20_000]), isWell: false, "pending for 20 s")
+        expect(why(card: onChannel, key: ["is_channel_lost": true]), isWell: false, "was lost")
+        expect(why(card: ["reason": "shown"], key: ["is_channel_lost": true]), isWell: true, "APNs accepted")
+        expect(why(card: onChannel, device: ["signed_out_at_ms": 1]), isWell: false, "only the app can end it")
+        expect(why(card: ["reason": "scheduled"], device: ["activities_enabled": false]), isWell: false, "turned off")
+    }
+
+    @Test func demotionIsNamedOnlyWhereItHappens() {
+        let busy: String = why(card: ["reason": "shown"], key: ["priority_10_count": 90]).text
+        #expect(busy.contains("phone's budget") && !busy.contains("priority_10_per_hour"))
+        #expect(
+            why(card: ["reason": "shown"], key: ["priority_10_count": 9, "priority_10_per_hour": 9]).text.contains(
+                "demotes"))
+    }
+
+    @Test(arguments: [1, 3] as [Int64]) func aLostTokenCountsOnlyOnTheNewestInstallation(seenAt: Int64) {
+        let devices: JSONValue = [
+            ["user": "ann", "device": "a", "seen_at_ms": .integer(seenAt)],
+            ["user": "ann", "device": "new", "seen_at_ms": 2],
+        ]
+        let found: Answer = why([
+            "devices": devices, "found": [row(["device": "a", "reason": "token-lost"]), row(["reason": "shown"])],
+        ])
+        expect(found, isWell: seenAt == 1, seenAt == 1 ? "Device new:" : "Device a:")
+    }
+
+    @Test(arguments: [1, 200] as [Int64]) func aFewBadTokensAreNotTheHeadline(count: Int64) {
+        let key: JSONValue = match([
+            "outcome": "failed", "reason": "BadDeviceToken", "is_partial": true, "refused": .integer(count),
+            "token_faults": ["wrong-environment": .integer(count)], "start_counts": ["limited": 1, "overdue": 2],
+        ])
+        let found: Answer = why(["names": [key]])
+        expect(found, isWell: count == 1, count == 1 ? "APNs accepted" : "failed for some")
+        for part in ["BadDeviceToken", "hourly limit", "Allow"] { #expect(found.text.contains(part)) }
+        let page: NowPage = NowPage(known(Question(.waiting, of: "n1"), ["missed": [key], "missed_count": 1]))
+        #expect((page.verdict.word == "Some updates failed") == (count > 1))
+    }
+
+    private func known(_ question: Question, _ document: JSONValue) -> Knowledge {
+        Knowledge(
+            own: "n1", nodes: [NodeResponse(name: "n1", result: .success(["node": "n1"]))],
+            responses: [question: .success(document)], earlier: [:], now: 0)
+    }
+
+    @Test(arguments: ["topics", "scheduled", "names?status=ended"]) func anOlderNodeCannotList(path: String) throws {
+        let page: Page = try #require(Page("/console/" + path))
+        let question: Question = page.questions(["n1"])[0]
+        let message: ProducerMessage = question.message(sequence: 1)
+        #expect(try ProducerMessage.decode(message.frames()).get() == message)
+        let text = String(
+            decoding: page.response(known(question, ["names": [["name": "order/1"]]])).body, as: UTF8.self)
+        #expect(text.contains("n1 runs an older release") && !text.contains("order/1"))
+    }
+
+    @Test func datesAndAxesAreReadable() {
+        #expect(Format.date(1_709_251_199_000).plain == "2024-02-29 23:59:59 UTC")
+        #expect(Format.date(.max).plain == "9999-12-31 23:59:59 UTC")
+        let chart: Chart = Chart(title: "", points: [130], format: Format.rate)
+        #expect(
+            chart.body.text.contains("<span>200</span><span>100</span><span>0</span>")
+                && chart.body.text.contains("M0 35"))
+    }
+}
