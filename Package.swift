@@ -167,7 +167,7 @@ if Context.environment["CARILLON_BENCHMARKS"] != nil {
 
 let package: Package = Package(
     name: "carillon",
-    platforms: [.iOS("16.2")],
+    platforms: [.iOS(.v15), .macOS(.v12), .tvOS(.v15), .watchOS(.v8)],
     products: [
         .executable(name: "carillon", targets: ["carillon"]),
         .library(name: "CarillonClient", targets: ["CarillonClient"]),

@@ -120,7 +120,7 @@ import Testing
             let app = try await TestApp()
             app.phone.withholdsTokens = true
             try await app.startLocally()
-            await app.advance(29)
+            for seconds in [2.0, 2, 25] { await app.advance(seconds) }
             #expect(app.phone.process.backgroundTasks.count == 1)
             app.phone.withholdsTokens = !tokenArrives
             try app.phone.poll()
@@ -184,7 +184,9 @@ import Testing
         await app.terminate()
         try app.phone.act("swipe")
         try await app.launch()
-        #expect(try app.activity().starts[0].state.string == "ended")
+        await app.advance(2)
+        #expect(app.sent.last?.cards[0].status.string == "vanished")
+        #expect(try app.activity().starts[0].state.string == "dismissed")
         #expect(app.sent.last?.cards[0].activity.string == app.name)
     }
 
@@ -203,7 +205,8 @@ import Testing
         app.kit.signIn(user: app.user)
         await app.settle()
         #expect(try app.devices().map { [$0.tokens.array.count, $0.topics.array.count] } == [[1, 0]])
-        #expect(app.sent.last?.cards.array.count == 0)
+        await app.advance(2)
+        #expect(app.sent.last?.cards.value is [Any] && app.sent.last?.cards.array.count == 0)
         #expect(app.reasons == [])
     }
 
@@ -261,6 +264,7 @@ import Testing
         let card = CarillonCard(activity: app.name, instance: nil, generation: 0, channel: true)
         try app.kit.start(card, type: app.phone.attributesType) { try app.phone.request(card, channel: id) }
         try await app.expectDelivery(to: "channels")
+        await app.advance(2)
         #expect(app.sent.last?.cards[0].activity.string == app.name)
         await app.kit.signOut()
         #expect(app.phone.scores == [])
@@ -281,7 +285,7 @@ import Testing
     @Test func aStartThatNeverArrivedIsRepeatedAfterTheListOfCards() async throws {
         let app = try await TestApp()
         let token = try app.phone.issueStartToken()
-        try app.publishStart("&start_expiration_s=2")
+        try app.publishStart()
         try await app.wait { try app.activity().funnel.accepted.int == 1 }
         app.phone.startToken = token
         try await app.wait {

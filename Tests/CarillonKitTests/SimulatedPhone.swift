@@ -19,6 +19,12 @@ import Testing
     var startToken: String?
     /// Makes `pushToken` nil, as it is before iOS has issued one.
     var withholdsTokens: Bool = false
+    /// Makes the list of activities empty, as it can be right after a launch.
+    var withholdsActivities: Bool = false
+    var identifier: String? = UUID().uuidString
+    private(set) var logged: [String] = []
+    /// What the kit has passed to `show`. The simulator has no local updates.
+    private(set) var shown: [CardContent] = []
     private(set) var now: Date = Date()
     private let bundle: String
     private let ios: Int
@@ -33,11 +39,12 @@ import Testing
         startToken = try issueStartToken()
     }
 
-    var activities: [ActivitySnapshot] { snapshots.filter { $0.state != .dismissed } }
+    var activities: [ActivitySnapshot] { withholdsActivities ? [] : snapshots.filter { $0.state != .dismissed } }
+
+    /// The cards on the screen, as the simulator describes them.
+    var screen: [JSON] { device.activities.array.filter { $0.status.string != "dismissed" } }
     /// The score on each card on the screen.
-    var scores: [Int] {
-        device.activities.array.filter { $0.status.string != "dismissed" }.compactMap(\.state.score.int)
-    }
+    var scores: [Int] { screen.compactMap(\.state.score.int) }
 
     var settings: PhoneSettings {
         PhoneSettings(
@@ -74,6 +81,10 @@ import Testing
     func remove(activity id: String) async {
         do { try act("end-activity", on: id, ["immediately": true]) } catch { Issue.record(error) }
     }
+
+    func show(_ content: CardContent, in id: String) async { shown.append(content) }
+
+    func log(_ message: String) { logged.append(message) }
 
     func advance(_ seconds: TimeInterval) {
         now += seconds
@@ -127,9 +138,10 @@ import Testing
     }
 
     private func snapshot(_ activity: JSON) throws -> ActivitySnapshot {
-        let card = try activity.attributes.carillon.value.map {
+        var card = try activity.attributes.carillon.value.map {
             try JSONDecoder().decode(CarillonCard.self, from: JSONSerialization.data(withJSONObject: $0))
         }
+        if bundle == "com.example.plugin" { card = activity.attributes.url.string?.carillonCard }
         let states: [String?: ActivitySnapshot.State] = ["ended": .ended, "dismissed": .dismissed]
         return ActivitySnapshot(
             id: "\(activity.activity.int ?? -1)", card: card, state: states[activity.status.string] ?? .running,

@@ -86,6 +86,15 @@ import Testing
         }
     }
 
+    /// Lets the kit's timers fire while it waits.
+    func run(at location: SourceLocation = #_sourceLocation, until condition: () throws -> Bool) async throws {
+        try await wait(at: location) {
+            if try condition() { return true }
+            phone.advance(2)
+            return false
+        }
+    }
+
     func card(generation: Int) -> CarillonCard {
         CarillonCard(activity: name, instance: 1, generation: generation, channel: false)
     }
@@ -100,9 +109,9 @@ import Testing
         try await wait { phone.scores == [0] }
     }
 
-    func publishStart(_ query: String = "") throws {
+    func publishStart(_ query: String = "", attributes: [String: Any] = ["teams": "Red v Blue"]) throws {
         let aps: [String: Any] = [
-            "event": "start", "attributes-type": phone.attributesType, "attributes": ["teams": "Red v Blue"],
+            "event": "start", "attributes-type": phone.attributesType, "attributes": attributes,
             "content-state": ["score": 0], "alert": ["title": "Kick-off", "body": "Red v Blue"],
         ]
         try call("POST", "activities/\(name.pathSegment)/events?topic=\(topic)\(query)", ["aps": aps])

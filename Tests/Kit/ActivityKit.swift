@@ -10,7 +10,7 @@ public protocol ActivityAttributes: Decodable, Encodable {
 /// Stands for ActivityUpdates, PushTokenUpdates and the other non-throwing sequences.
 public struct Updates<Element>: AsyncSequence {
     public struct Iterator: AsyncIteratorProtocol {
-        public mutating func next() async -> Element? { fatalError() }
+        public func next() async -> Element? { fatalError() }
     }
     public func makeAsyncIterator() -> Iterator { fatalError() }
 }
@@ -35,7 +35,18 @@ public class Activity<Attributes: ActivityAttributes>: Identifiable {
     public func end(
         _ content: ActivityContent<ContentState>?, dismissalPolicy: ActivityUIDismissalPolicy = .default
     ) async {}
+
+    @available(iOS 17.2, *) public func end(
+        _ content: ActivityContent<ContentState>?, dismissalPolicy: ActivityUIDismissalPolicy = .default,
+        timestamp: Date
+    ) async {}
+
+    @available(iOS 17.2, *) public func update(
+        _ content: ActivityContent<ContentState>, alertConfiguration: AlertConfiguration? = nil, timestamp: Date
+    ) async {}
 }
+
+public struct AlertConfiguration {}
 
 public struct ActivityContent<State: Codable & Hashable> {
     public init(state: State, staleDate: Date?, relevanceScore: Double = 0.0) {}
@@ -49,6 +60,7 @@ public enum ActivityState {
 public struct ActivityUIDismissalPolicy {
     public static var `default`: ActivityUIDismissalPolicy { fatalError() }
     public static var immediate: ActivityUIDismissalPolicy { fatalError() }
+    public static func after(_ date: Date) -> ActivityUIDismissalPolicy { fatalError() }
 }
 
 public struct PushType {

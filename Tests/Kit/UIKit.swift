@@ -1,10 +1,15 @@
-// Our own declarations of the UIKit signatures that the guides use, for type checking on Linux.
+// Our own declarations of the UIKit signatures that the kit and the guides use, for type checking on Linux.
 // swift-format-ignore-file
 @_exported import Foundation
 @_exported import FoundationNetworking
 
 @MainActor public class UIApplication {
     public struct LaunchOptionsKey: Hashable {}
+}
+
+@MainActor public class UIDevice {
+    public class var current: UIDevice { fatalError() }
+    public var identifierForVendor: UUID? { fatalError() }
 }
 
 @MainActor public protocol UIApplicationDelegate: NSObjectProtocol {

@@ -54,6 +54,7 @@ class Backend:
         (cluster.directory / "phone.secret").touch(0o600)
         (cluster.directory / "phone.secret").write_bytes(self._secret)
         apps = APP.format(name="cricket", renewal=0) + APP.format(name="flight", renewal=1000)
+        apps += APP.format(name="plugin", renewal=1000) + 'card_attribute = "url"\n'
         (cluster.directory / "cluster.toml").write_text(NODE.format(port=self._port) + apps)
         cluster.start()
 

@@ -3,6 +3,7 @@
 It also checks that each guide's app needs at most 15 lines beside its types, and that iOS apps can use the package.
 """
 
+import itertools
 import json
 import os
 import re
@@ -14,7 +15,7 @@ HERE: Path = Path(__file__).resolve().parent
 ROOT: Path = HERE.parents[1]
 OUTPUT: Path = ROOT / ".build/kit"
 GUIDES: list[str] = ["Guides/Sports.md", "Guides/Delivery.md", "Guides/Flight.md"]
-OTHER_PAGES: list[str] = ["Kit.md", "Guides/Home.md"]
+OTHER_PAGES: list[str] = ["Kit.md", "Guides/Home.md", "Guides/Plugins.md"]
 APP_LINES_MAX: int = 15
 FEATURES: list[str] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
 
@@ -57,17 +58,27 @@ def check_manifest() -> None:
     package = json.loads(text)
     kit = next(target for target in package["targets"] if target["name"] == "CarillonKit")
     platforms = {platform["platformName"]: platform["version"] for platform in package["platforms"]}
-    if platforms.get("ios") != "16.2" or kit["dependencies"] or "unsafeFlags" in json.dumps(kit):
-        sys.exit("kit: Package.swift must support iOS 16.2, and give CarillonKit no unsafe flags or dependencies")
+    if platforms.get("ios") != "15.0" or kit["dependencies"] or "unsafeFlags" in json.dumps(kit):
+        sys.exit("kit: Package.swift must support iOS 15, and give CarillonKit no unsafe flags or dependencies")
     needs = {target["name"]: {item["target"][0] for item in target["dependencies"]} for target in package["targets"]}
     for name, direct in needs.items():
         if any(not needs[other] <= direct for other in direct):
             sys.exit(f"kit: {name} has indirect dependencies, so an incremental build may leave it outdated")
 
 
+def check_availability() -> None:
+    """The compiler ignores iOS versions on Linux, so this looks for the annotation of each top-level declaration."""
+    for file in (ROOT / "Sources/Clients/CarillonKit/Apple").glob("*.swift"):
+        for before, line in itertools.pairwise(file.read_text().splitlines()):
+            declares = re.match(r" {4}(@?\w+ )*(class|struct|enum|actor|protocol|extension|func|let|var) ", line)
+            if declares and "@available(iOS " not in before:
+                sys.exit(f"kit: {file.name}: an iOS 15 app needs @available before `{line.strip()}`")
+
+
 def main() -> None:
     OUTPUT.mkdir(parents=True, exist_ok=True)
     check_manifest()
+    check_availability()
     for framework in ["ActivityKit", "UIKit"]:
         compile_module(framework, [HERE / f"{framework}.swift"], [])
     compile_module("CarillonKit", sorted((ROOT / "Sources/Clients/CarillonKit").rglob("*.swift")), FEATURES)

@@ -4,33 +4,37 @@ public import Foundation
 @MainActor public final class Carillon {
     /// Receives failures of background work, including those that will be retried. By default they are logged.
     public var onError: @MainActor (any Error) -> Void = { _ in }
-    /// The device's name on the server, generated once for each installation.
+    /// The device's name on the server, generated once for each installation and phone.
     public var deviceID: String { store.state.device }
 
-    /// How long iOS gets to deliver pending changes after a launch or a return to the foreground.
-    private static let settlingTime: TimeInterval = 2
     private let phone: any Phone
     private let store: Store
     private let transport: Transport
+    private let restoreCheck: RestoreCheck
     private let hold: BackgroundHold
+    private let listTimer: SettlingTimer
+    private let checkTimer: SettlingTimer
     private var tracker: ActivityTracker?
     private var uploader: Uploader?
+    private var hasLoggedMissingUser: Bool = false
 
     init(phone: any Phone, file: URL, transport: @escaping Transport) {
         self.phone = phone
         self.transport = transport
         store = Store(file: file)
+        restoreCheck = RestoreCheck(phone: phone, store: store)
         hold = BackgroundHold(phone: phone)
+        (listTimer, checkTimer) = (SettlingTimer(phone: phone), SettlingTimer(phone: phone))
     }
 
-    /// Registers the device for a user, who is remembered across launches. Pass `""` if the app has no accounts.
+    /// Registers the device for a user. Call it at every launch that has a session, or with `""` for a guest.
     ///
-    /// Nothing is sent before the first call. A different user is signed out first.
+    /// Nothing is sent before the first call. A different user is signed out first, but a guest (`""`) keeps
+    /// its cards and topics.
     public func signIn(user: String) {
         guard user != store.state.user else { return }
         refresh()
-        if store.state.user != nil { store.state.signOut(now: phone.now) }
-        (store.state.user, store.state.isSignedOut) = (user, false)
+        store.state.signIn(user, phone.settings, now: phone.now)
         synchronize()
     }
 
@@ -46,13 +50,32 @@ public import Foundation
 
     /// Follows a topic, so that its starts reach this device.
     public func follow(_ topic: String) {
-        store.state.outbox.put(.topic(topic, isFollowed: true))
+        store.state.choose(.topic(topic, isFollowed: true))
         synchronize()
     }
 
     /// Stops following a topic. Running cards stay.
     public func unfollow(_ topic: String) {
-        store.state.outbox.put(.topic(topic, isFollowed: false))
+        store.state.choose(.topic(topic, isFollowed: false))
+        synchronize()
+    }
+
+    /// Stops following a topic. With `endingCards`, the cards that it has started go, until it is followed again.
+    public func unfollow(_ topic: String, endingCards: Bool) {
+        store.state.choose(endingCards ? .endTopic(topic) : .topic(topic, isFollowed: false))
+        synchronize()
+    }
+
+    /// Turns the alerts of one topic, or of the whole device, off or on. Cards keep updating.
+    public func setMuted(_ isMuted: Bool, topic: String? = nil) {
+        store.state.choose(.mute(topic, isMuted: isMuted))
+        synchronize()
+    }
+
+    /// Asks for a new card of a running activity, also after the user has swiped one away.
+    public func restart(_ name: String) {
+        refresh()
+        store.state.outbox.put(.restart(name))
         synchronize()
     }
 
@@ -65,7 +88,8 @@ public import Foundation
     /// Removes the card of an activity or channel from this phone. That is reported as an end, not as a dismissal.
     public func end(_ name: String) async {
         tracker?.read()
-        store.state.cards.remove(now: phone.now) { $0.card.activity == name }
+        store.state.outbox.remove(subject: Report.restart(name).subject)
+        store.state.cards.remove(as: .closed, now: phone.now) { $0.card.activity == name }
         synchronize()
         await tracker?.finishRemovals()
     }
@@ -80,9 +104,8 @@ public import Foundation
         tracker = ActivityTracker(sources: sources, phone: phone, store: store, onChange: changed, onError: report)
         uploader = Uploader(
             transport: transport, phone: phone, store: store, refresh: { [weak self] in self?.refresh() },
-            onError: report)
-        phone.observe(foreground: { [weak self] in self?.resume() }, settings: changed)
-        tracker?.reconcile()
+            onResponse: { [weak self] in await self?.handle($1, to: $0) }, onError: report)
+        phone.observe(foreground: { [weak self] in self?.resume() }, settings: { [weak self] in self?.resume() })
         resume()
     }
 
@@ -96,12 +119,15 @@ public import Foundation
         let running = store.state.cards.current.first { $0.status == .running && $0.card.activity == card.activity }
         if let running, card.instance == nil || card.instance == running.card.instance { return }
         try request()
-        store.state.queueCardList()
     }
 
     func channelID(of name: String) async throws -> String {
         guard let user = store.state.user else {
             throw CarillonError("Cannot look up the channel \(name). Call `signIn` first.")
+        }
+        restoreCheck.run()
+        guard restoreCheck.maySend else {
+            throw CarillonError("Cannot look up the channel \(name) before the phone's first unlock.")
         }
         let path = "channels/\(name.pathSegment)?environment=\(phone.settings.environment.rawValue)"
         let request = CarillonRequest(method: "GET", path: path, body: nil, user: user, device: deviceID)
@@ -122,26 +148,54 @@ public import Foundation
 
     private func resume() {
         store.state.outbox.expire(now: phone.now)
-        store.state.queueCardList()
+        store.state.omitsStatuses = nil
         synchronize()
-        let endTask = phone.beginBackgroundTask()
-        phone.after(Self.settlingTime) { [weak self] in
-            self?.tracker?.reconcile()
+        listCardsSoon()
+    }
+
+    /// Waits first, because iOS may list no activities right after a launch.
+    private func listCardsSoon() {
+        listTimer.schedule { [weak self] in
+            guard let self else { return }
+            logMissingUser()
+            tracker?.reconcile()
+            store.state.outbox.put(store.state.cardList(now: phone.now))
+            synchronize()
+        }
+    }
+
+    private func logMissingUser() {
+        guard store.state.user == nil, !hasLoggedMissingUser else { return }
+        guard !store.state.isSignedOut || store.state.outbox.pending.contains(where: \.report.isChoice) else { return }
+        hasLoggedMissingUser = true
+        phone.log("Tokens and topics are waiting for `signIn`. Call it at every launch that has a session.")
+    }
+
+    private func handle(_ response: CarillonResponse, to report: Report) async {
+        store.state.note(response, to: report, now: phone.now)
+        if response.isPermanentFailure { store.state.choices?.removeAll { $0 == report } }
+        guard !response.isPermanentFailure else { return }
+        if let id = report.checkedID { await tracker?.follow(CardVerdict(response: response.body), for: id) }
+        guard report.body.cards?.isEmpty == false || report.body.endTopics != nil else { return }
+        checkTimer.schedule { [weak self] in
+            self?.store.state.queueChecks()
             self?.synchronize()
-            endTask()
         }
     }
 
     private func synchronize() {
         refresh()
+        guard restoreCheck.maySend else { return restoreCheck.retry { [weak self] in self?.synchronize() } }
         uploader?.begin()
     }
 
     private func refresh() {
+        restoreCheck.run()
         tracker?.read()
         store.state.queueChanges(phone.settings, now: phone.now)
         do { try store.save() } catch { Task { onError(error) } }
         tracker?.beginRemovals()
+        if tracker != nil, !store.state.outbox.contains(store.state.cardList(now: phone.now)) { listCardsSoon() }
         hold.wait(for: store.state.awaited)
     }
 }

@@ -4,10 +4,19 @@ import Foundation
 @MainActor protocol Phone: AnyObject {
     var settings: PhoneSettings { get }
     var now: Date { get }
+    /// Differs between phones, also after a restore. Nil before the first unlock.
+    var identifier: String? { get }
+    func log(_ message: String)
     func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void)
     func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void)
     /// Delays the app's suspension until the result is called.
     func beginBackgroundTask() -> @MainActor () -> Void
+}
+
+extension Phone {
+    var identifier: String? { nil }
+
+    func log(_ message: String) {}
 }
 
 /// ActivityKit for one attributes type. The streams may skip values that the properties have, and the reverse.
@@ -19,6 +28,8 @@ import Foundation
     func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void)
     /// Ends an activity with immediate dismissal.
     func remove(activity id: String) async
+    /// Updates or ends an activity without an alert. iOS ignores content that is older than the card's.
+    func show(_ content: CardContent, in id: String) async
 }
 
 struct PhoneSettings {

@@ -5,12 +5,20 @@ import Foundation
     struct State: Codable, Equatable {
         var device: String = UUID().uuidString
         var user: String?
-        /// False before the first sign-in, unlike `user == nil`.
+        /// True from a sign-out until the server has heard of the next user.
         var isSignedOut: Bool = false
         var startTokens: [String: String] = [:]
         var notificationToken: String?
         var cards: CardLedger = CardLedger()
         var outbox: Outbox = Outbox()
+        /// Whether the server may still know the phone as a guest's, although a user has signed in.
+        var wasGuest: Bool?
+        /// Whether the server has refused statuses in the list of cards, as 0.3 does.
+        var omitsStatuses: Bool?
+        /// The identifier of the phone that `device` names.
+        var owner: String?
+        /// The follows and mutes that are in force, oldest first, to repeat under a new device ID.
+        var choices: [Report]?
     }
 
     var state: State = State()

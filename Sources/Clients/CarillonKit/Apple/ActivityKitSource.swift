@@ -3,6 +3,7 @@
     import Foundation
 
     /// Translates `Activity` into plain values. It is not `Sendable`, so each task looks it up by its ID.
+    @available(iOS 16.2, *)
     @MainActor final class ActivityKitSource<Attributes: CarillonAttributes>: ActivitySource {
         var attributesType: String { String(describing: Attributes.self) }
 
@@ -32,7 +33,7 @@
         func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void) {
             let tokens = Task.detached {
                 guard let activity = Self.activity(id) else { return }
-                var updates = activity.pushTokenUpdates.makeAsyncIterator()
+                let updates = activity.pushTokenUpdates.makeAsyncIterator()
                 if let token = activity.pushToken { await handler(.token(token.hexadecimal)) }
                 while let token = await updates.next() { await handler(.token(token.hexadecimal)) }
             }
@@ -47,6 +48,36 @@
         }
 
         func remove(activity id: String) async { await Self.end(id) }
+
+        func show(_ content: CardContent, in id: String) async { await Self.apply(content, to: id) }
+
+        private nonisolated static func apply(_ content: CardContent, to id: String) async {
+            guard let activity = activity(id) else { return }
+            let decoded: ActivityContent<Attributes.ContentState>? = decode(content)
+            let policy: ActivityUIDismissalPolicy = content.dismissalDate.map { .after($0) } ?? .default
+            guard #available(iOS 17.2, *) else {
+                // Without a timestamp, an update could replace a newer push. Nothing is newer than an end.
+                if content.isEnd { await activity.end(decoded, dismissalPolicy: policy) }
+                return
+            }
+            if content.isEnd {
+                await activity.end(decoded, dismissalPolicy: policy, timestamp: content.timestamp)
+            } else if let decoded {
+                await activity.update(decoded, alertConfiguration: nil, timestamp: content.timestamp)
+            }
+        }
+
+        private nonisolated static func decode(_ content: CardContent) -> ActivityContent<Attributes.ContentState>? {
+            guard let json = content.state else { return nil }
+            do {
+                return ActivityContent(
+                    state: try JSONDecoder().decode(Attributes.ContentState.self, from: json),
+                    staleDate: content.staleDate, relevanceScore: content.relevanceScore)
+            } catch {
+                SystemPhone.log(CarillonError("Cannot decode the newest state of a \(Attributes.self) card: \(error)"))
+                return nil
+            }
+        }
 
         private nonisolated static func end(_ id: String) async {
             await activity(id)?.end(nil, dismissalPolicy: .immediate)

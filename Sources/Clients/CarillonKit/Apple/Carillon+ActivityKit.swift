@@ -3,15 +3,19 @@
     public import Foundation
 
     /// Attributes that say which Carillon activity they belong to.
+    @available(iOS 16.2, *)
     public protocol CarillonAttributes: ActivityAttributes, SendableMetatype {
         /// Declare it as a stored property and leave it nil. The server or the kit sets it.
+        /// For a type that you cannot change, forward it to `carillonCard` of a string attribute.
         var carillon: CarillonCard? { get set }
     }
 
+    @available(iOS 16.2, *)
     extension CarillonAttributes {
         @MainActor fileprivate static var source: any ActivitySource { ActivityKitSource<Self>() }
     }
 
+    @available(iOS 16.2, *)
     extension Carillon {
         /// Connects to Carillon's phone listener. `token` fetches a JWT for the given device ID from your backend.
         public convenience init(

@@ -1,8 +1,10 @@
 #if canImport(ActivityKit) && !os(macOS) && !targetEnvironment(macCatalyst)
     import ActivityKit
     import Foundation
+    import UIKit
 
-    /// The real phone. It avoids UIKit, because the widget extension links this library too.
+    /// The real phone. It avoids `UIApplication`, because the widget extension links this library too.
+    @available(iOS 16.2, *)
     @MainActor final class SystemPhone: Phone {
         private let authorization: ActivityAuthorizationInfo = ActivityAuthorizationInfo()
         private let environment: PushEnvironment
@@ -17,6 +19,8 @@
         }
 
         var now: Date { Date() }
+
+        var identifier: String? { UIDevice.current.identifierForVendor?.uuidString }
 
         var settings: PhoneSettings {
             let version = ProcessInfo.processInfo.operatingSystemVersion
@@ -58,7 +62,7 @@
             return { finished.signal() }
         }
 
-        /// The directory is excluded from backups, so that a restored phone gets a device ID of its own.
+        /// Asks iOS to leave the directory out of backups. `RestoreCheck` handles a file that is restored anyway.
         static func prepareStateFile() -> URL {
             var directory = URL.applicationSupportDirectory.appendingPathComponent("CarillonKit")
             var values = URLResourceValues()
@@ -72,6 +76,8 @@
             return directory.appendingPathComponent("state.json")
         }
 
-        static func log(_ error: any Error) { NSLog("CarillonKit: %@", String(describing: error)) }
+        func log(_ message: String) { Self.log(CarillonError(message)) }
+
+        nonisolated static func log(_ error: any Error) { NSLog("CarillonKit: %@", String(describing: error)) }
     }
 #endif

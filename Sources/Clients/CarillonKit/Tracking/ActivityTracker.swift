@@ -43,7 +43,9 @@ import Foundation
                 states[activity.id] = activity.state
             }
         }
-        for entry in store.state.cards.entries { apply(.state(states[entry.id] ?? .running), to: entry.id) }
+        store.state.cards.noteRunning(Set(states.filter { $0.value == .running }.keys))
+        let absent: ActivitySnapshot.State = phone.settings.activitiesEnabled ? .running : .dismissed
+        for entry in store.state.cards.entries { apply(.state(states[entry.id] ?? absent), to: entry.id) }
     }
 
     /// Finds cards that disappeared unobserved. Call it only when the streams have nothing left to deliver.
@@ -51,6 +53,18 @@ import Foundation
         read()
         let shown = sources.flatMap { $0.activities }.filter { $0.state != .dismissed }.map(\.id)
         store.state.cards.reconcile(shown: Set(shown), now: phone.now)
+    }
+
+    /// Does what the server's check says about a card, unless that has stopped meanwhile.
+    func follow(_ verdict: CardVerdict, for id: String) async {
+        read()
+        guard store.state.cards.entries.contains(where: { $0.id == id && $0.status == .running }) else { return }
+        switch verdict {
+        case .keep: break
+        case .remove: store.state.cards.remove(as: .removed, now: phone.now) { $0.id == id }
+        case .show(let content):
+            await sources.first { $0.activities.contains { $0.id == id } }?.show(content, in: id)
+        }
     }
 
     func beginRemovals() {
@@ -69,7 +83,7 @@ import Foundation
 
     private func observe(_ activity: ActivitySnapshot, in source: any ActivitySource) {
         guard activity.card != nil else {
-            let advice = "Set `identify_cards = true` on the server, and start local activities with `Carillon.start`."
+            let advice = "Set `identify_cards` or `card_attribute` on the server, and start local cards with the kit."
             onError(CarillonError("A \(source.attributesType) activity has no `carillon` attribute. \(advice)"))
             return
         }
@@ -83,10 +97,10 @@ import Foundation
         switch change {
         case .token(let token): store.state.cards.setToken(token, of: id)
         case .state(.running): break
-        case .state(.ended): store.state.cards.stop(id, as: .ended, now: phone.now)
-        case .state(.dismissed):
+        case .state(let state):
             // Turning Live Activities off removes every card, which says nothing about this one.
-            store.state.cards.stop(id, as: phone.settings.activitiesEnabled ? .dismissed : .ended, now: phone.now)
+            let cause: CardLedger.Status = state == .ended ? .ended : .dismissed
+            store.state.cards.stop(id, as: phone.settings.activitiesEnabled ? cause : .removed, now: phone.now)
         }
     }
 }

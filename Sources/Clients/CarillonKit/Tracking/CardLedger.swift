@@ -4,12 +4,19 @@ import Foundation
 struct CardLedger: Codable, Equatable {
     enum Status: String, Codable {
         case running, ended, dismissed
+        /// The app has called `end`.
+        case closed
+        /// Went with the eight-hour limit or a setting, or at the server's request. It may come back.
+        case removed
         /// Disappeared while nothing observed it, so the cause is unknown.
         case vanished
         /// Another card of the same name took its place.
         case replaced
         /// Belonged to a user who has signed out.
         case disowned
+
+        /// Whether the user or the app has probably chosen to be rid of the card.
+        var isRefusal: Bool { self == .dismissed || self == .vanished || self == .closed }
     }
 
     struct Entry: Codable, Equatable {
@@ -21,9 +28,19 @@ struct CardLedger: Codable, Equatable {
         var stoppedAt: Date?
         /// Stored before the kit ends the card, so that a relaunch finishes the job.
         var mustRemove: Bool = false
+        // The fields below are optional, so that state files without them can be read.
+        /// Whether iOS did not list it as running when it was last asked.
+        var isMissing: Bool?
+        /// Whether it was on the screen together with a newer card of its name.
+        var hadSuccessor: Bool?
+        /// When the server learned that it has stopped.
+        var reportedAt: Date?
     }
 
-    private static let systemLimit: TimeInterval = 8 * 3600
+    /// A little less than eight hours, because the kit sees a card only after its start.
+    private static let systemLimit: TimeInterval = 8 * 3600 - 300
+    /// How long a stopped card stays in the list once the server has it. Its name may be used again after that.
+    private static let listingTime: TimeInterval = 3600
     private static let retention: TimeInterval = 24 * 3600
     private static let reportedCardsMax: Int = 64
 
@@ -33,22 +50,49 @@ struct CardLedger: Codable, Equatable {
     /// For each name, the newest running card, or else the one that stopped last.
     var current: [Entry] { Self.lastOfEachName(entries.filter { $0.status != .replaced && $0.status != .disowned }) }
 
-    /// The newest card of each name, running or not. The server repeats a start that is missing here.
-    var received: [CarillonCard] {
-        Self.lastOfEachName(entries.filter { $0.status != .disowned })
-            .sorted { $0.stoppedAt ?? .distantFuture > $1.stoppedAt ?? .distantFuture }
-            .prefix(Self.reportedCardsMax).map(\.card)
+    /// What the server is told: the running cards, each name's newest, and those that were refused. It repeats a start
+    /// that is missing here.
+    func listed(now: Date) -> [Entry] {
+        let own: [Entry] = entries.filter {
+            $0.status != .disowned && now.timeIntervalSince($0.reportedAt ?? now) < Self.listingTime
+        }
+        let newest: Set<String> = Set(Self.lastOfEachName(own).map(\.id))
+        let all: [Entry] = own.filter { newest.contains($0.id) || $0.status == .running || $0.status.isRefusal }
+        return Array(
+            all.sorted { $0.stoppedAt ?? .distantFuture > $1.stoppedAt ?? .distantFuture }.prefix(Self.reportedCardsMax)
+        )
+    }
+
+    mutating func noteListAccepted(now: Date) {
+        for index in entries.indices where entries[index].status != .running && entries[index].reportedAt == nil {
+            entries[index].reportedAt = now
+        }
+    }
+
+    /// Notes which cards iOS lists as running.
+    mutating func noteRunning(_ ids: Set<String>) {
+        var names: Set<String> = []
+        for index in entries.indices.reversed() where entries[index].status == .running {
+            entries[index].isMissing = !ids.contains(entries[index].id)
+            guard entries[index].isMissing == false else { continue }
+            if !names.insert(entries[index].card.activity).inserted { entries[index].hadSuccessor = true }
+        }
     }
 
     /// Records a card that iOS lists.
     mutating func add(_ activity: ActivitySnapshot, card: CarillonCard, now: Date) {
         if let index = index(activity.id) {
-            guard entries[index].status == .vanished, activity.state == .running else { return }
-            (entries[index].status, entries[index].stoppedAt) = (.running, nil)
+            let wasMissed: Bool =
+                [.vanished, .removed].contains(entries[index].status) && entries[index].isMissing == true
+            guard wasMissed, !entries[index].mustRemove, activity.state == .running else { return }
+            (entries[index].status, entries[index].stoppedAt, entries[index].reportedAt) = (.running, nil, nil)
             return
         }
-        for index in entries.indices where entries[index].card.activity == card.activity {
-            if [.ended, .dismissed, .vanished].contains(entries[index].status) { entries[index].status = .replaced }
+        for (index, old) in entries.enumerated() where old.card.activity == card.activity {
+            // The server may have sent this card before it learned of the refusal.
+            let stands: Bool =
+                old.status.isRefusal && old.card.instance == card.instance && old.card.generation < card.generation
+            if !stands, old.status != .running, old.status != .disowned { entries[index].status = .replaced }
         }
         let next = entries.firstIndex {
             ($0.card.instance ?? 0, $0.card.generation) > (card.instance ?? 0, card.generation)
@@ -64,30 +108,39 @@ struct CardLedger: Codable, Equatable {
     mutating func stop(_ id: String, as cause: Status, now: Date) {
         guard let index = index(id), entries[index].status == .running else { return }
         let entry = entries[index]
-        if entries.contains(where: { $0.id != id && $0.status == .running && $0.card.activity == entry.card.activity })
-        {
+        let hasPredecessor: Bool = entries[..<index].contains {
+            $0.status == .running && $0.card.activity == entry.card.activity
+        }
+        if cause == .closed || cause == .replaced {
+            entries[index].status = cause
+        } else if entry.hadSuccessor == true && hasSuccessor(index) || hasPredecessor {
             entries[index].status = .replaced
         } else {
-            entries[index].status = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit ? .ended : cause
+            entries[index].status = now.timeIntervalSince(entry.firstSeen) >= Self.systemLimit ? .removed : cause
         }
         entries[index].stoppedAt = now
     }
 
     /// Marks cards for removal from the screen.
-    mutating func remove(now: Date, disown: Bool = false, where matches: (Entry) -> Bool) {
+    mutating func remove(as cause: Status, now: Date, where matches: (Entry) -> Bool) {
         for index in entries.indices where matches(entries[index]) {
-            stop(entries[index].id, as: .ended, now: now)
+            stop(entries[index].id, as: cause, now: now)
             entries[index].mustRemove = true
-            if disown { entries[index].status = .disowned }
+            if cause == .disowned { entries[index].status = .disowned }
         }
     }
 
-    /// The final state of an earlier instance is no duplicate, and stays until its dismissal date.
+    /// The final state of an earlier instance is no duplicate, and stays until its dismissal date. A missing card is
+    /// left to `reconcile`, because it may have been swiped away.
     mutating func removeDuplicates(of kept: Entry, sparingOldest: Bool, now: Date) {
-        let oldest = entries.first { $0.status == .running && $0.card.activity == kept.card.activity }
-        remove(now: now) {
+        guard kept.isMissing != true else { return }
+        let oldest = entries.first {
+            $0.status == .running && $0.card.activity == kept.card.activity && ($0.token != nil || $0.card.channel)
+                && $0.isMissing != true
+        }
+        remove(as: .replaced, now: now) {
             $0.id != kept.id && !(sparingOldest && $0.id == oldest?.id) && $0.card.activity == kept.card.activity
-                && ($0.status == .running || $0.card.instance == kept.card.instance)
+                && ($0.status == .running ? $0.isMissing != true : $0.card.instance == kept.card.instance)
         }
     }
 
@@ -95,6 +148,10 @@ struct CardLedger: Codable, Equatable {
     mutating func reconcile(shown: Set<String>, now: Date) {
         for entry in entries where !shown.contains(entry.id) { stop(entry.id, as: .vanished, now: now) }
         entries.removeAll { !shown.contains($0.id) && now.timeIntervalSince($0.stoppedAt ?? now) > Self.retention }
+    }
+
+    private func hasSuccessor(_ index: Int) -> Bool {
+        entries[(index + 1)...].contains { $0.card.activity == entries[index].card.activity && $0.status != .replaced }
     }
 
     private func index(_ id: String) -> Int? { entries.firstIndex { $0.id == id } }

@@ -22,8 +22,10 @@ struct Outbox: Codable, Equatable {
     }
 
     mutating func putIfChanged(_ report: Report) {
-        if !entries.contains(where: { $0.report == report }) { put(report) }
+        if !contains(report) { put(report) }
     }
+
+    func contains(_ report: Report) -> Bool { entries.contains { $0.report == report } }
 
     mutating func moveToEnd(_ id: UUID) { entries = entries.filter { $0.id != id } + entries.filter { $0.id == id } }
 

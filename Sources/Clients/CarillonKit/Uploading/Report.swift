@@ -6,22 +6,30 @@ struct Report: Codable, Equatable {
         let activity: String
         let instance: Int
         let generation: Int
+        var status: CardLedger.Status?
     }
 
     /// The fields of all routes; those that are nil are not sent.
     struct Body: Codable, Equatable {
         var user, device, osVersion, language: String?
-        var activitiesEnabled, frequentUpdates, end: Bool?
+        var activitiesEnabled, frequentUpdates, end, muted: Bool?
         var startToken, attributesType, ordinaryToken, token, reason: String?
         var environment: PushEnvironment?
         var instance, generation: Int?
-        var addTopics, removeTopics: [String]?
+        var addTopics, removeTopics, endTopics, muteTopics, unmuteTopics: [String]?
         var cards: [Card]?
     }
 
     let subject: String
     var path: String = "devices"
     let body: Body
+    /// In a check, the ID of its card.
+    var checkedID: String?
+
+    /// Whether it carries a choice of the user, which cannot be derived from the phone again.
+    var isChoice: Bool { ["topic/", "mute", "restart/"].contains(where: subject.hasPrefix) }
+    /// Whether later reports may pass it while its activity is unavailable.
+    var mayWait: Bool { body.token != nil || checkedID != nil }
 
     /// Set only in a sign-out. All other reports are sent for the current user.
     var formerUser: String? { body.user }
@@ -45,9 +53,32 @@ struct Report: Codable, Equatable {
         Report(subject: "topic/\(name)", body: isFollowed ? Body(addTopics: [name]) : Body(removeTopics: [name]))
     }
 
-    static func cards(_ cards: [CarillonCard]) -> Report {
-        let list = cards.map { Card(activity: $0.activity, instance: $0.instance ?? 1, generation: $0.generation) }
+    static func endTopic(_ name: String) -> Report { Report(subject: "topic/\(name)", body: Body(endTopics: [name])) }
+
+    /// Without a topic, it is for the whole device.
+    static func mute(_ topic: String?, isMuted: Bool) -> Report {
+        guard let topic else { return Report(subject: "mute", body: Body(muted: isMuted)) }
+        return Report(subject: "mute/\(topic)", body: isMuted ? Body(muteTopics: [topic]) : Body(unmuteTopics: [topic]))
+    }
+
+    static func cards(_ entries: [CardLedger.Entry], withStatuses: Bool) -> Report {
+        let list: [Card] = entries.map { entry in
+            let status: CardLedger.Status = entry.status == .replaced ? .removed : entry.status
+            return Card(
+                activity: entry.card.activity, instance: entry.card.instance ?? 1, generation: entry.card.generation,
+                status: withStatuses ? status : nil)
+        }
         return Report(subject: "cards", body: Body(cards: list))
+    }
+
+    static func check(_ entry: CardLedger.Entry) -> Report {
+        Report(
+            subject: "check/\(entry.id)", path: "activities/\(entry.card.activity.pathSegment)/cards/check",
+            body: Body(instance: entry.card.instance, generation: entry.card.generation), checkedID: entry.id)
+    }
+
+    static func restart(_ name: String) -> Report {
+        Report(subject: "restart/\(name)", path: "activities/\(name.pathSegment)/cards/restart", body: Body())
     }
 
     static func signOut(_ user: String) -> Report {

@@ -11,7 +11,7 @@ extension Store.State {
 
     mutating func queueChanges(_ settings: PhoneSettings, now: Date) {
         // The server starts cards for the former user until it learns of the sign-out.
-        if isSignedOut { cards.remove(now: now, disown: true) { $0.card.generation > 0 } }
+        if isSignedOut { cards.remove(as: .disowned, now: now) { $0.card.generation > 0 } }
         // First, because the OS version and language decide how the device is started.
         outbox.putIfChanged(.profile(settings))
         for entry in cards.current { queue(entry, in: settings.environment, now: now) }
@@ -22,19 +22,54 @@ extension Store.State {
             outbox.putIfChanged(.notificationToken(notificationToken, in: settings.environment))
         }
         // An outdated list, or one that overtakes a dismissal, would make the server repeat a start.
-        let list = Report.cards(cards.received)
-        let pending = outbox.pending.map(\.report).filter { $0.body.token == nil }
+        let list = cardList(now: now)
+        let pending = outbox.pending.map(\.report).filter { !$0.mayWait }
         if pending.last != list, pending.contains(where: { $0.subject == list.subject }) { outbox.put(list) }
     }
 
-    mutating func queueCardList() { outbox.put(.cards(cards.received)) }
+    func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
+
+    /// Asks the server about each running card. Only the app can end one that has no update token.
+    mutating func queueChecks() {
+        guard user != nil, omitsStatuses != true else { return }
+        for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
+            outbox.put(.check(entry))
+        }
+    }
+
+    /// A guest keeps its cards. The server moves its topics with its tokens, so unsent choices must follow those.
+    mutating func signIn(_ name: String, _ settings: PhoneSettings, now: Date) {
+        guard user == "" else {
+            if user != nil { signOut(now: now) }
+            return user = name
+        }
+        let choices: [Report] = outbox.pending.map(\.report).filter(\.isChoice)
+        outbox.removeAllButSignOuts()
+        (user, wasGuest) = (name, true)
+        queueChanges(settings, now: now)
+        for choice in choices { outbox.put(choice) }
+    }
+
+    /// Draws the consequences of the final response to a report of the current user.
+    mutating func note(_ response: CarillonResponse, to report: Report, now: Date) {
+        if report.checkedID != nil { outbox.remove(subject: report.subject) }
+        if response.status == 400, report.body.cards?.first?.status != nil {
+            omitsStatuses = true
+            outbox.put(cardList(now: now))
+        }
+        guard !response.isPermanentFailure else { return }
+        isSignedOut = false
+        if report.body.startToken != nil { wasGuest = nil }
+        if report == cardList(now: now) { cards.noteListAccepted(now: now) }
+    }
 
     /// Keeps the start and notification tokens, which iOS does not yield again.
     mutating func signOut(now: Date) {
-        cards.remove(now: now, disown: true) { _ in true }
+        cards.remove(as: .disowned, now: now) { _ in true }
         outbox.removeAllButSignOuts()
         if let user { outbox.put(.signOut(user)) }
-        (user, isSignedOut) = (nil, true)
+        if wasGuest.take() == true { outbox.put(.signOut("")) }
+        (user, isSignedOut, choices) = (nil, true, nil)
     }
 
     private mutating func queue(_ entry: CardLedger.Entry, in environment: PushEnvironment, now: Date) {

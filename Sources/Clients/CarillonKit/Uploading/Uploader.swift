@@ -7,6 +7,7 @@ import Foundation
     private let phone: any Phone
     private let store: Store
     private let refresh: @MainActor () -> Void
+    private let onResponse: @MainActor (Report, CarillonResponse) async -> Void
     private let onError: @MainActor (any Error) -> Void
     private var task: Task<Void, Never>?
     private var backoff: TimeInterval = 1
@@ -14,13 +15,16 @@ import Foundation
     private var isThrottled: Bool = false
 
     /// `refresh` brings the outbox up to date and saves it. It is called before and after each request.
+    /// `onResponse` gets the final responses to the reports of the current user.
     init(
         transport: @escaping Transport, phone: any Phone, store: Store, refresh: @escaping @MainActor () -> Void,
+        onResponse: @escaping @MainActor (Report, CarillonResponse) async -> Void,
         onError: @escaping @MainActor (any Error) -> Void
     ) {
         (self.phone, self.store) = (phone, store)
         self.transport = transport
         self.refresh = refresh
+        self.onResponse = onResponse
         self.onError = onError
     }
 
@@ -49,14 +53,17 @@ import Foundation
         } catch {
             onError(error)
             // The app has no credentials for a former user. Registering the start token again signs that user out.
-            let isObsolete = user != (store.state.user ?? user)
+            let isObsolete = user != (store.state.user ?? user) && !(error is URLError)
             guard isObsolete || response?.isPermanentFailure == true else {
                 // One unavailable activity must not hold up everything else.
-                if response != nil, entry.report.body.token != nil { store.state.outbox.moveToEnd(entry.id) }
+                if response != nil, entry.report.mayWait { store.state.outbox.moveToEnd(entry.id) }
                 scheduleRetry(notBefore: response?.retryAfter)
                 return false
             }
             store.state.outbox.settle(entry.id, isAccepted: false, now: phone.now)
+        }
+        if let response, entry.report.formerUser == nil, user == store.state.user {
+            await onResponse(entry.report, response)
         }
         return true
     }
