@@ -28,6 +28,7 @@ ATTRIBUTES = """
 struct Order: ActivityAttributes {
     struct ContentState: Codable, Hashable { var step: Int; var eta: Date?; var note: String?; var photo: Data? }
     var driver: String
+    var carillon: CarillonCard?
 }
 """
 PRODUCERS = """
@@ -104,6 +105,7 @@ class Nodes(Cluster):
         self._variables |= {
             "CARILLON_APP_CRICKET_SCHEMA_FILE": "schema.json",
             "CARILLON_APP_CRICKET_PHONE_KEYS": ",".join(f"{name}={name}.key" for name in self.phone_keys),
+            "CARILLON_APP_CRICKET_IDENTIFY_CARDS": "true",
             "CARILLON_LIMITS_CREDIT": str(CREDIT),
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "100",
             "CARILLON_SIMULATOR_ANSWER_DELAY_MS": "0",

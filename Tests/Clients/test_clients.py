@@ -96,7 +96,7 @@ class Events(Case):
         outcome = client.outcome(ack, wait_s=30)
         self.assertEqual((outcome.target, outcome.id, outcome.outcome), (order, 'größe/"1"', "apns_accepted"))
         wait_for("the card", lambda: nodes.card(phone))
-        self.assertEqual(nodes.card(phone)["attributes"], {"driver": "Zoë"})
+        self.assertEqual(nodes.card(phone)["attributes"]["driver"], "Zoë")
         client.register_token(order, nodes.card(phone)["token"], user=user, device="d")
 
         state = {"step": 1, "eta": datetime(2026, 9, 21, 14, 13, 20, 500_000, UTC), "photo": b"\xff\0"}
@@ -177,6 +177,45 @@ class Events(Case):
         self.assertEqual((len(error.acks), error.acks[329].target), (333, f"{name}/329"))
         self.assertEqual((stored(name)["instance"], stored(name)["version"]), (2, 3))
         self.assertEqual(client.publish([]), [])
+
+
+class Cards(Case):
+    @each()
+    def test_a_card_is_scheduled_moved_ended_and_restarted(self, variant):
+        client, name = variant.connect(), f"flight/{variant.name}"
+        holder, later = {"user": name, "device": "d"}, datetime.now(UTC).replace(microsecond=0) + timedelta(hours=2)
+        phone, token = nodes.add_phone(tokens="start", attributes_type="Order")
+        client.register_devices([holder | {"start_token": token, "muted": True, "mute_topics": ["gate"]}])
+        [device] = client.list_devices(user=name)["devices"]
+        self.assertEqual((device["muted"], device["muted_topics"]), (True, ["gate"]))
+        client.start(name, {"step": 0}, **START, users=[name], id="own", not_before=later)
+        client.start(name, {"step": 0}, **START, topics=["crew"], id="crew", not_before=later)
+        self.assertEqual(client.cancel_schedule(name, id="crew"), 1)
+        [entry] = client.list_activities(prefix=name, status="scheduled")["activities"]
+        starts = [(start["id"], start["not_before_ms"], start["recipients"]) for start in entry["scheduled"]]
+        self.assertEqual(starts, [("own", later.timestamp() * 1000, [{"user": name, "device": ""}])])
+
+        self.assertEqual(client.move_schedule(name, datetime.now(UTC)), 1)
+        wait_for("the card", lambda: nodes.card(phone))
+        first = nodes.card(phone)["attributes"]["carillon"]["generation"]
+        self.assertEqual(client.end_cards(name, user=name), 1)
+        verdict = client.check_card(name, **holder, generation=first)
+        self.assertEqual(verdict, {"keep": False, "reason": "ended-by-producer"})
+        self.refused("not-allowed", variant.connect("limited").restart_cards, name, **holder)
+        self.assertEqual(client.restart_cards(name, **holder), 1)
+        wait_for("the next card", lambda: nodes.card(phone)["attributes"]["carillon"]["generation"] > first)
+
+    @each([SyncHTTP, AsyncZeroMQ, TypeScript])
+    def test_pages_have_every_activity_of_all_nodes_once(self, variant):
+        client, prefix = variant.connect(), f"page/{variant.name}/"
+        names, found, cursor = [f"{prefix}{number:02}" for number in range(20)], [], None
+        client.publish([variant.library.events.update(name, {"step": 1}) for name in names])
+        client.end(names[0], None)
+        for size in (8, 8, 3):
+            page = client.list_activities(prefix=prefix, status="live", limit=8, cursor=cursor)
+            self.assertEqual(len(page["activities"]), size)
+            found, cursor = found + [entry["activity"] for entry in page["activities"]], page["next"]
+        self.assertEqual((sorted(found), cursor), (names[1:], None))
 
 
 class Devices(Case):
@@ -421,4 +460,4 @@ class Failover(Case):
 
 def load_tests(loader, *_):
     """Failovers come last, so that the other tests have a settled cluster."""
-    return unittest.TestSuite(map(loader.loadTestsFromTestCase, [Events, Devices, Retries, Sessions, Failover]))
+    return unittest.TestSuite(map(loader.loadTestsFromTestCase, [Events, Cards, Devices, Retries, Sessions, Failover]))

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
 # Checks the HTTP interface against its own description: openapi-spec-validator reads the document, schemathesis makes
 # requests from it, good ones and bad ones, and looks at every answer. A node and the simulator run for it on loopback.
+# A client from openapi-python-client also runs a whole match.
 # Arguments go to schemathesis, for example --max-examples 500. CARILLON_BINARY names a program that is built already.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 python="$PWD/.build/python-api/bin/python"
-if ! "$python" -c 'import schemathesis, openapi_spec_validator' 2>/dev/null; then
-    echo "Python packages to install into .build/python-api: schemathesis openapi-spec-validator"
+if ! "$python" -c 'import schemathesis, openapi_spec_validator, openapi_python_client' 2>/dev/null; then
+    echo "Python packages to install into .build/python-api: schemathesis openapi-spec-validator openapi-python-client"
     /usr/bin/python3 -m venv .build/python-api
-    "$python" -m pip install --quiet --disable-pip-version-check 'schemathesis>=4,<5' 'openapi-spec-validator>=0.7,<1'
+    "$python" -m pip install --quiet --disable-pip-version-check 'schemathesis>=4,<5' 'openapi-spec-validator>=0.7,<1' \
+        'openapi-python-client>=0.28,<1'
 fi
 carillon=${CARILLON_BINARY:-}
 if [ -z "$carillon" ]; then build_release; fi
@@ -24,7 +26,18 @@ stage "validate the OpenAPI document"
 curl --silent --fail --output "$home/openapi.json" "$address/v1/openapi.json"
 "$python" -m openapi_spec_validator "$home/openapi.json"
 
+stage "run a match with a generated client"
+echo 'post_hooks: []' >"$home/generator.yaml"
+"$python" -m openapi_python_client generate --path "$home/openapi.json" --config "$home/generator.yaml" \
+    --meta none --output-path "$home/generated"
+PYTHONPATH="$home" CARILLON_TOKEN="$token" "$python" Tests/Clients/generated_match.py "$address" "$carillon"
+
 stage "send generated requests"
+# On an empty node, because schemathesis reuses the names that it finds, and then discards those with a slash.
+kill "$node"
+wait "$node"
+rm -r "$home/data/n1"
+start_node
 # Only events of a known app get any further than its name.
 "$python" - "$home/openapi.json" <<'END'
 import json, sys

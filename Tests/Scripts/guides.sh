@@ -12,6 +12,7 @@ PATH="$(dirname "$carillon"):$PATH"
 export PATH
 source Tests/Clients/tools.sh
 use_clients_from_source
+GLOBIGNORE=Docs/Guides/Plugins.md # It has only Swift code, which Tests/Kit/check.py compiles.
 if [ $# -eq 0 ]; then set -- Docs/Guides/*.md Docs/Recipes.md; fi
 
 for page in "$@"; do

@@ -1,6 +1,7 @@
 """Client for Carillon, a server that delivers iOS Live Activity updates."""
 
 from . import events
+from ._activities import ActivityPage, CardVerdict
 from ._client import AsyncCarillon, Carillon
 from ._devices import Device, DevicePage
 from ._errors import BatchError, CarillonError, RefusedError, UnavailableError, WebhookError
@@ -11,9 +12,11 @@ from .events import Alert, Channel, Event
 
 __all__ = [
     "Ack",
+    "ActivityPage",
     "Alert",
     "AsyncCarillon",
     "BatchError",
+    "CardVerdict",
     "Carillon",
     "CarillonError",
     "Channel",

@@ -9,6 +9,7 @@ class _Card(TypedDict, total=False):
     activity: Required[str]
     instance: int
     generation: int
+    status: Literal["running", "dismissed", "closed", "ended", "vanished", "removed"]
 
 
 class Device(TypedDict, total=False):
@@ -20,9 +21,13 @@ class Device(TypedDict, total=False):
     language: str
     activities_enabled: bool
     frequent_updates: bool
+    muted: bool
     topics: list[str]
     add_topics: list[str]
     remove_topics: list[str]
+    end_topics: list[str]
+    mute_topics: list[str]
+    unmute_topics: list[str]
     topic_prefixes: list[str]
     cards: list[_Card]
     start_token: str
@@ -49,6 +54,8 @@ class _ListedDevice(TypedDict):
     activities_enabled: bool | None
     frequent_updates: bool | None
     topics: list[str]
+    muted: bool | None
+    muted_topics: list[str]
     tokens: list[_ListedToken]
 
 

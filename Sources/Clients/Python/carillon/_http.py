@@ -25,6 +25,12 @@ _ROUTES: dict[tuple[str, str | None], tuple[str, str]] = {
     ("devices", "remove"): ("POST", "devices/remove"),
     ("devices", "list"): ("GET", "devices"),
     ("devices", "topic"): ("GET", "topics/{topic}"),
+    ("cards", "restart"): ("POST", "activities/{activity}/cards/restart"),
+    ("cards", "end"): ("POST", "activities/{activity}/cards/end"),
+    ("cards", "check"): ("POST", "activities/{activity}/cards/check"),
+    ("schedule", "move"): ("POST", "activities/{activity}/schedule/move"),
+    ("schedule", "cancel"): ("POST", "activities/{activity}/schedule/cancel"),
+    ("activities", None): ("GET", "activities"),
     ("channel", "create"): ("PUT", "channels/{channel}"),
     ("channel", "delete"): ("DELETE", "channels/{channel}"),
 }

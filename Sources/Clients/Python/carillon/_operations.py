@@ -3,11 +3,13 @@
 import logging
 import time
 from collections.abc import Iterable, Mapping
+from datetime import datetime
 from typing import Any, Literal, cast
 
+from ._activities import ActivityPage, CardVerdict
 from ._batches import chunks, rounds
 from ._devices import Device, DevicePage, Environment
-from ._encoding import encode, without_none
+from ._encoding import encode, unix_microseconds, without_none
 from ._errors import BatchError, RefusedError, UnavailableError, read_error
 from ._results import Ack, Outcome, read_ack, read_outcome
 from ._retries import Retries, Steps
@@ -120,6 +122,49 @@ class Operations:
             "generation": generation, "reason": reason,
         }
         yield from self._call(self._request("unregister", fields))
+
+    def restart_cards(
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = 1
+    ) -> Steps[int]:
+        """Quietly starts the card of a user or device again, even after a swipe. Returns the number of devices."""
+        fields = {"action": "restart", "activity": activity, "user": user, "device": device, "instance": instance}
+        return int((yield from self._call(self._request("cards", fields)))["devices"])
+
+    def end_cards(
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = 1
+    ) -> Steps[int]:
+        """Ends the card of a user or device until `restart_cards`. Returns the number of devices."""
+        fields = {"action": "end", "activity": activity, "user": user, "device": device, "instance": instance}
+        return int((yield from self._call(self._request("cards", fields)))["devices"])
+
+    def check_card(
+        self, activity: str, *, user: str | None = None, device: str, generation: int, instance: int | None = 1
+    ) -> Steps[CardVerdict]:
+        """Asks whether a phone should keep a card. A relay passes the result back to CarillonKit."""
+        fields = {
+            "action": "check", "activity": activity, "user": user, "device": device, "instance": instance,
+            "generation": generation,
+        }
+        return cast(CardVerdict, (yield from self._call(self._request("cards", fields))))
+
+    def move_schedule(self, activity: str, not_before: datetime, *, id: str | None = None) -> Steps[int]:
+        """Gives the start with this ID, or all unsent starts, a new time. Returns their number."""
+        time_ms = unix_microseconds(not_before) // 1000
+        fields = {"action": "move", "activity": activity, "not_before_ms": time_ms, "id": id}
+        return int((yield from self._call(self._request("schedule", fields)))["starts"])
+
+    def cancel_schedule(self, activity: str, *, id: str | None = None) -> Steps[int]:
+        """Cancels the start with this ID, or all unsent starts. Returns their number."""
+        fields = {"action": "cancel", "activity": activity, "id": id}
+        return int((yield from self._call(self._request("schedule", fields)))["starts"])
+
+    def list_activities(
+        self, *, prefix: str | None = None, status: Literal["scheduled", "live", "ended"] | None = None,
+        cursor: str | None = None, limit: int | None = None,
+    ) -> Steps[ActivityPage]:
+        """Gets one page of activities with their scheduled starts."""
+        fields = {"prefix": prefix, "status": status, "cursor": cursor, "limit": limit}
+        return cast(ActivityPage, (yield from self._call(self._request("activities", fields))))
 
     def create_channel(self, name: str, *, storage: Literal["newest", "none"] | None = None) -> Steps[str]:
         """Creates a channel unless it exists, and returns its APNs channel ID."""

@@ -1,6 +1,7 @@
+import type { ActivityFilter, ActivityPage, CardVerdict } from "./activities.js";
 import { chunks, rounds } from "./batches.js";
-import type { Device, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
-import { encode } from "./encoding.js";
+import type { CardHolder, Device, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
+import { encode, unixMilliseconds } from "./encoding.js";
 import { BatchError, type Failure, RefusedError, readError, UnavailableError } from "./errors.js";
 import {
   type CarillonEvent,
@@ -131,12 +132,48 @@ export class Carillon {
 
   /** Subscribes a card's update token to an activity. The card gets the latest state. */
   async registerToken(activity: string, token: string, options: TokenRegistration = {}): Promise<void> {
-    await this.#call(tokensRequest(`${activityPath(activity)}/tokens`, { ...options, token }));
+    await this.#call(cardRequest(`${activityPath(activity)}/tokens`, { ...options, token }));
   }
 
   /** Unsubscribes an update token, or those of a user or device. */
   async removeTokens(activity: string, which: TokenRemoval): Promise<void> {
-    await this.#call(tokensRequest(`${activityPath(activity)}/tokens/remove`, which));
+    await this.#call(cardRequest(`${activityPath(activity)}/tokens/remove`, which));
+  }
+
+  /** Quietly starts the card of a user or device again, even after a swipe. Returns the number of devices. */
+  async restartCards(activity: string, holder: CardHolder): Promise<number> {
+    const request = cardRequest(`${activityPath(activity)}/cards/restart`, holder);
+    return (await this.#call<{ devices: number }>(request)).devices;
+  }
+
+  /** Ends the card of a user or device until `restartCards`. Returns the number of devices. */
+  async endCards(activity: string, holder: CardHolder): Promise<number> {
+    const request = cardRequest(`${activityPath(activity)}/cards/end`, holder);
+    return (await this.#call<{ devices: number }>(request)).devices;
+  }
+
+  /** Asks whether a phone should keep a card. A relay passes the result back to CarillonKit. */
+  async checkCard(activity: string, card: CardHolder & { device: string; generation: number }): Promise<CardVerdict> {
+    return this.#call(cardRequest(`${activityPath(activity)}/cards/check`, card));
+  }
+
+  /** Gives the start with this ID, or all unsent starts, a new time. Returns their number. */
+  async moveSchedule(activity: string, notBefore: Date, which: { id?: string } = {}): Promise<number> {
+    const json = encode({ ...which, not_before_ms: unixMilliseconds(notBefore, "notBefore") });
+    const request: Request = { method: "POST", path: `${activityPath(activity)}/schedule/move`, json };
+    return (await this.#call<{ starts: number }>(request)).starts;
+  }
+
+  /** Cancels the start with this ID, or all unsent starts. Returns their number. */
+  async cancelSchedule(activity: string, which: { id?: string } = {}): Promise<number> {
+    const json = encode({ ...which });
+    const request: Request = { method: "POST", path: `${activityPath(activity)}/schedule/cancel`, json };
+    return (await this.#call<{ starts: number }>(request)).starts;
+  }
+
+  /** Gets one page of activities with their scheduled starts. */
+  async listActivities(filter: ActivityFilter = {}): Promise<ActivityPage> {
+    return this.#call({ method: "GET", path: `activities${query(filter)}` });
   }
 
   /** Creates a channel unless it exists, and returns its APNs channel ID. */
@@ -184,7 +221,7 @@ function eventsRequest(batch: readonly CarillonEvent[]): Request {
   return { method: "POST", path: "events", lines: batch.map(({ line }) => line) };
 }
 
-function tokensRequest(path: string, { instance = 1, ...fields }: TokenRegistration & TokenRemoval): Request {
+function cardRequest(path: string, { instance = 1, ...fields }: TokenRegistration & TokenRemoval): Request {
   return { method: "POST", path, json: encode({ ...fields, instance: instance ?? undefined }) };
 }
 

@@ -1,4 +1,5 @@
 type Environment = "sandbox" | "production" | "development";
+type CardStatus = "running" | "dismissed" | "closed" | "ended" | "vanished" | "removed";
 
 /** A change to a device. Absent fields stay as they are. */
 export interface Device {
@@ -8,11 +9,15 @@ export interface Device {
   language?: string;
   activities_enabled?: boolean;
   frequent_updates?: boolean;
+  muted?: boolean;
   topics?: readonly string[];
   add_topics?: readonly string[];
   remove_topics?: readonly string[];
+  end_topics?: readonly string[];
+  mute_topics?: readonly string[];
+  unmute_topics?: readonly string[];
   topic_prefixes?: readonly string[];
-  cards?: readonly { activity: string; instance?: number; generation?: number }[];
+  cards?: readonly { activity: string; instance?: number; generation?: number; status?: CardStatus }[];
   start_token?: string;
   attributes_type?: string;
   ordinary_token?: string;
@@ -37,6 +42,8 @@ interface ListedDevice {
   activities_enabled: boolean | null;
   frequent_updates: boolean | null;
   topics: string[];
+  muted: boolean | null;
+  muted_topics: string[];
   tokens: ListedToken[];
 }
 
@@ -47,11 +54,14 @@ export interface DevicePage {
   next: string | null;
 }
 
-interface Card {
+export interface CardHolder {
   user?: string;
   device?: string;
   /** Default: 1, as for events. null means the latest. */
   instance?: number | null;
+}
+
+interface Card extends CardHolder {
   generation?: number;
 }
 

@@ -1,5 +1,6 @@
+export type { ActivityFilter, ActivityPage, CardVerdict } from "./activities.js";
 export { Carillon, type ClientOptions } from "./client.js";
-export type { Device, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
+export type { CardHolder, Device, DevicePage, TokenRegistration, TokenRemoval } from "./devices.js";
 export { BatchError, CarillonError, RefusedError, UnavailableError, WebhookError } from "./errors.js";
 export {
   type Alert,
