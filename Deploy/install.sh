@@ -85,6 +85,21 @@ need_promtool() { # of Debian's package prometheus, without the server that the 
     export PATH
 }
 
+need_nginx() { # of Debian's package, without the server that the package would start
+    local home="$PWD/.build/nginx"
+    PATH="$PATH:/usr/sbin:$home/usr/sbin"
+    export PATH
+    if command -v nginx >/dev/null; then return; fi
+    echo "Debian package to unpack into .build/nginx: nginx"
+    mkdir -p "$home"
+    (
+        cd "$home"
+        apt-get download -qq nginx 2>/dev/null || { as_root apt-get update -qq && apt-get download -qq nginx; }
+        dpkg-deb --fsys-tarfile nginx_*.deb | tar -x ./usr/sbin/nginx
+        rm nginx_*.deb
+    )
+}
+
 need_helm() { # from the PATH, or else from conda-forge, because Debian does not package it
     PATH="$PATH:$PWD/.build/helm/bin"
     export PATH

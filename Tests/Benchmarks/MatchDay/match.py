@@ -10,13 +10,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import phones
 import workload
+from http_load import HTTPLoad, Result
 from mock_apns import MockAPNs, Record
 from nodes import NAMES, Nodes, wait_for
 from producer import Producer, Refused
 from report import phase
 
 GOALS = (1, 2, 3)
+PHONES_PER_SECOND = 100_000 / 60
 
 
 @dataclass
@@ -28,14 +31,16 @@ class Failover:
 
 class Match:
     def __init__(
-        self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str]
+        self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str],
+        phone_listener: str = "",
     ) -> None:
         apns.reset()
-        self.nodes: Nodes = Nodes(stack, binary, apns, overrides)
+        self.nodes: Nodes = Nodes(stack, binary, apns, overrides, phones=phone_listener)
         self.producer: Producer = Producer(stack, self.nodes)
         self._apns: MockAPNs = apns
         self._record: Record = apns.record
         self._devices: int = devices
+        self._score: int = 0
         self._on_tokens: range = workload.on_ios_17(devices)
         print(f"\n{devices:,} devices, in {self.nodes.directory}", flush=True)
 
@@ -67,19 +72,29 @@ class Match:
     def goals(self) -> list[float]:
         """Publishes an update every second, and a goal between two updates every five seconds."""
         scored: list[float] = []
+        goals = [self._score + goal for goal in GOALS]
         with self._phase("goals"):
             began = time.monotonic()
-            for tick in itertools.takewhile(lambda _: not self._has_everyone(GOALS[-1]), range(240)):
+            for tick in itertools.takewhile(lambda _: not self._has_everyone(goals[-1]), range(240)):
                 due = began + tick / 2
                 time.sleep(max(0, due - time.monotonic()))
                 if tick % 2 == 0:
-                    self.producer.publish("match-1", workload.update(len(scored), tick + 1))
-                elif tick % 10 == 3 and len(scored) < len(GOALS):
+                    self.producer.publish("match-1", workload.update(self._score, tick + 1))
+                elif tick % 10 == 3 and len(scored) < len(goals):
                     scored.append(due)
-                    self.producer.publish("match-1", workload.update(len(scored), tick + 1, alert="Goal"))
-            wait_for("the last goal", lambda: self._has_everyone(GOALS[-1]), seconds=1)
+                    self._score += 1
+                    self.producer.publish("match-1", workload.update(self._score, tick + 1, alert="Goal"))
+            wait_for("the last goal", lambda: self._has_everyone(goals[-1]), seconds=1)
         print(f"  {self._record.alerts:,} alerts for {len(self._on_tokens):,} tokens and the channel")
-        return [self._record.reached_at[goal] / 1e9 - at for goal, at in zip(GOALS, scored, strict=True)]
+        return [self._record.reached_at[goal] / 1e9 - at for goal, at in zip(goals, scored, strict=True)]
+
+    def goals_amid_phones(self, count: int) -> tuple[list[float], Result]:
+        """Plays `goals` while `count` phones report, with a new plain connection for each request."""
+        requests = list(phones.after_start(phones.report_form(self.nodes.phone_ports[0]), range(count), closes=True))
+        load, per_second = HTTPLoad(self._apns.directory, requests), PHONES_PER_SECOND * len(requests) / count
+        with self._phase("phones"), ThreadPoolExecutor(1) as thread:
+            reports = thread.submit(load.send, "plain", per_second, self.nodes.phone_ports)
+            return self.goals(), reports.result()
 
     def kill_owner(self) -> Failover:
         """Starts a second activity, and kills its owner when a third of the starts have arrived."""
@@ -143,6 +158,4 @@ class Match:
             print(f"  largest node: {self.nodes.memory() / 1e6:.0f} MB")
         finally:
             print(f"  APNs: {record.started:,} started, {record.on_channel:,} on a channel, scores {record.reached[:]}")
-            for reason, count in self.producer.retries.most_common(5):
-                print(f"  retried {count} times: {reason}")
-            self.producer.retries.clear()
+            self.producer.print_retries()

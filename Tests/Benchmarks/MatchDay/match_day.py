@@ -6,24 +6,27 @@ CARILLON_BINARY names the build to measure. Exits with status 1 if a target is m
 import argparse
 import contextlib
 import os
+import statistics
 import sys
 import time
 from pathlib import Path
 
+import options
 import workload
 from match import GOALS, Match
 from mock_apns import MockAPNs
 from report import Report, phase
+from report_costs import ReportCosts
 from singles import Singles, p99
 
-PHASES = ("register", "start", "goals", "kill-owner", "kill-registry", "scale")
+PHASES = ("register", "start", "goals", "phones", "kill-owner", "kill-registry", "reports", "scale")
 KEY_INTERVAL_SECONDS = 1
 H2LOAD_CONNECTIONS = (8, 16, 32)
 
 
 class MatchDay:
-    def __init__(self, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str]) -> None:
-        self.report: Report = Report()
+    def __init__(self, binary: Path, apns: MockAPNs, devices: int, overrides: dict[str, str], report: Report) -> None:
+        self.report: Report = report
         self._binary: Path = binary
         self._apns: MockAPNs = apns
         self._devices: int = devices
@@ -34,10 +37,10 @@ class MatchDay:
         pushes = len(workload.on_ios_17(self._devices)) + 1
         one_goal = self._baseline(pushes, workload.MATCH_TOKEN, workload.update(1, alert="Goal"))
         with contextlib.ExitStack() as stack:
-            match = Match(stack, self._binary, self._apns, self._devices, self._overrides)
+            match = Match(stack, self._binary, self._apns, self._devices, self._overrides, "plain")
             self._compare("Registering all devices", match.register(), all_devices, 10)
-            if phases & {"start", "goals"}:
-                self._deliver(match, all_devices, one_goal if "goals" in phases else None)
+            if phases & {"start", "goals", "phones"}:
+                self._deliver(match, all_devices, one_goal, phases)
             if "kill-owner" in phases:
                 failover = match.kill_owner()
                 self.report.add("Owner killed: starts resume", failover.seconds, 5, "s")
@@ -54,7 +57,7 @@ class MatchDay:
             note = f"{cost:.2f} and {large[name]:.2f}"
             self.report.add(f"{many:,} / {few:,} devices: {name}", large[name] / cost, 12, "x", note)
 
-    def _deliver(self, match: Match, all_devices: float, one_goal: float | None) -> None:
+    def _deliver(self, match: Match, all_devices: float, one_goal: float, phases: set[str]) -> None:
         singles = Singles(match.producer, self._apns.record)
         # The first round opens connections and proves the tokens, which would inflate the idle value.
         for _ in range(2):
@@ -63,18 +66,30 @@ class MatchDay:
         busy: dict[str, list[float]] = {}
         with singles.running() as busy["start"]:
             self._compare("Start", match.start(), all_devices, 2.5)
-        if one_goal:
+        if phases & {"goals", "phones"}:
             with singles.running() as busy["tokens"]:
                 match.report_tokens()
             with singles.running() as busy["goals"]:
-                for goal, seconds in zip(GOALS, match.goals(), strict=True):
-                    self._compare(f"Goal {goal}", seconds, one_goal, 1.3, KEY_INTERVAL_SECONDS)
+                goals = match.goals()
+            for goal, seconds in zip(GOALS, goals, strict=True):
+                self._compare(f"Goal {goal}", seconds, one_goal, 1.3, KEY_INTERVAL_SECONDS)
             peak = f"peak {match.nodes.memory('VmHWM') / self._devices:.0f} B"
             self.report.add("Memory per device, largest node", match.nodes.memory() // self._devices, 1000, "B", peak)
+            if "phones" in phases:
+                with singles.running() as busy["phones"]:
+                    self._add_phones(match, statistics.median(goals))
         for name, latencies in busy.items():
             added, note = round((p99(latencies) - p99(idle)) * 1000), f"idle p99 {p99(idle) * 1000:.0f} ms"
             self.report.add(f"Single-token p99 above idle: {name}", added, 250, "ms", note)
         self.report.add("Started twice", self._apns.record.started_twice, 0)
+
+    def _add_phones(self, match: Match, usual_goal: float) -> None:
+        count = self._devices // 10
+        goals, reports = match.goals_amid_phones(count)
+        self.report.add(f"{count:,} phones: requests not served", reports.unserved, 0, note=str(reports))
+        note = f"{', '.join(f'{seconds:.2f}' for seconds in goals)} s against {usual_goal:.2f} s"
+        delay = round((statistics.median(goals) - usual_goal) * 1000)
+        self.report.add(f"{count:,} phones: median goal later by", delay, 250, "ms", note)
 
     def _costs(self, devices: int) -> dict[str, float]:
         with contextlib.ExitStack() as stack:
@@ -99,38 +114,26 @@ class MatchDay:
         self.report.add(name, seconds, factor * baseline + extra, "s", note)
 
 
-def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="Deploy/bench.sh match-day", description=__doc__)
-    parser.add_argument("phases", nargs="*", help=f"{', '.join(PHASES)}; each runs with what it needs (default: all)")
-    parser.add_argument("--devices", type=int, default=1_000_000, help="1,000 to 8,000,000 (default: 1,000,000)")
-    parser.add_argument(
-        "--set", action="append", default=[], metavar="VARIABLE=VALUE",
-        help="override a setting, such as CARILLON_DELIVERY_CONNECTIONS=4",
-    )
-    arguments = parser.parse_args()
-    if unknown := set(arguments.phases) - set(PHASES):
-        parser.error(f"unknown phase {min(unknown)}; choose from {', '.join(PHASES)}")
-    if not 1000 <= arguments.devices <= 8_000_000:
-        parser.error("--devices must be 1,000 to 8,000,000")
-    if not all("=" in setting for setting in arguments.set):
-        parser.error("--set takes VARIABLE=VALUE")
-    if not os.access(os.environ.get("CARILLON_BINARY", ""), os.X_OK):
-        parser.error("CARILLON_BINARY must name an executable")
-    return arguments
-
-
 def main() -> int:
-    arguments = parse_arguments()
-    phases, overrides = set(arguments.phases or PHASES), dict(setting.split("=", 1) for setting in arguments.set)
-    print("settings:", *(arguments.set or ["defaults"]))
+    parser = argparse.ArgumentParser(prog="Deploy/bench.sh match-day", description=__doc__)
+    parser.add_argument("--reports", type=int, default=20_000, help="for `reports`; at least 1,000 (default: 20,000)")
+    arguments = options.parse(parser, PHASES)
+    if arguments.reports < 1000:
+        parser.error("--reports must be at least 1,000")
+    report = Report(arguments.baseline)
     with contextlib.ExitStack() as stack:
-        day = MatchDay(Path(os.environ["CARILLON_BINARY"]), MockAPNs(stack), arguments.devices, overrides)
-        stack.callback(day.report.show)
-        if phases - {"scale"}:
-            day.play(phases)
-        if "scale" in phases:
+        apns = MockAPNs(stack)
+        day = MatchDay(arguments.binary, apns, arguments.devices, arguments.overrides, report)
+        stack.callback(report.show)
+        if arguments.save:
+            stack.callback(report.save, arguments.save)
+        if arguments.phases - {"reports", "scale"}:
+            day.play(arguments.phases)
+        if "reports" in arguments.phases:
+            ReportCosts(arguments.binary, apns, arguments.overrides, report).measure(arguments.reports)
+        if "scale" in arguments.phases:
             day.scale()
-    return 0 if day.report.all_met else 1
+    return 0 if report.all_met else 1
 
 
 if __name__ == "__main__":

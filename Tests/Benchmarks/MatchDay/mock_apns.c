@@ -7,7 +7,7 @@
 
 #include "NeutralServer.h"
 
-enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 4, CHANNEL = DEVICES_MAX - 1 };
+enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 8, CHANNEL = DEVICES_MAX - 1 };
 
 // A token ends with one of these digits and eight for its device's number.
 enum { START_TOKEN = 'a', MATCH_TOKEN = 'b', SINGLE_TOKEN = 'c' };

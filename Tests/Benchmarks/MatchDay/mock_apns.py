@@ -15,6 +15,7 @@ from workload import token
 HERE = Path(__file__).resolve().parent
 DELAY_MS = 50
 DEVICES_MAX = 1 << 24
+SCORES = 8
 
 
 class Record(ctypes.Structure):
@@ -29,13 +30,16 @@ class Record(ctypes.Structure):
         ("start_received_at", ctypes.c_int64),
         ("longest_pause", ctypes.c_int64),
         ("pause_ended_at", ctypes.c_int64),
-        ("reached", ctypes.c_int64 * 4),
-        ("reached_at", ctypes.c_int64 * 4),
+        ("reached", ctypes.c_int64 * SCORES),
+        ("reached_at", ctypes.c_int64 * SCORES),
         ("alerts", ctypes.c_int64),
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),
     )
+
+    def has_reached_channel(self, goals: int) -> bool:
+        return self.next_score[DEVICES_MAX - 1] > goals
 
 
 class MockAPNs:

@@ -1,10 +1,12 @@
-"""Three nodes on loopback with default settings, which send to the mock APNs."""
+"""Nodes on loopback with default settings, which send to the mock APNs."""
 
+import collections
 import contextlib
 import json
 import os
 import random
 import re
+import secrets
 import socket
 import subprocess
 import tempfile
@@ -15,6 +17,7 @@ from pathlib import Path
 from mock_apns import MockAPNs
 
 NAMES = ("n1", "n2", "n3")
+PHONE_SECRET = secrets.token_hex(32)
 CONFIGURATION = """config_version = 1
 [app.football]
 bundle_id = "com.example.football"
@@ -22,6 +25,7 @@ environment = "simulator"
 team_id = "SIMTEAM001"
 key_id = "SIMKEY0001"
 key_file = "{directory}/provider.p8"
+{phone_settings}
 [environment.simulator]
 send_host = "127.0.0.1"
 send_port = {port}
@@ -45,7 +49,7 @@ def wait_for(what: str, condition: Callable[[], object], pause: float = 0.02, se
         time.sleep(pause)
 
 
-def _free_ports() -> Iterator[int]:
+def free_ports() -> Iterator[int]:
     for port in random.sample(range(10_000, 32_768), 1000):
         with contextlib.suppress(OSError):
             socket.create_server(("127.0.0.1", port)).close()
@@ -53,21 +57,29 @@ def _free_ports() -> Iterator[int]:
 
 
 class Nodes:
-    """Runs until `stack` closes. `overrides` are environment variables for the nodes."""
+    """Runs until `stack` closes. `overrides` are environment variables for the nodes.
 
-    def __init__(self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str]) -> None:
+    With `phones`, which is plain or tls, each node has a phone listener and the app is set up for CarillonKit.
+    """
+
+    def __init__(
+        self, stack: contextlib.ExitStack, binary: Path, apns: MockAPNs, overrides: dict[str, str], count: int = 3,
+        phones: str = "",
+    ) -> None:
         self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-match-")))
         self.binary: Path = binary.resolve()
         self.http_ports: dict[str, int] = {}
+        self.phone_ports: list[int] = []
+        self._names: list[str] = [f"n{number + 1}" for number in range(count)]
         self._stack: contextlib.ExitStack = stack
         self._variables: dict[str, str] = {"PATH": os.defpath} | overrides
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
-        self._configure(apns)
-        for owner in ["admin ops", *(f"node {name}" for name in NAMES)]:
+        self._configure(apns, phones)
+        for owner in ["admin ops", *(f"node {name}" for name in self._names)]:
             self.run(f"keys new --role {owner}")
         self.token: str = re.findall(r"crl_\w+", self.run("keys new --role producer --http scores"))[0]
         stack.push(self._print_logs_after_error)
-        for name in NAMES:
+        for name in self._names:
             self.start(name)
         self.wait_until_healthy()
 
@@ -88,6 +100,17 @@ class Nodes:
 
     def wait_until_healthy(self) -> None:
         self.run("status --exit-when-healthy --within 180s")
+
+    def wait_until_balanced(self) -> None:
+        """A cluster is healthy before its last nodes have got their shards."""
+
+        def is_balanced() -> bool:
+            owners = collections.Counter(shard["owner"] for shard in json.loads(self.run("shards --all -o json")))
+            counts = [owners[name] for name in self._names]
+            return max(counts) - min(counts) <= 2
+
+        wait_for("the shards to be balanced", is_balanced, pause=0.5)
+        self.wait_until_healthy()
 
     def owner(self, activity: str) -> str:
         return json.loads(self.run(f"shards --key football/activity/{activity} -o json"))["owner"]
@@ -113,13 +136,22 @@ class Nodes:
             raise RuntimeError(f"carillon {command}: status {result.returncode}\n{result.stdout}{result.stderr}")
         return result.stdout
 
-    def _configure(self, apns: MockAPNs) -> None:
-        text, ports = CONFIGURATION.format(directory=apns.directory, port=apns.port), _free_ports()
-        for name in NAMES:
+    def _configure(self, apns: MockAPNs, phones: str) -> None:
+        (self.directory / "phone.secret").write_text(PHONE_SECRET)
+        phone_settings = 'identify_cards = true\nphone_keys = ["HS256=phone.secret"]' if phones else ""
+        text = CONFIGURATION.format(directory=apns.directory, port=apns.port, phone_settings=phone_settings)
+        ports = free_ports()
+        for name in self._names:
             listeners = dict(zip(("producers", "control", "data", "http", "probes"), ports, strict=False))
             self.http_ports[name] = listeners["http"]
+            if phones:
+                listeners["phones"] = next(ports)
+                self.phone_ports.append(listeners["phones"])
             text += f'[node.{name}]\ndata_dir = "data/{name}"\n'
             text += "".join(f'{key} = "tcp://127.0.0.1:{port}"\n' for key, port in listeners.items())
+            if phones == "tls":
+                text += f'phones_certificate_file = "{apns.directory}/server.pem"\n'
+                text += f'phones_key_file = "{apns.directory}/server.key"\n'
         (self.directory / "cluster.toml").write_text(text)
 
     def _print_logs_after_error(self, error: object, *_: object) -> None:

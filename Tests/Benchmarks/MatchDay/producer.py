@@ -61,6 +61,12 @@ class Producer:
             self.retries[" ".join(problems[0].get(key, "") for key in ("type", "detail")).strip()] += 1
             time.sleep(RETRY_SECONDS)
 
+    def print_retries(self) -> None:
+        """Prints the most common reasons since the last call."""
+        for reason, count in self.retries.most_common(5):
+            print(f"  retried {count} times: {reason}")
+        self.retries.clear()
+
     def _send(self, path: str, body: bytes | None, event_id: str) -> tuple[int, bytes]:
         names = list(self._nodes.pids)
         name = names[next(self._turns) % len(names)]

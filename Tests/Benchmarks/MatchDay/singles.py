@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from mock_apns import Record
 from nodes import wait_for
 from producer import Producer
-from workload import SINGLE_TOKEN, encode, token, update
+from workload import SINGLE_TOKEN, encode, single_event, token
 
 ACTIVITIES = 1000
 BATCH = 10
@@ -57,11 +57,8 @@ class Singles:
             request.result()
 
     def _publish(self, first: int) -> None:
-        events = (
-            {"activity": f"order-{n % ACTIVITIES}", "id": str(n), "revision": n + 1, "payload": update(serial=n)}
-            for n in range(first, first + BATCH)
-        )
-        self._producer.request("events", b"".join(encode(event) + b"\n" for event in events))
+        events = "".join(single_event(serial, ACTIVITIES) + "\n" for serial in range(first, first + BATCH))
+        self._producer.request("events", events.encode())
 
     def _answered_at(self, serial: int) -> float:
         """A conflated update counts as delivered with the one that replaced it. 0 until then."""

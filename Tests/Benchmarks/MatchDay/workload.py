@@ -21,8 +21,12 @@ def on_ios_17(devices: int) -> range:
     return range(0, devices, 5)
 
 
-def device(number: int) -> str:
-    version = "17.6" if number % 5 == 0 else "18.2"
+def is_on_ios_17(number: int) -> bool:
+    return number % 5 == 0
+
+
+def device(number: int, all_on_ios_17: bool = False) -> str:
+    version = "17.6" if all_on_ios_17 or is_on_ios_17(number) else "18.2"
     return (
         f'{{"user":"user-{number}","device":"phone-{number}","os_version":"{version}","language":"en",'
         f'"topics":{_TOPICS[number % 3]},"start_token":"{token(START_TOKEN, number)}","attributes_type":"Match"}}'
@@ -31,6 +35,12 @@ def device(number: int) -> str:
 
 def update_token(number: int) -> str:
     return f'{{"user":"user-{number}","device":"phone-{number}","token":"{token(MATCH_TOKEN, number)}"}}'
+
+
+def single_event(serial: int, activities: int) -> str:
+    """An update for one of the activities that have a single token, which take turns."""
+    fields = {"activity": f"order-{serial % activities}", "id": str(serial), "revision": serial + 1}
+    return encode(fields | {"payload": update(serial=serial)}).decode()
 
 
 def batches(line: Callable[[int], str], numbers: range) -> list[bytes]:

@@ -1,0 +1,78 @@
+"""Runs the same work on three and on six nodes, and compares their CPU time (Docs/Performance.md).
+
+CARILLON_BINARY names the build to measure. Exits with status 1 if a target is missed.
+"""
+
+import argparse
+import contextlib
+import os
+import sys
+
+import options
+from cluster_work import ClusterWork, Cost
+from mock_apns import MockAPNs
+from report import Report
+
+PHASES = ("audience", "small")
+
+
+def measure(arguments: argparse.Namespace, apns: MockAPNs, nodes: int) -> dict[str, Cost]:
+    """Each phase gets a new cluster."""
+    costs: dict[str, Cost] = {}
+    if "audience" in arguments.phases:
+        with contextlib.ExitStack() as stack:
+            costs |= ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes).audience(arguments.devices)
+    if "small" in arguments.phases:
+        with contextlib.ExitStack() as stack:
+            costs |= ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes).small(arguments.activities)
+    return costs
+
+
+def show_costs(three: dict[str, Cost], six: dict[str, Cost]) -> None:
+    print(
+        f"\nAll processes share {len(os.sched_getaffinity(0))} CPUs, so wall time does not show what nodes on separate"
+        " machines would gain.\nThere the busiest node sets the pace, so the gain compares its CPU time."
+    )
+    print(f"\n{'WORK':<20}{'NODES':>6}{'WALL':>10}{'ALL NODES':>12}{'BUSIEST':>10}{'SHARE':>8}{'BUSIEST, EACH':>15}")
+    for work in three:
+        for nodes, cost in ((3, three[work]), (6, six[work])):
+            print(
+                f"{work:<20}{nodes:>6}{cost.seconds:>8.1f} s{cost.total:>10.2f} s{cost.busiest:>8.2f} s"
+                f"{cost.busiest / cost.total:>8.0%}{cost.busiest / cost.items * 1e6:>12.1f} us"
+            )
+
+
+def judge(report: Report, three: dict[str, Cost], six: dict[str, Cost]) -> None:
+    for work, cost in three.items():
+        name, gain = f"Gain from six nodes: {work}", cost.busiest / six[work].busiest
+        if work in ("start", "updates", "small activities"):
+            report.add_at_least(name, gain, 1.5, "x")
+        else:
+            report.compare(name, gain, None, "x")
+    for work in (work for work in ("start", "updates") if work in three):
+        report.add(f"Busiest of three nodes' share: {work}", 100 * three[work].busiest / three[work].total, 45, "%")
+        report.compare(f"CPU of three nodes: {work}", three[work].total, 1.2, "s")
+    if small := three.get("small activities"):
+        report.compare("CPU of three nodes: small activities", small.total, None, "s")
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="Deploy/bench.sh scale-out", description=__doc__)
+    parser.add_argument("--activities", type=int, default=100_000, help="1,000 to 120,000 (default: 100,000)")
+    arguments = options.parse(parser, PHASES)
+    if not 1000 <= arguments.activities <= 120_000:
+        parser.error("--activities must be 1,000 to 120,000")
+    report = Report(arguments.baseline)
+    with contextlib.ExitStack() as stack:
+        apns = MockAPNs(stack)
+        three, six = measure(arguments, apns, 3), measure(arguments, apns, 6)
+    show_costs(three, six)
+    judge(report, three, six)
+    report.show()
+    if arguments.save:
+        report.save(arguments.save)
+    return 0 if report.all_met else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
