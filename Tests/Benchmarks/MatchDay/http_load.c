@@ -156,6 +156,13 @@ static void read_requests(const char *path) {
     for (long i = 0; i < count; i++, text += strlen(text) + 1) requests[i].text = text;
 }
 
+// The order of preference is that of iOS. It decides most of a handshake's cost.
+static void prepare_tls(void) {
+    tls_context = SSL_CTX_new(TLS_client_method());
+    SSL_CTX_set1_groups_list(tls_context, "X25519:P-256:P-384");
+    SSL_CTX_set_ciphersuites(tls_context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384");
+}
+
 static int ascending(const void *a, const void *b) {
     return (*(double *)a > *(double *)b) - (*(double *)a < *(double *)b);
 }
@@ -164,7 +171,7 @@ int main(int argument_count, char **arguments) {
     if (argument_count < 5) return 64;
     signal(SIGPIPE, SIG_IGN);
     is_kept = strcmp(arguments[1], "kept") == 0;
-    if (strcmp(arguments[1], "tls") == 0) tls_context = SSL_CTX_new(TLS_client_method());
+    if (strcmp(arguments[1], "tls") == 0) prepare_tls();
     read_requests(arguments[3]);
     poller = epoll_create1(0);
     for (; idle_count < CONNECTIONS; idle_count++) {
