@@ -1,7 +1,9 @@
 """The phases of a match on one cluster. Delivery times and counts come from the mock APNs."""
 
 import contextlib
+import functools
 import itertools
+import random
 import signal
 import time
 from collections.abc import Iterator
@@ -20,11 +22,14 @@ from report import phase
 
 GOALS = (1, 2, 3)
 PHONES_PER_SECOND = 100_000 / 60
+# Goals use up the channel's burst, which must refill before further ones can be compared with them.
+HALF_TIME_SECONDS = 5
+PROBED_DEVICES = 24
 
 
 @dataclass
 class Failover:
-    seconds: float | None
+    seconds: float
     unknown: int
     unaccounted: int
 
@@ -41,6 +46,7 @@ class Match:
         self._record: Record = apns.record
         self._devices: int = devices
         self._score: int = 0
+        self._point_of_second: float = random.random()
         self._on_tokens: range = workload.on_ios_17(devices)
         print(f"\n{devices:,} devices, in {self.nodes.directory}", flush=True)
 
@@ -73,6 +79,8 @@ class Match:
         """Publishes an update every second, and a goal between two updates every five seconds."""
         scored: list[float] = []
         goals = [self._score + goal for goal in GOALS]
+        # Timestamps are whole seconds, so goals compare only if published at the same point of a second.
+        time.sleep((self._point_of_second - time.time()) % 1)
         with self._phase("goals"):
             began = time.monotonic()
             for tick in itertools.takewhile(lambda _: not self._has_everyone(goals[-1]), range(240)):
@@ -92,25 +100,27 @@ class Match:
         """Plays `goals` while `count` phones report, with a new plain connection for each request."""
         requests = list(phones.after_start(phones.report_form(self.nodes.phone_ports[0]), range(count), closes=True))
         load, per_second = HTTPLoad(self._apns.directory, requests), PHONES_PER_SECOND * len(requests) / count
+        time.sleep(HALF_TIME_SECONDS)
         with self._phase("phones"), ThreadPoolExecutor(1) as thread:
             reports = thread.submit(load.send, "plain", per_second, self.nodes.phone_ports)
             return self.goals(), reports.result()
 
-    def kill_owner(self) -> Failover:
-        """Starts a second activity, and kills its owner when a third of the starts have arrived."""
+    def kill_during_start(self, activity: str, kills_owner: bool) -> Failover:
+        """Starts another activity, and kills its owner or another node when a third of the starts have arrived."""
         self._heal()
         self._apns.reset()
-        record, owner = self._record, self.nodes.owner("match-2")
-        with self._phase(f"kill-owner ({owner})"):
-            self.producer.publish("match-2", workload.start(), workload.AUDIENCE)
+        record, owner = self._record, self.nodes.owner(activity)
+        victim = owner if kills_owner else min(set(NAMES) - {owner})
+        with self._phase(f"kill {victim} (owner {owner})"), ThreadPoolExecutor(PROBED_DEVICES) as pool:
+            self.producer.publish(activity, workload.start(), workload.AUDIENCE)
             wait_for("a third of the starts", lambda: record.started >= self._devices // 3, pause=0.002)
             record.longest_pause, killed_at = 0, time.monotonic()
-            self.nodes.stop(owner, signal.SIGKILL)
-            dead_at = time.monotonic()
-            unknown = self._final_funnel("match-2")["unknown"]
-        # A small audience may be in flight all at once, which leaves nothing to resume.
-        resumed_at = record.pause_ended_at / 1e9
-        seconds = resumed_at - killed_at if resumed_at > dead_at + 0.25 else None
+            self.nodes.stop(victim, signal.SIGKILL)
+            # Other nodes may go on sending their part of the audience, so the mock need not see any pause.
+            served_at = max(pool.map(functools.partial(self._probe, activity), range(PROBED_DEVICES)))
+            unknown = self._final_funnel(activity)["unknown"]
+        resumed_at = record.pause_ended_at / 1e9 if record.longest_pause > 0.5e9 else 0
+        seconds = max(served_at, resumed_at) - killed_at
         return Failover(seconds, unknown, max(0, self._devices - record.started - unknown))
 
     def kill_registry(self) -> float:
@@ -134,6 +144,12 @@ class Match:
             self.nodes.stop(owner, signal.SIGKILL)
             wait_for("a registration to succeed", probe, pause=0.1)
         return min(successes) - killed_at
+
+    def _probe(self, activity: str, number: int) -> float:
+        """Returns when the node that would hold an unknown device's card has responded to a request for it."""
+        device = {"user": f"probe-{number}", "device": f"probe-{number}"}
+        self.producer.request(f"activities/{activity}/tokens/remove", workload.encode(device))
+        return time.monotonic()
 
     def _heal(self) -> None:
         for name in set(NAMES) - set(self.nodes.pids):

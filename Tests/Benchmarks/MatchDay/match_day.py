@@ -13,13 +13,13 @@ from pathlib import Path
 
 import options
 import workload
-from match import GOALS, Match
+from match import GOALS, Failover, Match
 from mock_apns import MockAPNs
 from report import Report, phase
 from report_costs import ReportCosts
 from singles import Singles, p99
 
-PHASES = ("register", "start", "goals", "phones", "kill-owner", "kill-registry", "reports", "scale")
+PHASES = ("register", "start", "goals", "phones", "kill-owner", "kill-other", "kill-registry", "reports", "scale")
 KEY_INTERVAL_SECONDS = 1
 H2LOAD_CONNECTIONS = (8, 16, 32)
 
@@ -42,11 +42,9 @@ class MatchDay:
             if phases & {"start", "goals", "phones"}:
                 self._deliver(match, all_devices, one_goal, phases)
             if "kill-owner" in phases:
-                failover = match.kill_owner()
-                self.report.add("Owner killed: starts resume", failover.seconds, 5, "s")
-                self.report.add("Owner killed: started twice", self._apns.record.started_twice, 0)
-                self.report.add("Owner killed: unknown", 100 * failover.unknown / self._devices, 2, "%")
-                self.report.add("Owner killed: neither started nor unknown", failover.unaccounted, 0)
+                self._add_failover("Owner killed", match.kill_during_start("match-2", kills_owner=True))
+            if "kill-other" in phases:
+                self._add_failover("Other node killed", match.kill_during_start("match-3", kills_owner=False))
             if "kill-registry" in phases:
                 self.report.add("Registry owner killed: registrations resume", match.kill_registry(), 3, "s")
 
@@ -82,6 +80,12 @@ class MatchDay:
             added, note = round((p99(latencies) - p99(idle)) * 1000), f"idle p99 {p99(idle) * 1000:.0f} ms"
             self.report.add(f"Single-token p99 above idle: {name}", added, 250, "ms", note)
         self.report.add("Started twice", self._apns.record.started_twice, 0)
+
+    def _add_failover(self, name: str, failover: Failover) -> None:
+        self.report.add(f"{name}: starts resume", failover.seconds, 5, "s")
+        self.report.add(f"{name}: started twice", self._apns.record.started_twice, 0)
+        self.report.add(f"{name}: unknown", 100 * failover.unknown / self._devices, 2, "%")
+        self.report.add(f"{name}: neither started nor unknown", failover.unaccounted, 0)
 
     def _add_phones(self, match: Match, usual_goal: float) -> None:
         count = self._devices // 10

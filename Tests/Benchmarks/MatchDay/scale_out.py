@@ -34,8 +34,8 @@ def show_costs(three: dict[str, Cost], six: dict[str, Cost]) -> None:
         " machines would gain.\nThere the busiest node sets the pace, so the gain compares its CPU time."
     )
     print(f"\n{'WORK':<20}{'NODES':>6}{'WALL':>10}{'ALL NODES':>12}{'BUSIEST':>10}{'SHARE':>8}{'BUSIEST, EACH':>15}")
-    for work in three:
-        for nodes, cost in ((3, three[work]), (6, six[work])):
+    for work, on_three in three.items():
+        for nodes, cost in ((3, on_three), (6, six[work])):
             print(
                 f"{work:<20}{nodes:>6}{cost.seconds:>8.1f} s{cost.total:>10.2f} s{cost.busiest:>8.2f} s"
                 f"{cost.busiest / cost.total:>8.0%}{cost.busiest / cost.items * 1e6:>12.1f} us"
