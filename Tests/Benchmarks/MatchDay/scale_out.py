@@ -14,18 +14,32 @@ from mock_apns import MockAPNs
 from report import Report
 
 PHASES = ("audience", "small")
+SMALL_UPDATES = 4
 
 
-def measure(arguments: argparse.Namespace, apns: MockAPNs, nodes: int) -> dict[str, Cost]:
-    """Each phase gets a new cluster."""
-    costs: dict[str, Cost] = {}
-    if "audience" in arguments.phases:
+def measure(arguments: argparse.Namespace, apns: MockAPNs) -> dict[int, dict[str, Cost]]:
+    """The costs by the number of nodes. Each phase gets new clusters."""
+    costs: dict[int, dict[str, Cost]] = {3: {}, 6: {}}
+    for nodes, found in costs.items() if "audience" in arguments.phases else ():
         with contextlib.ExitStack() as stack:
-            costs |= ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes).audience(arguments.devices)
+            cluster = ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes)
+            cluster.audience(arguments.devices)
+            found |= cluster.costs
     if "small" in arguments.phases:
         with contextlib.ExitStack() as stack:
-            costs |= ClusterWork(stack, arguments.binary, apns, arguments.overrides, nodes).small(arguments.activities)
+            clusters = {n: ClusterWork(stack, arguments.binary, apns, arguments.overrides, n) for n in costs}
+            update_in_turn(list(clusters.values()), arguments.activities)
+            for nodes, cluster in clusters.items():
+                costs[nodes] |= cluster.costs
     return costs
+
+
+def update_in_turn(clusters: list[ClusterWork], activities: int) -> None:
+    """The clusters take turns, because a shared machine's speed drifts by more than they differ."""
+    for cluster in clusters:
+        cluster.register_small(activities)
+    for turn, cluster in enumerate(clusters * SMALL_UPDATES):
+        cluster.update_small(range(turn * activities, (turn + 1) * activities))
 
 
 def show_costs(three: dict[str, Cost], six: dict[str, Cost]) -> None:
@@ -64,8 +78,7 @@ def main() -> int:
         parser.error("--activities must be 1,000 to 120,000")
     report = Report(arguments.baseline)
     with contextlib.ExitStack() as stack:
-        apns = MockAPNs(stack)
-        three, six = measure(arguments, apns, 3), measure(arguments, apns, 6)
+        three, six = measure(arguments, MockAPNs(stack)).values()
     show_costs(three, six)
     judge(report, three, six)
     report.show()
