@@ -22,12 +22,28 @@ final class HeldShard {
 
     let number: UInt16
     var entry = ShardEntry() {
-        didSet { (replicasNeeded, owner) = (entry.replicasNeeded, entry.owner) }
+        didSet {
+            sizes?.add(-servedBytes, to: owner)
+            (replicasNeeded, owner) = (entry.replicasNeeded, entry.owner)
+            sizes?.add(servedBytes, to: owner)
+        }
     }
     /// Copies of what `entry` says, which save each write a cache miss.
     private(set) var replicasNeeded = ShardEntry().replicasNeeded
     private var owner: NodeID?
-    var table = ShardTable()
+    var table = ShardTable() {
+        didSet {
+            let bytes: Int = table.byteCount + table.rows.count * Self.servedRowBytes
+            guard bytes != servedBytes else { return }
+            sizes?.add(bytes - servedBytes, to: owner)
+            servedBytes = bytes
+        }
+    }
+    /// What an owner keeps for a row besides its bytes.
+    private static let servedRowBytes: Int = 400
+    /// This shard's part of `sizes`, which the registry is not in.
+    private var servedBytes: Int = 0
+    private let sizes: ReplicaSizes?
     /// The highest epoch that was promised; lower ones are refused.
     var promised: UInt64 = 0
     /// Who has sent rows of a kind that this program cannot keep, and in which epoch.
@@ -67,7 +83,10 @@ final class HeldShard {
     /// Equals `ShardSet.serial` if the acknowledgement being processed refuses this shard.
     var refusalTurn: UInt64 = 0
 
-    init(number: UInt16) { self.number = number }
+    init(number: UInt16, sizes: ReplicaSizes) {
+        self.number = number
+        self.sizes = number == Shard.registry ? nil : sizes
+    }
 
     var epoch: UInt64 { entry.epoch }
     /// Whether this node leads the shard, or is about to.

@@ -3,12 +3,17 @@ import Wire
 
 /// The shards of a node while its stored rows are read, before it is known which node it is.
 package struct LoadedShards {
-    let shards = (0...Shard.registry).map(HeldShard.init)
+    let shards: [HeldShard]
+    let sizes: ReplicaSizes
     /// The rows that the disk has spoilt.
     private(set) var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])] = []
 
     /// Makes shards that are all empty.
-    package init() {}
+    package init() {
+        let sizes = ReplicaSizes()
+        shards = (0...Shard.registry).map { HeldShard(number: $0, sizes: sizes) }
+        self.sizes = sizes
+    }
 
     /// Loads a stored shard row or shard state, each once and in any order. Returns false if the row is neither, or is
     /// corrupt.

@@ -93,21 +93,9 @@ extension ShardSet {
     /// An estimate of the memory that it would take to serve the shards of the peer with most rows here, and to load
     /// or copy the registry, which every node has ready to serve.
     package var failoverBytes: Int {
-        var bytes: [(owner: NodeID, count: Int)] = []
-        for held in shards.dropLast() where !held.table.rows.isEmpty {
-            guard let owner = held.entry.owner, owner != me else { continue }
-            let count: Int = held.table.byteCount + held.table.rows.count * Self.servedRowBytes
-            if let known = bytes.firstIndex(where: { $0.owner == owner }) {
-                bytes[known].count += count
-            } else {
-                bytes.append((owner, count))
-            }
-        }
-        return (bytes.map(\.count).max() ?? 0) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
+        sizes.largest(except: me) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
     }
 
-    /// What an owner keeps for a row besides its bytes.
-    private static var servedRowBytes: Int { 400 }
     /// What a row takes in addition while its shard is loaded at a start, or copied to another node.
     private static var loadedRowBytes: Int { 64 }
 

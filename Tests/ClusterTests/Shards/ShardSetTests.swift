@@ -102,6 +102,16 @@ import Wire
         return settle(sets, first, batch: batch)
     }
 
+    @Test func theReserveForAFailoverFollowsRowsAndOwners() {
+        let sets: [ShardSet] = (0..<3).map { set($0) }
+        _ = placed(sets, entry(1, [0, 1, 2]))
+        _ = settle(sets, [(0, turn(sets[0], batch: 9) { $0.write([write(1, [7]), write(2, [8])], batch: 9, now: 0) })])
+        let bytes: Int = sets[1].byteCount + 2 * 400
+        #expect(sets.map(\.failoverBytes) == [0, bytes, bytes])
+        _ = placed(sets, entry(2, [1, 0, 2]))
+        #expect(sets.map(\.failoverBytes) == [bytes, 0, bytes])
+    }
+
     @Test func aLoneNodeCommitsWhenItsDiskHasIt() {
         let set = set(0)
         var effects = turn(set, batch: 1) { $0.place(shard, entry(1, [0]), batch: 1, now: 0) }
