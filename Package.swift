@@ -55,7 +55,7 @@ let io: [Target] = folder(
     module("HTTPClient", ["Loops", "CCurl"]),
     module("Storage", ["Loops", "Wire", "CSQLite"]),
     module("APNs", ["Delivery", "HTTP2", "Telemetry"]),
-    module("Web", ["HTTP2", "Pages", "CMicroHTTP", "CZlib"]))
+    module("Web", ["HTTP2", "Pages", "Primitives", "CMicroHTTP", "CZlib"]))
 
 let server: [Target] = folder(
     "Server",

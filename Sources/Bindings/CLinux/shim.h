@@ -46,6 +46,10 @@
 static inline int crl_set_thread_name(const char *name) {
     return pthread_setname_np(pthread_self(), name);
 }
+static inline int crl_processor_count(void) {
+    cpu_set_t set;
+    return sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : (int)sysconf(_SC_NPROCESSORS_ONLN);
+}
 // d_name is a fixed array, which Swift imports as a tuple.
 static inline const char *crl_entry_name(const struct dirent *entry) {
     return entry->d_name;

@@ -7,6 +7,7 @@
 #define _GNU_SOURCE  // as in CLinux: the same glibc types must look the same in every C module
 #endif
 #include <fcntl.h>
+#include <gnutls/gnutls.h>
 #include <microhttpd.h>
 #include <string.h>
 #include <strings.h>
@@ -54,6 +55,12 @@ static inline unsigned int crl_http_connection_count(struct MHD_Daemon *server) 
 static inline int crl_http_is_busy(struct MHD_Daemon *server) {
     MHD_UNSIGNED_LONG_LONG timeout = 0;
     return MHD_get_timeout(server, &timeout) == MHD_YES && timeout == 0;
+}
+// Whether a TLS connection has written all that it has, and holds no input that the server has yet to take.
+static inline int crl_http_waits_to_read(struct MHD_Connection *connection) {
+    const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+    gnutls_session_t session = info ? (gnutls_session_t)info->tls_session : NULL;
+    return session && gnutls_record_get_direction(session) == 0 && gnutls_record_check_pending(session) == 0;
 }
 static inline const char *crl_http_field(struct MHD_Connection *connection, const char *name) {
     return MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);

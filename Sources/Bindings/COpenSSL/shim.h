@@ -47,6 +47,16 @@ static inline int crl_ssl_set_server_name(SSL *ssl, const char *name) {
 static inline long crl_bio_memory(BIO *bio, char **bytes) {
     return BIO_get_mem_data(bio, bytes);
 }
+// HMAC-SHA256 with its key set, to be copied for each message; NULL on failure.
+static inline EVP_MAC_CTX *crl_hmac_sha256(const unsigned char *key, size_t count) {
+    EVP_MAC *mac = EVP_MAC_fetch(NULL, "HMAC", NULL);
+    EVP_MAC_CTX *context = mac ? EVP_MAC_CTX_new(mac) : NULL;
+    EVP_MAC_free(mac);
+    OSSL_PARAM digest[] = {OSSL_PARAM_construct_utf8_string("digest", (char *)"SHA256", 0), OSSL_PARAM_construct_end()};
+    if (context && EVP_MAC_init(context, key, count, digest) == 1) return context;
+    EVP_MAC_CTX_free(context);
+    return NULL;
+}
 static inline EVP_PKEY *crl_generate_p256_key(void) {
     return EVP_EC_gen("P-256");
 }

@@ -1,4 +1,4 @@
-/// Decides when the producers' messages are left to gather for a few milliseconds (Docs/Decisions/0015).
+/// Decides when a listener's messages are left to gather for a few milliseconds (Docs/Decisions/0015).
 ///
 /// An event that comes alone pays alone for every wake-up, flush and packet on its way, which is many times its own
 /// work. Events that are taken together share all that, on every node. But a producer that waits for its answers
@@ -14,8 +14,7 @@ package struct Gathering: Sendable {
         case keeping(rate: Int64, until: Int64)
     }
 
-    /// How long a rate is measured, and how long a result is trusted, in milliseconds.
-    private static let measureMilliseconds: Int64 = 100
+    /// How long a result is trusted, in milliseconds.
     private static let keepMilliseconds: Int64 = 10_000
     /// The pause after a failed trial, which doubles with each further one.
     private static let pauses: ClosedRange<Int64> = 500...32_000
@@ -26,6 +25,8 @@ package struct Gathering: Sendable {
 
     /// How long messages gather, in milliseconds; 0: not at all.
     private let milliseconds: Int64
+    /// How long a rate is measured, in milliseconds.
+    private let measureMilliseconds: Int64
     /// Until when messages are left where they are, in milliseconds since boot.
     package private(set) var until = Int64.min
 
@@ -42,7 +43,9 @@ package struct Gathering: Sendable {
     private var pause = Self.pauses.lowerBound
     private var nextTrial = Int64.min
 
-    init(milliseconds: Int64) { self.milliseconds = milliseconds }
+    package init(milliseconds: Int64, measureMilliseconds: Int64 = 100) {
+        (self.milliseconds, self.measureMilliseconds) = (milliseconds, measureMilliseconds)
+    }
 
     /// Notes how many messages a turn has taken, and whether those were all. `now` is in milliseconds since boot.
     package mutating func took(_ count: Int, isAll: Bool, now: Int64) {
@@ -51,9 +54,9 @@ package struct Gathering: Sendable {
         turns += 1
         singles = count == 1 ? singles + 1 : 0
         let elapsed = now - since
-        if elapsed <= Self.measureMilliseconds / 2 { earlyMessages = messages }
+        if elapsed <= measureMilliseconds / 2 { earlyMessages = messages }
         let rate = messages * 1000 / max(1, elapsed)
-        let isMeasured = elapsed >= Self.measureMilliseconds
+        let isMeasured = elapsed >= measureMilliseconds
         switch phase {
         case .measuring:
             guard isMeasured else { return }

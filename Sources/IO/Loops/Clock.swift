@@ -17,6 +17,9 @@ public enum Clock {
         read(CLOCK_MONOTONIC)
     }
 
+    /// Blocks the thread. A signal to the process may end the sleep early.
+    package static func sleep(milliseconds: Int64) { _ = poll(nil, 0, Int32(clamping: max(0, milliseconds))) }
+
     private static func read(_ clock: clockid_t) -> Int64 {
         var time = timespec()
         clock_gettime(clock, &time)

@@ -25,6 +25,9 @@ public final class Poller {
 
     deinit { close(epoll) }
 
+    /// Readable while a watched descriptor is ready, so that another poller can watch this one.
+    package var descriptor: Int32 { epoll }
+
     /// Watches a descriptor that a loop needs from its start; `writable` asks for write readiness too. Traps when the
     /// kernel refuses, because the loop would never wake.
     public func add(_ descriptor: Int32, tag: UInt64, writable: Bool = false) {

@@ -29,6 +29,8 @@ public struct HTTPCaller: Sendable, Hashable {
     /// The earliest time at which the request may have arrived, in milliseconds since boot. It is nil for questions
     /// that the web loop asks on a caller's behalf.
     public var sinceMilliseconds: Int64?
+    /// The thread of the phone listener that waits for the response; nil for the HTTP API.
+    package var phoneThread: Int?
 }
 
 /// What the core sends to the web loop.

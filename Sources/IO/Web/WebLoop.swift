@@ -5,7 +5,7 @@ internal import Loops
 internal import Wire
 
 /// The thread that serves the HTTP API and the probes, each on its own listener. It reaches the core through a mailbox,
-/// so slow clients cannot block the core. Phones get a loop of their own, so that they cannot block producers.
+/// so slow clients cannot block the core. Phones get loops of their own, so that they cannot block producers.
 actor WebLoop {
     private enum Tag: UInt64 {
         case woken
@@ -59,33 +59,33 @@ actor WebLoop {
     private var turnsUnchecked = 0
     /// Why the TLS certificate on disk is unusable; kept so that it is reported only once.
     private var identityFault: Fault?
+    /// Of the loops that share a listener, one does.
+    private let warnsOfIdentity: Bool
     /// What the core was last told about the certificate in use.
     private var validity: ClosedRange<Int64>?
 
-    /// With `phones`, the listener `settings.api` serves phones instead of the API.
+    /// `listener` is that of `settings.api`. With `phones`, it serves phones instead of the API.
     init(
-        _ settings: WebSettings, _ node: ListenerNode,
-        phones: (settings: WebSettings.Phones, keys: Lock<PhoneKeys>)? = nil
+        _ settings: WebSettings, _ node: ListenerNode, listener: HTTPListener?,
+        phones: (intake: PhoneIntake, thread: Int)? = nil
     ) throws(Fault) {
-        thread = LoopThread(name: phones == nil ? "web" : "phones")
-        let phoneSite: PhoneSite? = phones.map { PhoneSite(node, $0.settings, keys: $0.keys) }
+        thread = LoopThread(name: phones.map { "phones-\($0.thread)" } ?? "web")
+        let phoneSite: PhoneSite? = phones.map { PhoneSite(node, $0.intake, thread: $0.thread) }
         self.phones = phoneSite
+        warnsOfIdentity = (phones?.thread ?? 0) == 0
         self.settings = settings
         self.node = node
         // The responses to all that `BatchLoad` lets in must fit, with room to spare for receipts.
         responses = Mailbox(capacity: 1 << 17, wakeup: thread.wakeup)
         poller.add(thread.wakeup.descriptor, tag: Tag.woken.rawValue)
-        if let place = settings.api {
+        if let listener {
             let wakeup: Wakeup = thread.wakeup
             let site: any HTTPHandler =
                 phoneSite ?? APISite(node, settings.tokens.map { TokenDirectory($0) }, wakeup: wakeup)
-            let listener = try place.listen()
-            let server = try HTTPServer(
-                listener, settings.limits, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue,
-                handler: site)
-            counts = server.counts
-            apiServer = server
-            (api, apiPort) = (site as? APISite, listener.port)
+            apiServer = try HTTPServer(
+                listener, try Self.identity(settings), poller: poller, tag: Tag.api.rawValue, handler: site)
+            counts = listener.counts
+            (api, apiPort) = (site as? APISite, listener.socket.port)
         } else {
             (api, apiServer, apiPort, counts) = (nil, nil, nil, nil)
         }
@@ -95,7 +95,7 @@ actor WebLoop {
             var limits = HTTPServer.Limits()
             (limits.connections, limits.connectionsPerAddress) = (64, 16)
             probeServer = try HTTPServer(
-                listener, limits, nil, poller: poller, tag: Tag.probes.rawValue, handler: site)
+                HTTPListener(listener, limits), nil, poller: poller, tag: Tag.probes.rawValue, handler: site)
             (probes, probePort) = (site, listener.port)
         } else {
             (probes, probeServer, probePort) = (nil, nil, nil)
@@ -115,7 +115,10 @@ actor WebLoop {
         apiServer?.whenRefused = node.refused
         probeServer?.whenRefused = node.refused
         var isBusy = false
-        while !responses.isClosed { isBusy = turn(isBusy: isBusy) }
+        while !responses.isClosed {
+            isBusy = turn(isBusy: isBusy)
+            if let intake = phones?.intake { isBusy = gather(in: intake, isBusy: isBusy) }
+        }
         api?.outcomes.stop()
         // Deliver the core's last answers before closing the connections.
         takeResponses()
@@ -130,13 +133,13 @@ actor WebLoop {
     /// Runs one turn. Returns whether the next turn should start without waiting.
     private func turn(isBusy: Bool) -> Bool {
         pauseWithoutDescriptors()
-        var ready: Set<UInt64> = []
-        // libmicrohttpd 0.9.75 calls itself busy for as long as any TLS handshake is unfinished, which a stranger can
+        var ready: [UInt64] = []
+        // libmicrohttpd 0.9.75 calls itself busy for as long as a TLS handshake cannot write, which a stranger can
         // bring about at will. So after more turns than honest work takes, each waits a little.
         let pause: Int64 = restlessTurns < 64 ? 0 : 2
         let wakeAt = min(lookAt, api?.held.nextDeadline ?? .max, api?.outcomes.nextDeadline ?? .max, stopCheckAt)
         let sleep = isBusy ? pause : max(0, wakeAt - Clock.bootMilliseconds())
-        poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.insert($0.tag) }
+        poller.wait(milliseconds: Int32(clamping: min(sleep, Self.lookMilliseconds))) { ready.append($0.tag) }
         api?.arrivals.beginTurn(now: Clock.bootMilliseconds())
         defer { api?.arrivals.endTurn(now: Clock.bootMilliseconds()) }
         restlessTurns = isBusy && ready.isEmpty ? restlessTurns + 1 : 0
@@ -154,6 +157,16 @@ actor WebLoop {
         }
         thread.runJobs()
         return isBusyStill
+    }
+
+    /// Passes the phones' requests on. While they are batched, sleeps until the next batch is due, so that one wake-up
+    /// serves all sockets and responses. Returns whether the next turn should start without waiting.
+    private func gather(in intake: PhoneIntake, isBusy: Bool) -> Bool {
+        let now: Int64 = Clock.bootMilliseconds()
+        let due: Int64 = intake.flush(now: now)
+        guard !isBusy, due > now else { return isBusy }
+        Clock.sleep(milliseconds: due - now)
+        return true
     }
 
     private func followStage(now: Int64) {
@@ -219,13 +232,13 @@ actor WebLoop {
         }
         guard fault != identityFault, phones != nil || node.asked.post([.identityFault(fault)]) else { return }
         identityFault = fault
-        if let fault { node.warn(fault) }
+        if let fault, warnsOfIdentity { node.warn(fault) }
     }
 }
 
 extension WebSettings.Place {
     /// Opens the port.
-    fileprivate func listen() throws(Fault) -> Listener {
+    func listen() throws(Fault) -> Listener {
         guard host == "*" else {
             return try Listener(host: String(host.filter { $0 != "[" && $0 != "]" }), port: port)
         }

@@ -1,7 +1,7 @@
 public import Codes
 public import Loops
 
-/// HTTP for one node: callers and probes, on a thread of its own.
+/// HTTP for one node: callers and probes on one thread, and phones on several.
 ///
 /// Threads: any; `start` and `stop` once.
 public final class WebService: Sendable {
@@ -9,34 +9,45 @@ public final class WebService: Sendable {
     package typealias CertificateState = (validity: ClosedRange<Int64>?, fault: Fault?)
 
     private let loop: WebLoop
-    private let phoneLoop: WebLoop?
-    private let phoneKeys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
+    private let phoneLoops: [WebLoop]
+    private let phoneIntake: PhoneIntake?
     /// What callers and probes ask of the core.
     public let asked: Mailbox<ListenerRequest>
 
     /// Opens the ports; nothing is answered before `start`.
     public init(_ settings: WebSettings, _ node: ListenerNode) throws(Fault) {
         asked = node.asked
-        loop = try WebLoop(settings, node)
-        if let phones = settings.phones, let own = settings.ofPhoneListener {
-            phoneLoop = try WebLoop(own, node, phones: (phones, phoneKeys))
-        } else {
-            phoneLoop = nil
+        var listener: HTTPListener?
+        if let place = settings.api { listener = HTTPListener(try place.listen(), settings.limits) }
+        loop = try WebLoop(settings, node, listener: listener)
+        guard let phones = settings.phones, let own = settings.ofPhoneListener else {
+            (phoneLoops, phoneIntake) = ([], nil)
+            return
         }
+        let shared = HTTPListener(try phones.place.listen(), own.limits)
+        let intake = PhoneIntake(phones, connections: own.limits.connections, core: node.asked)
+        phoneLoops = try (0..<intake.threads).map { thread throws(Fault) in
+            try WebLoop(own, node, listener: shared, phones: (intake, thread))
+        }
+        phoneIntake = intake
     }
 
-    private var loops: [WebLoop] { [loop, phoneLoop].compactMap { $0 } }
+    private var loops: [WebLoop] { [loop] + phoneLoops }
 
-    /// The mailbox for the core's responses to phones.
-    package var phoneResponses: Mailbox<ListenerResponse>? { phoneLoop?.responses }
-    package var phoneCertificate: CertificateState? { phoneLoop?.phoneCertificate.withLock { $0 } }
+    /// The mailbox for the core's responses to callers with this `HTTPCaller.phoneThread`.
+    package func responses(phoneThread: Int?) -> Mailbox<ListenerResponse> {
+        phoneThread.map { phoneLoops[$0].responses } ?? loop.responses
+    }
+
+    var phonePort: UInt16? { phoneLoops.first?.apiPort }
+    package var phoneCertificate: CertificateState? { phoneLoops.first?.phoneCertificate.withLock { $0 } }
 
     /// Nil if the node does not have that listener.
     package var apiCounts: ListenerCounts? { loop.counts?.withLock { $0 } }
-    package var phoneCounts: ListenerCounts? { phoneLoop?.counts?.withLock { $0 } }
+    package var phoneCounts: ListenerCounts? { phoneLoops.first?.counts?.withLock { $0 } }
 
     /// Replaces the keys that verify the JWTs of phones.
-    package func use(_ keys: PhoneKeys) { phoneKeys.withLock { $0 = keys } }
+    package func use(_ keys: PhoneKeys) { phoneIntake?.keys.withLock { $0 = keys } }
 
     /// Checks that the ports can be opened and the TLS certificate can be used.
     public static func check(_ settings: WebSettings) throws(Fault) {

@@ -1,3 +1,5 @@
+import Loops
+
 /// Where and how a node is reached over HTTP.
 public struct WebSettings: Sendable {
     /// A host and port to listen on.
@@ -16,6 +18,10 @@ public struct WebSettings: Sendable {
         let place: Place
         let requestsPerMinute: Int
         let tokensPerDay: Int
+        /// TLS handshakes and JWTs can keep many CPUs busy. Two are left for the core and for sending.
+        var threads: Int = min(8, max(2, Processors.count - 2))
+        /// For how long a steady stream of requests is batched; 0: not at all.
+        package var gatherMilliseconds: Int64 = 0
         package var identityFiles: (certificate: String, key: String)?
 
         package init(_ place: Place, requestsPerMinute: Int, tokensPerDay: Int) {

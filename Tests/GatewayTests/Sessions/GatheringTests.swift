@@ -1,6 +1,5 @@
+import CarillonPrimitives
 import Testing
-
-@testable import CarillonGateway
 
 /// A door in virtual time, and producers of both kinds.
 @Suite struct GatheringTests {

@@ -3,7 +3,7 @@ import Codes
 /// A rate limit for each device, whichever JWT it uses. A user has the allowance of as many devices as a user may
 /// register, so inventing device IDs does not lift the limit. A whole period's allowance may be spent at once, and
 /// takes memory only until it has refilled. Times are in milliseconds since boot.
-package struct PhoneQuota: Sendable {
+struct PhoneQuota: Sendable {
     private struct Account {
         let subject: String
         /// The randomly seeded hash of the name.
@@ -22,12 +22,12 @@ package struct PhoneQuota: Sendable {
     /// When each allowance is full again.
     private var fullAt: [Int: Int64] = [:]
 
-    package init(_ count: Int, perMilliseconds period: Int64, setting: String) {
+    init(_ count: Int, perMilliseconds period: Int64, setting: String) {
         (self.setting, self.count, self.period) = (setting, Int64(count), period * Self.unitsPerMillisecond)
     }
 
     /// Counts one use, or returns the refusal.
-    package mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
+    mutating func charge(_ phone: PhoneClaims, now: Int64) -> HTTPResponse? {
         let (accounts, now): ([Account], Int64) = (accounts(of: phone), now * Self.unitsPerMillisecond)
         for account in accounts {
             guard fullAt.count < Self.accountsMax || fullAt[account.key] != nil else {
@@ -44,14 +44,14 @@ package struct PhoneQuota: Sendable {
         return nil
     }
 
-    package mutating func refund(_ phone: PhoneClaims) {
+    mutating func refund(_ phone: PhoneClaims) {
         for account in accounts(of: phone) {
             let cost: Int64 = cost(account)
             fullAt[account.key]? -= cost
         }
     }
 
-    package mutating func forgetRefilled(now: Int64) {
+    mutating func forgetRefilled(now: Int64) {
         fullAt = fullAt.filter { $0.value > now * Self.unitsPerMillisecond }
     }
 
@@ -61,9 +61,14 @@ package struct PhoneQuota: Sendable {
     private func next(_ account: Account, now: Int64) -> Int64 { max(fullAt[account.key] ?? now, now) + cost(account) }
 
     private func accounts(of phone: PhoneClaims) -> [Account] {
-        let device = Account(subject: "device", key: [phone.app, phone.user, phone.device].hashValue, count: count)
-        guard !phone.user.isEmpty else { return [device] }
-        let key: Int = [phone.app, phone.user].hashValue
-        return [device, Account(subject: "user", key: key, count: count * Self.devicesPerUser)]
+        var hasher = Hasher()
+        hasher.combine(phone.app)
+        hasher.combine(phone.user)
+        let user = Account(subject: "user", key: hasher.finalize(), count: count * Self.devicesPerUser)
+        hasher = Hasher()
+        hasher.combine(user.key)
+        hasher.combine(phone.device)
+        let device = Account(subject: "device", key: hasher.finalize(), count: count)
+        return phone.user.isEmpty ? [device] : [device, user]
     }
 }

@@ -34,6 +34,8 @@ package struct PhoneRequest {
     package var registersUpdateToken: Bool { action == .register }
     package var isAboutCard: Bool { action == .restart || action == .check }
     package var signsOut: Bool { action == .signOut }
+    /// Whether the phone's cards get their updates while this request is delayed.
+    package var mayWait: Bool { action == .check || action == .updateDevice }
 
     /// The request for the core.
     package func message(body: [UInt8], _ claims: PhoneClaims, sequence: Int64) throws(Refused) -> ProducerMessage {
@@ -109,6 +111,12 @@ package struct PhoneRequest {
         return nack.needsOperator || nack.known == .memoryLimit ? nack.fault : nil
     }
 
+    /// Whether a node was too busy for the request.
+    package static func isOverload(_ message: GatewayMessage) -> Bool {
+        guard case .nack(let nack) = message else { return false }
+        return nack.known == .overloaded && nack.field.isEmpty && sharedLimit(in: message) == nil
+    }
+
     private static func refusal(in message: GatewayMessage) -> Nack? {
         if case .nack(let nack) = message { return nack }
         return message.devicesDocument.flatMap { BulkResult($0).errors.first }.map { Nack(line: $0.fault) }
@@ -116,6 +124,7 @@ package struct PhoneRequest {
 
     /// The response for the phone.
     package static func response(_ message: GatewayMessage, isAboutCard: Bool = false) -> HTTPResponse {
+        if isAboutCard, case .devices(_, let document) = message { return HTTPResponse(200, document) }
         // A phone drops a request that is refused for good, and nobody would send it again once there is room.
         if let limit = sharedLimit(in: message) {
             return HTTPResponse(
@@ -131,7 +140,6 @@ package struct PhoneRequest {
             // The details of server errors name nodes.
             return response.status < 500 || nack.field == "instance"
                 ? response : HTTPResponse(refusing: nack.nearest, retryMilliseconds: nack.retryMilliseconds)
-        case .devices(_, let document) where isAboutCard: return HTTPResponse(200, document)
         case .channel(let found):
             guard let channel = found.channels.first, channel.state == .active else {
                 guard found.channels.first?.state == .creating else { return HTTPResponse(refusing: .unknownChannel) }

@@ -13,7 +13,7 @@ package struct PhoneToken {
         let bytes: [UInt8] = Array(text.utf8)
         let parts: [ArraySlice<UInt8>] = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3, let header = Self.json(parts[0]), let algorithm = header["alg"]?.string,
-            let signature = Base64.decodeURLSafe(parts[2])
+            let signature = Base64.decodeUnpadded(parts[2], .urlSafe)
         else { throw Fault(.phoneTokenInvalid, "The bearer token is not a signed JWT") }
         guard header["crit"] == nil else { throw Fault(.phoneTokenInvalid, "The JWT header `crit` is not supported") }
         (self.algorithm, self.signature) = (algorithm, signature)
@@ -27,7 +27,7 @@ package struct PhoneToken {
     }
 
     private static func json(_ part: ArraySlice<UInt8>) -> JSONValue? {
-        guard let bytes = Base64.decodeURLSafe(part) else { return nil }
+        guard let bytes = Base64.decodeUnpadded(part, .urlSafe) else { return nil }
         return try? JSONValue(parsing: bytes.span)
     }
 }

@@ -36,10 +36,10 @@ public struct HTTPTarget {
 
     /// Parses a request target; nil if it is not a path, has invalid escapes, or has too many query members.
     public init?(_ target: String) {
-        let halves = Self.withoutAuthority(target).split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
+        let halves = Self.withoutAuthority(target).split(at: "?", maxSplits: 1, keepsEmpty: true)
         guard let path = halves.first, path.hasPrefix("/") else { return nil }
         var parts: [String] = []
-        for part in path.dropFirst().split(separator: "/", omittingEmptySubsequences: false) {
+        for part in path.dropFirst().split(at: "/", keepsEmpty: true) {
             guard let text = Self.unescaped(part.utf8, plusIsSpace: false) else { return nil }
             parts.append(text)
         }

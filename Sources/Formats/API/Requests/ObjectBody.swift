@@ -18,7 +18,7 @@ enum ObjectBody {
             }
             return HTTPResponse(invalidJSON: error, in: body)
         }
-        var missing = Set(known.filter(\.isRequired).map(\.name))
+        var missing: [String] = known.compactMap { $0.isRequired ? $0.name : nil }
         for member in members {
             let name = LiveActivity.JSONText.string(body.span, member.name)
             // The scanner's range for a string excludes the quotes.
@@ -29,12 +29,11 @@ enum ObjectBody {
             guard known.contains(where: { $0.name == name }) else {
                 return HTTPResponse(unknownMember: name, among: known, kind: "field")
             }
-            missing.remove(name)
+            missing.removeAll { $0 == name }
             json.name(name)
             json.raw(value)
         }
-        guard let first = known.first(where: { missing.contains($0.name) }) else { return nil }
-        return HTTPResponse(refusing: .badField, "`\(first.name)` is required", field: first.name)
+        return missing.first.map { HTTPResponse(refusing: .badField, "`\($0)` is required", field: $0) }
     }
 }
 

@@ -1,7 +1,8 @@
 internal import Wire
 
 /// One endpoint of the HTTP API. The route table drives both request parsing and the OpenAPI document.
-struct Route: Sendable {
+/// It is a class because every request keeps its route, and copying so many fields is slow.
+final class Route: Sendable {
     enum Method: String, Sendable, CaseIterable {
         case get = "GET"
         case post = "POST"
@@ -121,13 +122,12 @@ struct Route: Sendable {
     /// Extracts the path parameters; nil if `path` does not match this route.
     func members(of path: [String]) -> [(name: String, value: String)]? {
         guard path.count == parts.count else { return nil }
-        var members: [(String, String)] = []
-        for (part, text) in zip(parts, path) {
-            switch part {
-            case .word(let word): guard word == text else { return nil }
-            case .member(let name): members.append((name, text))
-            }
+        // Routes differ near their end.
+        for index in parts.indices.reversed() {
+            if case .word(let word) = parts[index], word != path[index] { return nil }
         }
+        var members: [(String, String)] = []
+        for case (.member(let name), let text) in zip(parts, path) { members.append((name, text)) }
         return members
     }
 }

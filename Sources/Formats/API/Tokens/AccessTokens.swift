@@ -65,7 +65,7 @@ public struct AccessTokens: Sendable {
     /// The token in a request's header; nil when there is none.
     public static func token(in request: HTTPRequest) -> String? {
         guard let value = request.header["authorization"] else { return nil }
-        let parts = value.split(separator: " ")
+        let parts: [Substring] = value[...].split(at: " ")
         guard parts.count == 2, parts[0].lowercased() == "bearer" else { return nil }
         return String(parts[1])
     }

@@ -5,7 +5,8 @@ package import Codes
 /// A key that verifies the JWTs of phones, with the one algorithm that the configuration gives it.
 package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads share a key that none of them changes
     private enum Material {
-        case secret([UInt8])
+        /// An HMAC with its key. Copying it costs far less than looking the algorithms up for each JWT.
+        case secret(OpaquePointer)
         case publicKey(OpaquePointer)
     }
 
@@ -20,7 +21,12 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         material = try Self.read(algorithm, path).mapError { Fault($0.code, $0.detail, at: place) }.get()
     }
 
-    deinit { if case .publicKey(let key) = material { EVP_PKEY_free(key) } }
+    deinit {
+        switch material {
+        case .secret(let hmac): EVP_MAC_CTX_free(hmac)
+        case .publicKey(let key): EVP_PKEY_free(key)
+        }
+    }
 
     private static func read(_ algorithm: String, _ path: String) -> Result<Material, Fault> {
         Result { () throws(Fault) -> Material in
@@ -30,7 +36,7 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         }
     }
 
-    private static func secret(_ text: SavedText) throws(Fault) -> [UInt8] {
+    private static func secret(_ text: SavedText) throws(Fault) -> OpaquePointer {
         var secret: ArraySlice<UInt8> = text.bytes.drop { $0 <= 0x20 }
         while let last = secret.last, last <= 0x20 { secret.removeLast() }
         guard !text.string.contains("-----BEGIN") else {
@@ -39,7 +45,10 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         guard String(validating: secret, as: UTF8.self) != nil, secret.count >= secretBytesMin else {
             throw Fault(.phoneKeyUnusable, "HS256 needs a secret of at least \(secretBytesMin) bytes of text")
         }
-        return Array(secret)
+        guard let hmac = crl_hmac_sha256(Array(secret), secret.count) else {
+            throw Fault(.phoneKeyUnusable, "OpenSSL does not provide HMAC-SHA256")
+        }
+        return hmac
     }
 
     private static func publicKey(_ file: [UInt8], _ algorithm: String) throws(Fault) -> OpaquePointer {
@@ -94,10 +103,13 @@ package final class PhoneKey: @unchecked Sendable {  // OpenSSL lets threads sha
         defer { ERR_clear_error() }
         let signed: [UInt8] = token.signedBytes
         switch material {
-        case .secret(let key):
+        case .secret(let hmac):
+            guard let context = EVP_MAC_CTX_dup(hmac) else { return false }
+            defer { EVP_MAC_CTX_free(context) }
             var mac: [UInt8] = Array(repeating: 0, count: 32)
-            guard EVP_Q_mac(nil, "HMAC", nil, "SHA256", nil, key, key.count, signed, signed.count, &mac, 32, nil) != nil
-            else { return false }
+            guard EVP_MAC_update(context, signed, signed.count) == 1, EVP_MAC_final(context, &mac, nil, 32) == 1 else {
+                return false
+            }
             return token.signature.count == mac.count && CRYPTO_memcmp(mac, token.signature, mac.count) == 0
         case .publicKey(let key):
             guard let signature = algorithm == "ES256" ? Self.der(token.signature) : token.signature,

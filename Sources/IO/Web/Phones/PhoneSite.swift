@@ -5,50 +5,52 @@ import Wire
 
 /// Serves phones: checks their JWTs and limits, and passes their requests to the core as one caller.
 ///
-/// Threads: that of the phone listener.
+/// Threads: one of the phone listener's, each of which has its own site.
 final class PhoneSite: HTTPHandler {
     private struct Pending {
         let exchange: HTTPExchange
+        let call: PhoneRequest
+        let phone: PhoneClaims
         let deadline: Int64
-        /// The device that was charged for a new update token.
-        let charged: PhoneClaims?
-        /// The device that was charged for a sign-out.
-        let signingOut: PhoneClaims?
-        let isAboutCard: Bool
     }
 
     /// Requests are spread over gateway sessions, because each takes only 256 at a time.
-    private static let sessions: Int64 = 8
-    private static let sweepMilliseconds: Int64 = 60_000
+    private static let sessions: Int = 8
 
+    let intake: PhoneIntake
     private let node: ListenerNode
-    private let keys: Lock<PhoneKeys>
-    private var requests: PhoneQuota
-    private var newTokens: PhoneQuota
-    /// Every node keeps a sign-out for hours. They have their own allowance, so that tokens cannot use it up.
-    private var signOuts: PhoneQuota
+    /// The number of this site's thread.
+    private let thread: Int
+    /// One for each session of this thread.
+    private let owners: [AccessTokens.Owner]
     private var pending: [Int64: Pending] = [:]
     private var lastNumber: Int64 = 0
-    private var sweepAt: Int64 = 0
 
-    init(_ node: ListenerNode, _ settings: WebSettings.Phones, keys: Lock<PhoneKeys>) {
-        (self.node, self.keys) = (node, keys)
-        requests = PhoneQuota(settings.requestsPerMinute, perMilliseconds: 60_000, setting: "phone_requests_per_minute")
-        newTokens = PhoneQuota(settings.tokensPerDay, perMilliseconds: 86_400_000, setting: "phone_tokens_per_day")
-        signOuts = newTokens
+    init(_ node: ListenerNode, _ intake: PhoneIntake, thread: Int) {
+        (self.node, self.intake, self.thread) = (node, intake, thread)
+        owners = (0..<max(2, Self.sessions / intake.threads)).map {
+            AccessTokens.Owner(name: ProducerProtocol.phoneCaller, role: "producer", mark: "\(thread).\($0)")
+        }
     }
 
     /// The JWT is checked when the request is complete, so a slow body cannot outlast its expiry or its key.
     func begin(_ exchange: HTTPExchange) -> HTTPOpening { .read(bytesMax: PhoneRequest.bodyBytesMax) }
 
+    /// Under overload a request is refused before its JWT is verified, and costs its phone no allowance.
     func take(_ exchange: HTTPExchange) -> HTTPResponse? {
         let call: PhoneRequest
         do { call = try PhoneRequest(exchange.request) } catch { return error.response }
-        let claims: PhoneClaims
+        guard intake.load.withLock({ $0.begin(mayWait: call.mayWait) }) else { return refuseForOverload(exchange) }
+        let refusal: HTTPResponse? = authenticateAndSubmit(call, exchange)
+        if refusal != nil { intake.load.withLock { $0.end() } }
+        return refusal
+    }
+
+    private func authenticateAndSubmit(_ call: PhoneRequest, _ exchange: HTTPExchange) -> HTTPResponse? {
+        let phone: PhoneClaims
         do throws(Fault) {
-            let current: PhoneKeys = keys.withLock { $0 }
-            claims = try current.authenticate(
-                exchange.request, app: call.app, nowMilliseconds: Clock.wallMilliseconds())
+            let keys: PhoneKeys = intake.keys.withLock { $0 }
+            phone = try keys.authenticate(exchange.request, app: call.app, nowMilliseconds: Clock.wallMilliseconds())
         } catch {
             exchange.isKnown = false
             node.refused(error, exchange.address)
@@ -56,35 +58,40 @@ final class PhoneSite: HTTPHandler {
         }
         exchange.isKnown = true
         let now: Int64 = Clock.bootMilliseconds()
-        return requests.charge(claims, now: now) ?? submit(call, of: claims, exchange, now: now)
+        return intake.quotas.withLock { $0.chargeRequest(phone, now: now) }
+            ?? submit(call, of: phone, exchange, now: now)
     }
 
     private func submit(
-        _ call: PhoneRequest, of claims: PhoneClaims, _ exchange: HTTPExchange, now: Int64
+        _ call: PhoneRequest, of phone: PhoneClaims, _ exchange: HTTPExchange, now: Int64
     ) -> HTTPResponse? {
         do { try exchange.decodeBody() } catch { return HTTPResponse(refusing: error.code, error.detail) }
         lastNumber += 1
         let message: ProducerMessage
-        do { message = try call.message(body: exchange.request.body, claims, sequence: lastNumber) } catch {
+        do { message = try call.message(body: exchange.request.body, phone, sequence: lastNumber) } catch {
             return error.response
         }
-        let charged: PhoneClaims? = call.registersUpdateToken ? claims : nil
-        if let charged, let refusal = newTokens.charge(charged, now: now) { return refusal }
-        if call.signsOut, let refusal = signOuts.charge(claims, now: now) { return refusal }
-        let owner = AccessTokens.Owner(
-            name: ProducerProtocol.phoneCaller, role: "producer", mark: String(lastNumber % Self.sessions))
-        guard node.asked.post([.message(message, HTTPCaller(owner: owner, address: "", sinceMilliseconds: now))]) else {
-            if let charged { newTokens.refund(charged) }
-            if call.signsOut { signOuts.refund(claims) }
-            exchange.noteTurnedAway("too many requests are waiting")
-            return HTTPResponse(refusing: .overloaded)
+        if let refusal = intake.quotas.withLock({ $0.chargeStorage(for: call, phone, now: now) }) { return refusal }
+        let owner: AccessTokens.Owner = owners[Int(lastNumber) % owners.count]
+        let caller = HTTPCaller(owner: owner, address: "", sinceMilliseconds: now, phoneThread: thread)
+        guard intake.add(.message(message, caller)) else {
+            intake.quotas.withLock { $0.settle(call, phone, by: .nack(Nack(.overloaded, sequence: lastNumber))) }
+            return refuseForOverload(exchange)
         }
         exchange.isCharged = true
         let deadline: Int64 = now + APICall.patienceMilliseconds
-        pending[lastNumber] = Pending(
-            exchange: exchange, deadline: deadline, charged: charged, signingOut: call.signsOut ? claims : nil,
-            isAboutCard: call.isAboutCard)
+        pending[lastNumber] = Pending(exchange: exchange, call: call, phone: phone, deadline: deadline)
         return nil
+    }
+
+    private func refuseForOverload(_ exchange: HTTPExchange) -> HTTPResponse {
+        exchange.noteTurnedAway("too many requests are waiting")
+        return spreadRefusal()
+    }
+
+    private func spreadRefusal() -> HTTPResponse {
+        var random = SystemRandomNumberGenerator()
+        return intake.load.withLock { $0.refusal(now: Clock.bootMilliseconds(), using: &random) }
     }
 
     /// A request stays pending after its client has gone, so that its charge can be refunded.
@@ -93,33 +100,23 @@ final class PhoneSite: HTTPHandler {
     /// Takes a response of the core.
     func take(response: GatewayMessage) {
         guard let number = response.sequence, let request = pending.removeValue(forKey: number) else { return }
-        if let charged = request.charged, !Self.mayHaveAddedToken(response) { newTokens.refund(charged) }
-        if let phone = request.signingOut, case .nack = response { signOuts.refund(phone) }
-        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.isAboutCard)
+        intake.load.withLock { $0.end() }
+        intake.quotas.withLock { $0.settle(request.call, request.phone, by: response) }
+        guard !PhoneRequest.isOverload(response) else { return request.exchange.respond(spreadRefusal()) }
+        let reply: HTTPResponse = PhoneRequest.response(response, isAboutCard: request.call.isAboutCard)
         if reply.status >= 500, let limit = PhoneRequest.sharedLimit(in: response) {
             request.exchange.noteTurnedAway(limit.detail)
         }
         request.exchange.respond(reply)
     }
 
-    private static func mayHaveAddedToken(_ response: GatewayMessage) -> Bool {
-        switch response {
-        case .registered(let result): result.changed
-        case .nack(let nack): nack.known == .noAnswer
-        default: true
-        }
-    }
-
     /// Times out requests and forgets idle devices. Call it about once a second.
     func look(now: Int64) {
         for (number, request) in pending where request.deadline < now {
             pending[number] = nil
+            intake.load.withLock { $0.end() }
             request.exchange.respond(HTTPResponse(refusing: .noAnswer))
         }
-        guard now >= sweepAt else { return }
-        sweepAt = now + Self.sweepMilliseconds
-        requests.forgetRefilled(now: now)
-        newTokens.forgetRefilled(now: now)
-        signOuts.forgetRefilled(now: now)
+        intake.quotas.withLock { $0.sweep(now: now) }
     }
 }

@@ -3,19 +3,21 @@ internal import Loops
 
 /// A client's connection, with the deadline for the client's next step.
 final class HTTPConnection {
-    private let descriptor: Int32
+    let descriptor: Int32
     /// In milliseconds since boot; `.max` while the client is waiting for the server.
     var deadline: Int64
     /// The request in progress.
-    weak var exchange: HTTPExchange?
+    weak var exchange: HTTPExchange? { didSet { reportState() } }
     /// Whether the latest authentication on this connection succeeded.
-    var isKnown = false
+    var isKnown = false { didSet { if isKnown != oldValue { reportState() } } }
     /// Whether the peer is a trusted reverse proxy.
     var isFromProxy: Bool = false
     /// When it came, or was answered last, in milliseconds since boot.
     var idleSince = Clock.bootMilliseconds()
     /// The connection has been shut down and will close soon.
     private(set) var isCut = false
+    /// Where it counts against the listener's limits.
+    private var others: OpenConnections?
 
     init(_ descriptor: Int32) {
         self.descriptor = descriptor
@@ -26,9 +28,21 @@ final class HTTPConnection {
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_USER_TIMEOUT, &limit, socklen_t(MemoryLayout<UInt32>.size))
     }
 
-    var state: ConnectionRoom.Guest.State {
-        guard isKnown else { return .arriving }
-        return exchange.map { $0.isCharged ? .served : .arriving } ?? .idle
+    private var guest: ConnectionRoom.Guest {
+        let state: ConnectionRoom.Guest.State = exchange.map { $0.isCharged ? .served : .arriving } ?? .idle
+        return ConnectionRoom.Guest(address: address, idleSince: idleSince, state: isKnown ? state : .arriving)
+    }
+
+    func join(_ others: OpenConnections) {
+        self.others = others
+        others.add(descriptor, guest, isFromProxy: isFromProxy)
+    }
+
+    func reportState() { others?.update(descriptor, guest) }
+
+    func leave() {
+        others?.remove(descriptor)
+        others = nil
     }
 
     func wait(_ milliseconds: Int64) { deadline = Clock.bootMilliseconds() + milliseconds }
@@ -36,6 +50,7 @@ final class HTTPConnection {
     /// Ends the connection as if its client had gone; the library does the rest.
     func cut() {
         isCut = true
+        leave()
         shutdown(descriptor, Int32(SHUT_RDWR))
         deadline = .max
     }

@@ -28,7 +28,7 @@ public final class HTTPExchange {
     public var note: AnyObject?
     /// Whether the request counts against its caller's limits. Only such a request protects its connection from
     /// eviction; otherwise one caller could occupy every connection with requests that it never finishes.
-    var isCharged = false
+    var isCharged = false { didSet { connection?.reportState() } }
     /// Called with the size that a body is about to reach. It returns a refusal if there is no room.
     var reserve: ((Int) -> HTTPResponse?)?
     private unowned let server: HTTPServer
@@ -127,7 +127,9 @@ public final class HTTPExchange {
     }
 
     private func admit() -> HTTPOpening {
-        if connection?.isFromProxy == true, let counted = server.forwarded?.begin(pointer, peer: address) {
+        if connection?.isFromProxy == true,
+            let counted = server.shared.forwarded?.withLock({ $0.begin(pointer, peer: address) })
+        {
             forwardedClient = counted.client
             if let refusal = counted.refusal {
                 noteTurnedAway("`limits.http_connections_per_address` was reached")
@@ -159,7 +161,7 @@ public final class HTTPExchange {
 
     private func send(_ response: HTTPResponse) -> Bool {
         phase = .answered
-        server.counts.withLock { $0.responses[response.status, default: 0] += 1 }
+        server.shared.counts.withLock { $0.responses[response.status, default: 0] += 1 }
         connection?.wait(HTTPServer.transferMilliseconds)
         var fields = [("Content-Type", response.contentType)] + response.header.map { ($0.name, $0.value) }
         if !isKnown || !server.keepsAlive { fields.append(("Connection", "close")) }
@@ -172,11 +174,11 @@ public final class HTTPExchange {
 
     func finish() {
         phase = .answered
-        connection?.exchange = nil
         connection?.idleSince = Clock.bootMilliseconds()
+        connection?.exchange = nil
         connection?.wait(HTTPServer.headerMilliseconds)
         stream?.isOver = true
-        if let forwardedClient { server.forwarded?.end(forwardedClient) }
+        if let forwardedClient { server.shared.forwarded?.withLock { $0.end(forwardedClient) } }
         server.handler.end(self)
     }
 
@@ -189,7 +191,7 @@ public final class HTTPExchange {
 
     /// Records that the request is refused because of a limit that all clients share.
     func noteTurnedAway(_ reason: String) {
-        server.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
+        server.shared.counts.withLock { $0.noteTurnedAway(reason, now: Clock.bootMilliseconds()) }
     }
 
     /// Answers a suspended request; does nothing in any other phase.
@@ -219,7 +221,7 @@ public final class HTTPExchange {
 
     private func open(_ stream: HTTPStream, _ contentType: String) {
         phase = .answered
-        server.counts.withLock { $0.responses[200, default: 0] += 1 }
+        server.shared.counts.withLock { $0.responses[200, default: 0] += 1 }
         let fields = [("Content-Type", contentType), ("Cache-Control", "no-store"), ("X-Accel-Buffering", "no")]
         withFields(fields) { fields in
             _ = crl_http_stream(

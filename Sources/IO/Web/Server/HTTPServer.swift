@@ -1,9 +1,9 @@
 internal import CLinux
 internal import CMicroHTTP
 public import CarillonAPI
-public import CarillonHTTP2
+internal import CarillonHTTP2
 public import Codes
-public import Loops
+internal import Loops
 
 /// Handles the requests of an `HTTPServer`. It is called on the server's thread.
 public protocol HTTPHandler: AnyObject {
@@ -25,7 +25,7 @@ public enum HTTPOpening {
 
 /// HTTP/1.1 on one listener, by GNU libmicrohttpd (Docs/Decisions/0011). It only works inside of `run`.
 ///
-/// Threads: one loop thread, which also made it.
+/// Threads: one loop thread. Servers on several threads may share a listener, and whichever is free accepts.
 public final class HTTPServer {
     /// Limits on clients' connections.
     public struct Limits: Sendable {
@@ -67,11 +67,11 @@ public final class HTTPServer {
     private static let leavingMax = 64
 
     let handler: any HTTPHandler
-    /// Any thread may read them.
-    let counts: Lock<ListenerCounts> = Lock(ListenerCounts())
-    var forwarded: ForwardedClients?
-    private let listener: Listener
-    private let limits: Limits
+    let shared: HTTPListener
+    private var listener: Listener { shared.socket }
+    private var limits: Limits { shared.limits }
+    /// Nil without TLS.
+    private let handshakes: TLSHandshakes?
     private let poller: Poller
     private let tag: UInt64
     private let callbacks: UnsafeMutablePointer<crl_http_callbacks>
@@ -96,14 +96,12 @@ public final class HTTPServer {
     var whenRefused: @Sendable (_ fault: Fault, _ address: String) -> Void = { _, _ in }
 
     /// Serves a listener, with TLS when there is an identity; `poller` wakes the loop with `tag`.
-    public init(
-        _ listener: Listener, _ limits: Limits, _ identity: Identity?, poller: Poller, tag: UInt64,
-        handler: any HTTPHandler
+    init(
+        _ shared: HTTPListener, _ identity: Identity?, poller: Poller, tag: UInt64, handler: any HTTPHandler
     ) throws(Fault) {
         self.handler = handler
-        self.listener = listener
-        self.limits = limits
-        forwarded = limits.proxies.map { ForwardedClients($0, limit: limits.connectionsPerAddress) }
+        self.shared = shared
+        handshakes = identity == nil ? nil : TLSHandshakes()
         self.identity = identity
         validity = identity?.readValidity()
         self.poller = poller
@@ -111,13 +109,14 @@ public final class HTTPServer {
         callbacks = .allocate(capacity: 1)
         callbacks.initialize(to: httpCallbacks())
         do throws(Fault) {
-            server = try Self.start(listener, limits, identity, callbacks)
+            server = try Self.start(shared.socket, shared.limits, identity, callbacks)
         } catch {
             callbacks.deallocate()
             throw error
         }
         callbacks.pointee.context = Unmanaged.passUnretained(self).toOpaque()
         poller.add(crl_http_poll_descriptor(server), tag: tag)
+        if let handshakes { poller.add(handshakes.poller.descriptor, tag: tag) }
     }
 
     private static func start(
@@ -191,13 +190,11 @@ public final class HTTPServer {
     /// Does all work that is ready. Returns whether it should be called again at once.
     public func run() -> Bool {
         isDue = false
+        handshakes?.resumeReady()
         MHD_run(server)
-        var isBusy = crl_http_is_busy(server) != 0
-        for old in former {
-            MHD_run(old)
-            isBusy = isBusy || crl_http_is_busy(old) != 0
-        }
-        return isBusy || isDue
+        for old in former { MHD_run(old) }
+        handshakes?.suspendWaiting()
+        return isDue || crl_http_is_busy(server) != 0 || former.contains { crl_http_is_busy($0) != 0 }
     }
 
     /// Cuts connections past their deadline and stops unused former servers. Call it about once a second.
@@ -259,6 +256,7 @@ public final class HTTPServer {
     public func stop() {
         isStopped = true
         drain()
+        handshakes?.resumeAll()
         for server in former + [server] {
             poller.remove(crl_http_poll_descriptor(server))
             MHD_stop_daemon(server)
@@ -271,47 +269,30 @@ public final class HTTPServer {
 
     fileprivate func connected(_ connection: OpaquePointer) -> HTTPConnection {
         deafLooks = 0
+        // The library reads a new connection only in its next run, and more may wait to be accepted.
+        isDue = true
         let made = HTTPConnection(crl_http_descriptor(connection))
         if made.beginsLikeZeroMQ { whenRefused(Fault(.notHTTP, at: listener.address.description), made.address) }
         made.isFromProxy = limits.proxies?.trusts(made.address) ?? false
-        makeRoom(for: made)
+        made.join(shared.connections)
+        handshakes?.add(made.descriptor, connection)
         connections[ObjectIdentifier(made)] = made
-        counts.withLock { ($0.open, $0.accepted) = (connections.count, $0.accepted + 1) }
+        shared.counts.withLock { ($0.open, $0.accepted) = ($0.open + 1, $0.accepted + 1) }
         return made
     }
 
-    /// Evicts a connection if a limit is reached. The library itself would reject new connections, so idle ones could
-    /// lock everybody out.
-    private func makeRoom(for new: HTTPConnection) {
-        let perAddress: Int = new.isFromProxy ? .max : limits.connectionsPerAddress
-        guard connections.count >= min(limits.connections, perAddress) else { return }
-        let others = connections.values.filter { !$0.isCut }
-        let room = ConnectionRoom(
-            connectionsMax: limits.connections, perAddressMax: perAddress, protectsIdle: limits.protectsIdle)
-        let guests = others.map { ConnectionRoom.Guest(address: $0.address, idleSince: $0.idleSince, state: $0.state) }
-        let loser: HTTPConnection
-        switch room.welcome(from: new.address, guests) {
-        case .free: return
-        case .insteadOf(let index): loser = others[index]
-        case .none: loser = new
-        }
-        let setting: String = others.count >= limits.connections ? "http_connections" : "http_connections_per_address"
-        counts.withLock { counts in
-            guard loser.state != .idle else { return counts.evicted += 1 }
-            counts.refused += 1
-            counts.noteTurnedAway("`limits.\(setting)` was reached", now: new.idleSince)
-        }
-        loser.cut()
-    }
-
+    /// The library closes the descriptor after this.
     fileprivate func disconnected(_ connection: HTTPConnection) {
+        connection.leave()
+        handshakes?.remove(connection.descriptor)
         connections[ObjectIdentifier(connection)] = nil
-        counts.withLock { $0.open = connections.count }
+        shared.counts.withLock { $0.open -= 1 }
     }
 
     fileprivate func begin(_ target: String, _ pointer: OpaquePointer, _ connection: HTTPConnection?) -> HTTPExchange {
         let exchange = HTTPExchange(self, pointer, connection, target: target)
         connection?.exchange = exchange
+        if let connection { handshakes?.remove(connection.descriptor) }
         return exchange
     }
 }

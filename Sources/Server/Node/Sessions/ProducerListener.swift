@@ -137,8 +137,8 @@ final class ProducerListener {
     /// Sends a message to the caller with this identity, over HTTP or ZeroMQ.
     @discardableResult
     func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Socket.SendResult {
-        guard let web, let name = web.name(identity) else { return port.send(frames, to: identity) }
-        return web.send(frames, to: name) ? .sent : .full
+        guard let isSent = web?.send(frames, to: identity) else { return port.send(frames, to: identity) }
+        return isSent ? .sent : .full
     }
 
     func sendReceipt(_ frames: [[UInt8]], to identity: [UInt8]) {

@@ -10,6 +10,8 @@ extension WebSettings.Phones {
         self.init(
             place, requestsPerMinute: settings.limits.phoneRequestsPerMinute,
             tokensPerDay: settings.limits.phoneTokensPerDay)
+        // A phone's round trips take longer than this, and no event waits for it.
+        gatherMilliseconds = Int64(min(30, 3 * settings.delivery.gatherMilliseconds))
         if !node.phonesCertificateFile.isEmpty { identityFiles = (node.phonesCertificateFile, node.phonesKeyFile) }
     }
 }

@@ -64,10 +64,11 @@ final class WebEnd {
         // The process may have been stopped in the middle of this turn.
         if budget.isBetweenSteps { gateway.noteTime(Moment.now()) }
         budget.spend(max(1, message.lineCost))
-        let connection = connection(of: caller) { gateway.hasSession($0) }
+        let credential: String = caller.credential
+        let connection = connection(of: caller, credential) { gateway.hasSession($0) }
         gateway.nanoseconds = Clock.monotonicNanoseconds()
         let visitor = Visitor(
-            user: caller.owner.name, credential: caller.credential, role: Role(rawValue: caller.owner.role),
+            user: caller.owner.name, credential: credential, role: Role(rawValue: caller.owner.role),
             address: caller.address)
         if gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
             gateway.take(.success(message), from: connection, core, since: caller.sinceMilliseconds, now: now) {
@@ -77,10 +78,13 @@ final class WebEnd {
         return true
     }
 
-    /// Sends a response to a caller; returns false if the web thread's mailbox is full.
-    func send(_ frames: [[UInt8]], to name: String) -> Bool {
-        let phones: Mailbox<ListenerResponse>? = name == ProducerProtocol.phoneCaller ? service.phoneResponses : nil
-        return (phones ?? responses).post(.frames(frames, to: name))
+    /// Sends a response to the caller with this identity, and returns whether its thread's mailbox had room. Nil for a
+    /// ZeroMQ identity.
+    func send(_ frames: [[UInt8]], to identity: [UInt8]) -> Bool? {
+        guard identity.count > mark.count, identity.starts(with: mark) else { return nil }
+        let thread: UInt8 = identity[mark.count]
+        let name = String(decoding: identity[(mark.count + 1)...], as: UTF8.self)
+        return service.responses(phoneThread: thread == .max ? nil : Int(thread)).post(.frames(frames, to: name))
     }
 
     func use(_ keys: PhoneKeys) { service.use(keys) }
@@ -104,28 +108,23 @@ final class WebEnd {
     }
 
     /// The gateway connection for a caller. A known one is reused while `hasSession` is true for it.
-    private func connection(of caller: HTTPCaller, _ hasSession: (UInt64) -> Bool) -> Connection {
+    private func connection(of caller: HTTPCaller, _ credential: String, _ hasSession: (UInt64) -> Bool) -> Connection {
         let role = Role(rawValue: caller.owner.role)
-        if let known = callers[caller.credential], hasSession(known.connection.number) {
-            callers[caller.credential]?.role = role
+        if let known = callers[credential], hasSession(known.connection.number) {
+            if known.role != role { callers[credential]?.role = role }
             return known.connection
         }
         callers = callers.filter { hasSession($0.value.connection.number) }
         lastConnection += 1
+        let thread: UInt8 = caller.phoneThread.map { UInt8($0) } ?? .max
         // The top bit keeps the number distinct from those of ZeroMQ connections.
-        let new = Connection(number: 1 << 63 | lastConnection, route: mark + Array(caller.owner.name.utf8))
-        callers[caller.credential] = (new, role)
+        let new = Connection(number: 1 << 63 | lastConnection, route: mark + [thread] + Array(caller.owner.name.utf8))
+        callers[credential] = (new, role)
         return new
     }
 
     /// An HTTP caller's last known role. It needs no recheck here, because the token is verified with each request.
     func role(of credential: String) -> Role? { callers[credential]?.role }
-
-    /// The name of the HTTP caller with this identity; nil for a ZeroMQ identity.
-    func name(_ identity: [UInt8]) -> String? {
-        guard identity.count >= mark.count, identity.starts(with: mark) else { return nil }
-        return String(decoding: identity[mark.count...], as: UTF8.self)
-    }
 }
 
 extension HTTPCaller {

@@ -1,0 +1,53 @@
+import CarillonAPI
+import CarillonPrimitives
+import Loops
+
+/// What the threads of the phone listener share: keys, limits, and one queue to the core.
+///
+/// Threads: any.
+final class PhoneIntake: Sendable {
+    private struct Queue {
+        var gathering: Gathering
+        var requests: [ListenerRequest] = []
+        /// Whether the core's mailbox had no room for `requests`.
+        var isBlocked: Bool = false
+    }
+
+    let threads: Int
+    let keys: Lock<PhoneKeys> = Lock(PhoneKeys(byApp: [:]))
+    let quotas: Lock<PhoneQuotas>
+    let load: Lock<PhoneLoad>
+    private let queue: Lock<Queue>
+    private let core: Mailbox<ListenerRequest>
+
+    init(_ settings: WebSettings.Phones, connections: Int, core: Mailbox<ListenerRequest>) {
+        threads = settings.threads
+        quotas = Lock(PhoneQuotas(requestsPerMinute: settings.requestsPerMinute, tokensPerDay: settings.tokensPerDay))
+        load = Lock(PhoneLoad(connections: connections))
+        let window: Int64 = settings.gatherMilliseconds
+        queue = Lock(Queue(gathering: Gathering(milliseconds: window, measureMilliseconds: 10 * window)))
+        self.core = core
+    }
+
+    /// Queues a request until the next `flush`; false if the core has stopped taking them.
+    func add(_ request: ListenerRequest) -> Bool {
+        queue.withLock { queue in
+            if !queue.isBlocked { queue.requests.append(request) }
+            return !queue.isBlocked
+        }
+    }
+
+    /// Passes the queue to the core, unless requests are being batched. Returns when the next batch is due, in
+    /// milliseconds since boot. Call it after every turn, and again at that time.
+    func flush(now: Int64) -> Int64 {
+        queue.withLock { queue in
+            guard !queue.requests.isEmpty, now >= queue.gathering.until else { return queue.gathering.until }
+            // Posting never waits. Under the lock, batches keep their order.
+            queue.isBlocked = !core.post(queue.requests)
+            guard !queue.isBlocked else { return now }
+            queue.gathering.took(queue.requests.count, isAll: true, now: now)
+            queue.requests.removeAll(keepingCapacity: true)
+            return queue.gathering.until
+        }
+    }
+}
