@@ -110,6 +110,7 @@ var suites: [Target] =
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),
         tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
+        tests("CardStory", ["API", "CarillonKit", "Gateway"]),
         tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
         tests("Command", ["carillon"]),
         tests("Decoder", decoders, excludes: ["Fuzzer", "Inputs"]),

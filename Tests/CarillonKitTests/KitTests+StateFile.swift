@@ -11,7 +11,7 @@ extension KitTests {
         let app = try await TestApp(signsIn: false)
         await app.terminate()
         try fixture.write(to: app.file)
-        let texts = try [fixture, JSONEncoder().encode(Store(file: app.file).state)].map {
+        let texts = try [fixture, JSONEncoder().encode(Store(file: JSONStateFile(url: app.file)).state)].map {
             try JSONSerialization.data(withJSONObject: JSONSerialization.jsonObject(with: $0), options: .sortedKeys)
         }
         #expect(texts[0] == texts[1])

@@ -51,7 +51,7 @@ import Testing
         try phone.poll()
         let url = try #require(URL(string: Backend.run("url").string ?? ""))
         let direct = DirectConnection(url: url, app: app) { [weak self] in try self?.sign(device: $0) ?? "" }
-        kit = Carillon(phone: phone, file: file) { [weak self] request in
+        kit = Carillon(phone: phone, file: JSONStateFile(url: file)) { [weak self] request in
             guard let self, !isOffline else { throw URLError(.notConnectedToInternet) }
             if let response = try intercept?() { return response }
             let response = try await isRelayed ? relay(request) : direct.send(request)

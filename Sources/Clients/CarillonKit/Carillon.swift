@@ -18,7 +18,7 @@ public import Foundation
     private var uploader: Uploader?
     private var hasLoggedMissingUser: Bool = false
 
-    init(phone: any Phone, file: URL, transport: @escaping Transport) {
+    init(phone: any Phone, file: any StateFile, transport: @escaping Transport) {
         self.phone = phone
         self.transport = transport
         store = Store(file: file)

@@ -7,6 +7,7 @@ import Foundation
     /// Differs between phones, also after a restore. Nil before the first unlock.
     var identifier: String? { get }
     func log(_ message: String)
+    func random(in range: ClosedRange<Double>) -> Double
     func observe(foreground: @escaping @MainActor () -> Void, settings: @escaping @MainActor () -> Void)
     func after(_ seconds: TimeInterval, _ action: @escaping @MainActor () -> Void)
     /// Delays the app's suspension until the result is called.
@@ -17,6 +18,8 @@ extension Phone {
     var identifier: String? { nil }
 
     func log(_ message: String) {}
+
+    func random(in range: ClosedRange<Double>) -> Double { .random(in: range) }
 }
 
 /// ActivityKit for one attributes type. The streams may skip values that the properties have, and the reverse.

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Keeps what must survive a relaunch in one file, which is replaced atomically. It holds no credentials.
+/// Keeps what must survive a relaunch. It holds no credentials.
 @MainActor final class Store {
     struct State: Codable, Equatable {
         var device: String = UUID().uuidString
@@ -24,25 +24,22 @@ import Foundation
     var state: State = State()
     private var saved: State?
     private var readFailure: CarillonError?
-    private let file: URL
+    private let file: any StateFile
 
-    init(file: URL) {
+    init(file: any StateFile) {
         self.file = file
-        guard FileManager.default.fileExists(atPath: file.path) else { return }
         do {
-            state = try JSONDecoder().decode(State.self, from: Data(contentsOf: file))
-            saved = state
+            saved = try file.read()
+            state = saved ?? state
         } catch {
-            readFailure = CarillonError("Cannot read \(file.path): \(error). Sign in and follow topics again.")
+            readFailure = CarillonError("\(error). Sign in and follow topics again.")
         }
     }
 
     /// Writes the state if it has changed. Throws once after replacing a file that could not be read.
     func save() throws {
         guard state != saved else { return }
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        // A push-to-start can launch the app while the phone is locked.
-        try JSONEncoder().encode(state).write(to: file, options: [.atomic, .noFileProtection])
+        try file.write(state)
         saved = state
         if let failure = readFailure.take() { throw failure }
     }

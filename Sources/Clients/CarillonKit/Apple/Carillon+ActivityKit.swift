@@ -27,7 +27,7 @@
 
         /// Sends every request through your backend. If `relay` throws, the request is retried.
         public convenience init(relay: @escaping @Sendable (CarillonRequest) async throws -> CarillonResponse) {
-            self.init(phone: SystemPhone(), file: SystemPhone.prepareStateFile(), transport: relay)
+            self.init(phone: SystemPhone(), file: JSONStateFile(url: SystemPhone.prepareStateFile()), transport: relay)
             onError = { SystemPhone.log($0) }
         }
 

@@ -69,7 +69,7 @@ import Foundation
     }
 
     private func scheduleRetry(notBefore retryAfter: TimeInterval?) {
-        let delay = min(Self.delayMax, max(backoff, retryAfter ?? 0)) * .random(in: 1...1.5)
+        let delay = min(Self.delayMax, max(backoff, retryAfter ?? 0)) * phone.random(in: 1...1.5)
         backoff = min(Self.delayMax, backoff * 2)
         isThrottled = retryAfter != nil
         latestRetry += 1

@@ -1,0 +1,34 @@
+import Foundation
+import Testing
+
+/// `CARILLON_STORIES=1..5000` chooses the seeds, and `CARILLON_TRACE=1` prints what happens in a shrunk story.
+@MainActor @Suite(.serialized) struct CardStoryTests {
+    /// Further failing stories are counted, but not shrunk.
+    private static let shrunkMax = Int(ProcessInfo.processInfo.environment["CARILLON_SHRINK"] ?? "") ?? 3
+
+    @Test func everyPhoneShowsTheRightCards() async throws {
+        let environment = ProcessInfo.processInfo.environment
+        let bounds = (environment["CARILLON_STORIES"] ?? "1..100").split(separator: "..").compactMap { UInt64($0) }
+        let seeds = try #require(bounds.first)...#require(bounds.last)
+        var (tally, failures) = (Inspector.Tally(), 0)
+        for seed in seeds {
+            let story = StoryWriter.story(seed: seed)
+            let outcome = await StoryRun.play(story)
+            tally.add(outcome.tally)
+            guard let failure = outcome.failure else { continue }
+            failures += 1
+            guard failures <= Self.shrunkMax else {
+                Issue.record("seed \(seed): \(failure)")
+                continue
+            }
+            let short = await StoryRun.shrink(story)
+            let again = await StoryRun.play(short, isTraced: environment["CARILLON_TRACE"] != nil)
+            Issue.record("\(again.failure ?? failure)\n\(short)")
+        }
+        let excused = Excuse.allCases.map { "\(tally.excused[$0] ?? 0) by \($0.rawValue)" }.joined(separator: ", ")
+        print(
+            "stories: \(failures) of \(seeds.count) failed. Checked \(tally.screens) screens, \(tally.cards) expected "
+                + "cards, \(tally.alerts) alerts and \(tally.fallbacks) fallbacks. Excused \(excused).")
+        if seeds.count >= 100 { #expect(min(tally.cards, tally.alerts, tally.fallbacks) > 0) }
+    }
+}

@@ -1,0 +1,169 @@
+import Foundation
+
+@testable import CarillonKit
+
+/// What iOS does with pushes and cards, within its limits.
+@MainActor final class Handset {
+    final class Card {
+        let id: String
+        let run: Int
+        let label: CarillonCard?
+        let channel: String?
+        let startedAt: Int64
+        var token: String?
+        var number = 0
+        var timestamp = 0.0
+        var state = ActivitySnapshot.State.running
+
+        init(id: String, _ attributes: Push.Content.Attributes, channel: String?, now: Int64) {
+            (self.id, run, label, self.channel, startedAt) = (id, attributes.run, attributes.carillon, channel, now)
+        }
+    }
+
+    enum Event {
+        case card(Card, ActivityChange)
+        /// These two also wake the app.
+        case started
+        case newToken
+        case alert(Push)
+        case droppedStart(run: Int, Excuse)
+    }
+
+    static let lifetime = 8 * Time.hour
+    private static let cardsMax = 5
+    private static let startsPerHour = 10
+
+    let index: Int
+    let version: Int
+    var onEvent: (Event) -> Void = { _ in }
+    var isOnline = true
+    private(set) var isEnabled = true
+    private(set) var isAllowed = false
+    private(set) var startToken = ""
+    private(set) var ordinaryToken = ""
+    /// Those on the screen, running or ended.
+    private(set) var cards: [Card] = []
+    private var issued: Set<String> = []
+    private var startTimes: [Int64] = []
+    private var lastCard = 0
+    private let timeline: Timeline
+
+    init(_ timeline: Timeline, index: Int, version: Int) {
+        (self.timeline, self.index, self.version) = (timeline, index, version)
+        (startToken, ordinaryToken) = (issueToken(), issueToken())
+    }
+
+    func runningCards(of run: Int) -> [Card] { cards.filter { $0.run == run && $0.state == .running } }
+
+    func hasIssued(_ token: String) -> Bool { issued.contains(token) }
+
+    func listens(to address: String) -> Bool {
+        address == startToken || address == ordinaryToken || !cards(at: address).isEmpty
+    }
+
+    private func cards(at address: String) -> [Card] {
+        cards.filter { $0.state == .running && ($0.token == address || $0.channel == address) }
+    }
+
+    // MARK: Pushes
+
+    func receive(_ push: Push) {
+        if push.address == startToken { return start(push) }
+        var isShown = push.address == ordinaryToken
+        for card in cards(at: push.address) {
+            let content = push.content
+            isShown =
+                change(
+                    card, to: content.state?.number, timestamp: content.timestamp ?? 0, isEnd: content.event == "end",
+                    dismissalDate: content.dismissalDate) || isShown
+        }
+        if isShown, push.alert != nil { onEvent(.alert(push)) }
+    }
+
+    private func start(_ push: Push) {
+        guard isEnabled, let attributes = push.content.attributes, push.content.channel == nil || version >= 18
+        else { return }
+        startTimes.removeAll { $0 <= timeline.now - Time.hour }
+        guard startTimes.count < Self.startsPerHour else {
+            return onEvent(.droppedStart(run: attributes.run, .startBudget))
+        }
+        guard cards.count(where: { $0.state == .running }) < Self.cardsMax else {
+            return onEvent(.droppedStart(run: attributes.run, .cardLimit))
+        }
+        startTimes.append(timeline.now)
+        lastCard += 1
+        let card = Card(id: "card\(lastCard)", attributes, channel: push.content.channel, now: timeline.now)
+        (card.number, card.timestamp) = (push.content.state?.number ?? 0, push.content.timestamp ?? 0)
+        if card.channel == nil, isAllowed { card.token = issueToken() }
+        cards.append(card)
+        timeline.trace("phone \(index) shows \(card.id) of run \(card.run), token \(card.token ?? "-")")
+        timeline.after(Self.lifetime) { [self] in end(card, dismissalDate: nil) }
+        if push.alert != nil { onEvent(.alert(push)) }
+        onEvent(.started)
+    }
+
+    /// Returns false if the content is no newer than the card's.
+    @discardableResult
+    func change(_ card: Card, to number: Int?, timestamp: Double, isEnd: Bool, dismissalDate: Double?) -> Bool {
+        guard card.state == .running, timestamp > card.timestamp else { return false }
+        (card.number, card.timestamp) = (number ?? card.number, timestamp)
+        if isEnd { end(card, dismissalDate: dismissalDate) }
+        return true
+    }
+
+    private func end(_ card: Card, dismissalDate: Double?) {
+        guard card.state == .running else { return }
+        let lingers = dismissalDate.map { Int64($0 * 1_000) - timeline.now } ?? 4 * Time.hour
+        guard lingers > 0 else { return remove(card) }
+        timeline.trace("phone \(index) ends \(card.id)")
+        card.state = .ended
+        timeline.after(lingers) { [self] in remove(card) }
+        onEvent(.card(card, .state(.ended)))
+    }
+
+    // MARK: The user and the system
+
+    func remove(_ card: Card) {
+        guard card.state != .dismissed else { return }
+        timeline.trace("phone \(index) removes \(card.id)")
+        card.state = .dismissed
+        cards.removeAll { $0 === card }
+        onEvent(.card(card, .state(.dismissed)))
+    }
+
+    func setEnabled(_ isOn: Bool) {
+        isEnabled = isOn
+        if !isOn { for card in cards { remove(card) } }
+    }
+
+    func allow() {
+        isAllowed = true
+        rotateUpdateTokens()
+    }
+
+    func rotateUpdateTokens() {
+        for card in cards where isAllowed && card.state == .running && card.channel == nil {
+            let token = issueToken()
+            card.token = token
+            onEvent(.card(card, .token(token)))
+            onEvent(.newToken)
+        }
+    }
+
+    func rotateStartToken() {
+        startToken = issueToken()
+        onEvent(.newToken)
+    }
+
+    func reinstall(keepsTokens: Bool) {
+        for card in cards { remove(card) }
+        (isEnabled, isAllowed) = (true, false)
+        if !keepsTokens { (startToken, ordinaryToken) = (issueToken(), issueToken()) }
+    }
+
+    private func issueToken() -> String {
+        let token = String(format: "a%x%06x", index, issued.count)
+        issued.insert(token)
+        return token
+    }
+}

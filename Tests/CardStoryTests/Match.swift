@@ -1,0 +1,38 @@
+/// One run of an activity, from its start to its end, as its backend knows it.
+final class Match {
+    struct Start {
+        let audience: Audience
+        var dueAt: Int64
+        let alert: String
+    }
+
+    private static let idleTime = 8 * Time.hour
+
+    let number: Int
+    let name: String
+    var starts: [Start] = []
+    var state = 0
+    var lastEventAt: Int64 = 0
+    /// When the backend last changed anything, which phones need a moment to follow.
+    var changedAt: Int64 = 0
+    var isOver = false
+    /// The users whose cards the backend has ended.
+    var endedFor: Set<String> = []
+
+    init(number: Int, name: String) { (self.number, self.name) = (number, name) }
+
+    var firstDueAt: Int64 { starts.map(\.dueAt).min() ?? 0 }
+    var idleEnd: Int64 { max(lastEventAt, starts.map(\.dueAt).max() ?? 0) + Self.idleTime }
+
+    func isOpen(at time: Int64) -> Bool { !isOver && time < idleEnd }
+
+    func audiences(dueBy time: Int64) -> Set<Audience> { Set(starts.filter { $0.dueAt <= time }.map(\.audience)) }
+
+    /// Whether one of its timers fires so close to this time that either order would be right.
+    func hasTimer(near time: Int64) -> Bool {
+        !isOver && (-10 * Time.second...2 * Time.minute).contains(time - idleEnd)
+            || starts.contains {
+                $0.dueAt > changedAt && (-10 * Time.second...Person.settlingTime).contains(time - $0.dueAt)
+            }
+    }
+}

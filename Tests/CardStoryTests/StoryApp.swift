@@ -1,0 +1,110 @@
+import CarillonAPI
+import Foundation
+
+@testable import CarillonKit
+
+/// An app that uses the kit as Docs/Kit.md says, over its launches and installations.
+@MainActor final class StoryApp {
+    /// Called when the server has accepted a list of cards.
+    var onReport: () -> Void = {}
+    private(set) var process: AppProcess?
+    private let timeline: Timeline
+    private let handset: Handset
+    private let node: StoryNode
+    private var container: AppContainer
+    private var installations = 1
+    /// The user for whom the app's backend signs JWTs.
+    private var session: String?
+    /// The user of the JWT that the process has in memory.
+    private var cachedUser: String?
+
+    init(_ timeline: Timeline, _ handset: Handset, _ node: StoryNode) {
+        (self.timeline, self.handset, self.node) = (timeline, handset, node)
+        container = AppContainer(device: "p\(handset.index)i1")
+    }
+
+    @discardableResult
+    func open() -> Carillon? { wake(foregroundTime: timeline.draw(1_000...20_000)) }
+
+    @discardableResult
+    func wake(foregroundTime: Int64 = 0) -> Carillon? {
+        if let process {
+            process.wake(foregroundTime: foregroundTime)
+            return process.kit
+        }
+        let new = AppProcess(timeline, handset, container) { [weak self] in self?.send($0, reply: $1) }
+        process = new
+        new.wake(foregroundTime: foregroundTime)
+        new.kit?.launch(sources: [new])
+        let digits = Array(handset.ordinaryToken)
+        new.kit?.setNotificationToken(
+            Data(stride(from: 0, to: digits.count, by: 2).compactMap { UInt8(String(digits[$0...$0 + 1]), radix: 16) }))
+        if let session { new.kit?.signIn(user: session) }
+        return new.kit
+    }
+
+    func terminate() {
+        process.take()?.terminate()
+        cachedUser = nil
+    }
+
+    func reinstall(keepsTokens: Bool) {
+        terminate()
+        installations += 1
+        (container, session) = (AppContainer(device: "p\(handset.index)i\(installations)"), nil)
+        handset.reinstall(keepsTokens: keepsTokens)
+    }
+
+    func signIn(_ user: String) {
+        let kit = open()
+        session = user
+        kit?.signIn(user: user)
+    }
+
+    /// The session lasts until the kit has made its first attempt.
+    func signOut() async {
+        let kit = open()
+        var isDone = false
+        Task {
+            await kit?.signOut()
+            isDone = true
+        }
+        await timeline.run(for: 20 * Time.second) { isDone }
+        session = nil
+    }
+
+    private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
+        guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
+        guard request.user == session || request.user == cachedUser, let claims = claims(of: request) else {
+            return timeline.after(50) { reply(.success(CarillonResponse(status: 403, body: Data()))) }
+        }
+        cachedUser = request.user
+        let target = "/v1/apps/\(StoryNode.app)/\(request.path)"
+        let message = HTTPRequest(method: request.method, target: target, body: Array(request.body ?? Data()))
+        timeline.after(timeline.draw(20...300)) { [self] in
+            node.serve(message, of: claims) { [self] response in
+                let body = String(decoding: message.body, as: UTF8.self)
+                timeline.trace("\(request.path) \(body) -> \(response.status) \(response.text)")
+                if response.status == 200, body.contains("\"cards\"") { onReport() }
+                timeline.after(30) { [self] in
+                    let answer = CarillonResponse(status: Int(response.status), body: Data(response.body))
+                    reply(handset.isOnline ? .success(answer) : .failure(URLError(.networkConnectionLost)))
+                }
+            }
+        }
+    }
+
+    private func claims(of request: CarillonRequest) -> PhoneClaims? {
+        let payload =
+            #"{"app":"\#(StoryNode.app)","sub":"\#(request.user)","device":"\#(request.device)","#
+            + #""exp":\#(timeline.now / 1_000 + 600),"topics":[""],"activities":[""]}"#
+        let parts = [#"{"alg":"HS256"}"#, payload, "signature"].map {
+            String(Data($0.utf8).base64EncodedString().compactMap { $0 == "=" ? nil : ["+": "-", "/": "_"][$0] ?? $0 })
+        }
+        return try? PhoneToken(parts.joined(separator: ".")).claims(for: StoryNode.app, nowMilliseconds: timeline.now)
+    }
+}
+
+extension HTTPResponse {
+    var text: String { String(decoding: body, as: UTF8.self) }
+}
