@@ -220,6 +220,14 @@ class Cards(Case):
 
 class Devices(Case):
     @each()
+    def test_an_ignored_device_field_is_logged(self, variant):
+        user, token = f"ignored/{variant.name}", variant.name.encode().hex()
+        odd = {"user": user, "device": "b", "start_token": token, "os_version": "x"}
+        with Log() as lines:
+            variant.connect().register_devices([{"user": user, "device": "a"}, odd])
+        self.assertEqual(len([line for line in lines if "index 1" in line and "os_version" in line]), 1, lines)
+
+    @each()
     def test_registers_lists_and_removes_devices(self, variant):
         client, topic = variant.connect(), f"team/{variant.name} +&"
         devices = [{"user": f"{topic}{index}", "device": "d", "topics": [topic]} for index in range(1100)]

@@ -81,6 +81,9 @@ class Operations:
                 errors.update(dict.fromkeys(chunk, response))
             else:
                 errors.update({chunk[0] + line["line"] - 1: read_error(line) for line in response.get("errors", [])})
+                for line in response.get("ignored", []):
+                    index = chunk[0] + line["line"] - 1
+                    _log.warning("Carillon ignored part of the device at index %d: %s", index, read_error(line))
         if errors:
             raise _batch_error("devices", len(lines), errors, {})
 

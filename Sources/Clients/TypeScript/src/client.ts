@@ -106,7 +106,14 @@ export class Carillon {
         break;
       }
       if (result instanceof RefusedError) for (const { index } of chunk) errors.set(index, result);
-      else for (const line of (result as LineErrors).errors ?? []) errors.set(first + line.line - 1, readError(line));
+      else {
+        const { errors: refused = [], ignored = [] } = result as LineErrors;
+        for (const line of refused) errors.set(first + line.line - 1, readError(line));
+        for (const line of ignored) {
+          const index = first + line.line - 1;
+          console.warn(`Carillon ignored part of the device at index ${index}: ${readError(line).message}`);
+        }
+      }
       first += chunk.length;
     }
     if (errors.size > 0) throw batchError("devices", items.length, errors, new Map());

@@ -11,6 +11,7 @@ export interface Request {
 /** The refused lines of a device batch. */
 export interface LineErrors {
   errors?: (Problem & { line: number })[];
+  ignored?: (Problem & { line: number })[];
   resume_line?: number;
 }
 
