@@ -85,6 +85,23 @@ import Wire
         expect(found, isWell: seenAt == 1, seenAt == 1 ? "Device new:" : "Device a:")
     }
 
+    @Test(arguments: [0, 1] as [Int64]) func aFormerDeviceIDIsAnEarlierInstallation(seenAt: Int64) {
+        let devices: JSONValue = [
+            ["user": "ann", "device": "old", "seen_at_ms": .integer(seenAt), "has_start_token": false],
+            ["user": "ann", "device": "new", "seen_at_ms": 2],
+        ]
+        let found: Answer = why([
+            "devices": devices, "found": [row(["device": "old", "reason": "ended-by-app"]), row(["reason": "shown"])],
+        ])
+        expect(found, isWell: true, "Device new:")
+        #expect(found.text.contains("earlier installation") == (seenAt == 0))
+        #expect(found.text.contains("card restart") == (seenAt == 1))
+    }
+
+    @Test func anUnconfirmedStartMayBeOffline() {
+        #expect(why(card: ["reason": "awaiting-phone"]).text.contains("offline or locked"))
+    }
+
     @Test(arguments: [1, 200] as [Int64]) func aFewBadTokensAreNotTheHeadline(count: Int64) {
         let key: JSONValue = match([
             "outcome": "failed", "reason": "BadDeviceToken", "is_partial": true, "refused": .integer(count),

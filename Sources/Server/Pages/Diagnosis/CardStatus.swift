@@ -126,7 +126,8 @@ struct CardStatus {
                 isCause: false,
                 fact: "\(sent) the start of \(key.link) \(age) ago. The phone has not confirmed the card yet.",
                 advice: isOnChannel
-                    ? "It does when the app next runs." : "It has sent no update token. \(Words.allowPrompt)")
+                    ? "It does when the app next runs."
+                    : "It has sent no update token, and may be offline or locked. \(Words.allowPrompt)")
             return (isOnChannel ? updateProblem : rejection) ?? waiting
         case "start-lost":
             let next: String = nextAt.map { " The next start is due in \(Format.duration($0 - now))." } ?? ""
@@ -209,7 +210,7 @@ struct CardStatus {
         case "unfollowed":
             Finding(
                 isCause: false, fact: "The device no longer follows a topic of \(key.link).",
-                advice: "A card that it has kept still updates, but is not renewed.")
+                advice: "Unless the card was ended with the topic, it still updates, but is not renewed.")
         default: nil
         }
     }

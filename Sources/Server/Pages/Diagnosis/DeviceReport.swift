@@ -4,7 +4,7 @@ internal import LiveActivity
 struct DeviceReport {
     let device: Device
     private(set) var rows: [JSONValue] = []
-    /// Whether it has lost its tokens or signed out, and its user has registered another device since.
+    /// Whether it has lost its tokens, changed its ID or signed out, and its user has registered another device since.
     private(set) var isFormer: Bool = false
 
     /// Sorts the results by device, the one that was heard of last first.
@@ -50,7 +50,19 @@ struct DeviceReport {
         rows.reduce(device.details.metric("seen_at_ms")) { max($0, $1.metric("token", "registered_at_ms")) }
     }
 
+    /// When a phone takes a new device ID, the old one leaves the registry and its cards count as ended by the app.
+    private var wasRenamed: Bool {
+        guard device.lacksStartToken, device.details.metric("seen_at_ms") == 0,
+            rows.contains(where: { $0["card"]?.text("reason") == "ended-by-app" })
+        else { return false }
+        let over: [String] = ["ended-by-app", "activity-ended"]
+        let endedRows: [JSONValue] = rows.filter { over.contains($0["card"]?.text("reason") ?? "") }
+        let ended: Set<String> = Set(endedRows.compactMap { $0["name"]?.text("name") })
+        return rows.allSatisfy { ended.contains($0["name"]?.text("name") ?? "") }
+    }
+
     private var isGone: Bool {
+        if wasRenamed { return true }
         if rows.contains(where: { $0["token"]?.text("kind") == "update" && $0["token"]?.text("quarantine") == "" }) {
             return false
         }

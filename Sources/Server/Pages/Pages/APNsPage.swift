@@ -95,7 +95,7 @@ struct APNsPage {
             <td class="number">\(Format.count(count.overdue))</td></tr>
             """
         }
-        return .table([.text("Type"), .number("Sent"), .number("No update token")], rows)
+        return .table([.text("Type"), .number("Expected a token"), .number("No update token")], rows)
     }
 
     private var channels: HTML {
