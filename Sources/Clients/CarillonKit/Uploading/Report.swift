@@ -28,8 +28,11 @@ struct Report: Codable, Equatable {
 
     /// Whether it carries a choice of the user, which cannot be derived from the phone again.
     var isChoice: Bool { ["topic/", "mute", "restart/"].contains(where: subject.hasPrefix) }
-    /// Whether later reports may pass it while its activity is unavailable.
-    var mayWait: Bool { body.token != nil || checkedID != nil }
+    /// Whether later reports may pass it while its activity or feature is unavailable.
+    var mayWait: Bool {
+        body.token != nil || checkedID != nil || body.endTopics != nil
+            || ["mute", "restart/"].contains(where: subject.hasPrefix)
+    }
 
     /// Set only in a sign-out. All other reports are sent for the current user.
     var formerUser: String? { body.user }

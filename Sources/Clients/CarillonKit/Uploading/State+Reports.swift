@@ -37,17 +37,18 @@ extension Store.State {
         }
     }
 
-    /// A guest keeps its cards. The server moves its topics with its tokens, so unsent choices must follow those.
+    /// A guest keeps its cards. The server moves its topics with its tokens, but it may have none that the
+    /// server knows, so its choices follow those again.
     mutating func signIn(_ name: String, _ settings: PhoneSettings, now: Date) {
         guard user == "" else {
             if user != nil { signOut(now: now) }
             return user = name
         }
-        let choices: [Report] = outbox.pending.map(\.report).filter(\.isChoice)
+        let all: [Report] = (choices ?? []) + outbox.pending.map(\.report).filter(\.isChoice)
         outbox.removeAllButSignOuts()
         (user, wasGuest) = (name, true)
         queueChanges(settings, now: now)
-        for choice in choices { outbox.put(choice) }
+        for choice in all { outbox.put(choice) }
     }
 
     /// Draws the consequences of the final response to a report of the current user.
@@ -56,6 +57,10 @@ extension Store.State {
         if response.status == 400, report.body.cards?.first?.status != nil {
             omitsStatuses = true
             outbox.put(cardList(now: now))
+        }
+        // A server of 0.3 cannot end the cards, but it can still stop further ones.
+        if response.status == 400, let topic = report.body.endTopics?.first, outbox.contains(report) {
+            outbox.put(.topic(topic, isFollowed: false))
         }
         guard !response.isPermanentFailure else { return }
         isSignedOut = false

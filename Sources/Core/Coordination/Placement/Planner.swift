@@ -36,8 +36,11 @@ struct Planner {
         shares = Self.shares(weights: weights, zones: zones, zoneCount: zoneCount, replicas: replicas)
         loads = Array(repeating: 0, count: candidates.count)
         memberHashes = candidates.map { SipHash.hash($0.id.bytes[...], seed: seed) }
+        // The hashes only choose between members.
         shardHashes = (0...Self.shardCount).map { shard in
-            SipHash.hash([UInt8(truncatingIfNeeded: shard >> 8), UInt8(truncatingIfNeeded: shard)], seed: seed)
+            candidates.count < 2
+                ? 0
+                : SipHash.hash([UInt8(truncatingIfNeeded: shard >> 8), UInt8(truncatingIfNeeded: shard)], seed: seed)
         }
         numbers = Dictionary(uniqueKeysWithValues: ids.enumerated().map { ($1, $0) })
         for shard in 0..<Self.shardCount {

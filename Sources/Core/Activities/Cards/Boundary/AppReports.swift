@@ -46,6 +46,11 @@ package final class AppReports {
             return
         }
         records.set(.joined, adding: .tokenReported, at: place, in: plan)
+        if !plan.ledger.hasCards, registry.table.hasEndedTopics,
+            registry.table.profileWithoutTopics(of: plan.ledger.device(at: place))?.endedTopics.isEmpty == false
+        {
+            records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
+        }
         if state == .sending, isCertain { recall(place, in: plan) }
     }
 

@@ -74,7 +74,8 @@ package final class CardLayer {
         requests = CardRequests(
             context: context, registry: registry, events: events, judge: judge, editor: editor, limits: limits)
         loader = StartLoader(
-            context: context, keys: events.keys, records: records, overdue: overdue, reconciler: reconciler,
+            context: context, registry: registry, keys: events.keys, records: records, overdue: overdue,
+            reconciler: reconciler,
             channels: channels)
         reports = AppReports(
             context: context, registry: registry, tokens: tokens, records: records, limits: limits, sender: sender)

@@ -99,7 +99,9 @@ package final class CardRequests {
     private func restart(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
         let isRevoked: Bool = facts.sent.fate.isRevoked || facts.wanted.isRevoked && facts.sent.card == nil
         let isReachable: Bool = facts.request != nil && facts.device != nil
-        guard isReachable || isRevoked, !isRevoked || !input.producer.isOfPhones else { return false }
+        // A user's restart lifts the end for devices without a record too, so those need none.
+        let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.place(of: facts.name) != nil)
+        guard isReachable || needsRecord, !isRevoked || !input.producer.isOfPhones else { return false }
         let place: Int = place(of: facts, in: plan)
         if facts.sent.state == .dismissed { records.set(.ended, at: place, in: plan) }
         editor.retire(as: .restarted, at: place, in: plan)

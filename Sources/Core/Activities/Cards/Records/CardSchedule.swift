@@ -20,8 +20,9 @@ final class CardSchedule {
         timers.append(TimeLine.Entry(item: (plan, block), milliseconds: time))
     }
 
-    func checkAll(of plan: StartPlan, at time: Int64) {
-        guard plan.ledger.hasCards else { return }
+    /// Records without cards can change only if a device has left a topic together with its cards.
+    func checkAll(of plan: StartPlan, at time: Int64, hasEndedTopics: Bool = false) {
+        guard plan.ledger.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
         for place in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(place, in: plan, at: time) }
     }
 

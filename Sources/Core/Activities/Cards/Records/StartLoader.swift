@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
+import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -17,6 +18,7 @@ final class StartLoader {
     }
 
     private let context: OwnerContext
+    private let registry: DeviceRegistry
     private let keys: KeyStore
     private let records: StartRecords
     private let overdue: OverdueStarts
@@ -24,10 +26,11 @@ final class StartLoader {
     private let channels: ActivityChannels
 
     init(
-        context: OwnerContext, keys: KeyStore, records: StartRecords, overdue: OverdueStarts,
+        context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, records: StartRecords, overdue: OverdueStarts,
         reconciler: StartReconciler, channels: ActivityChannels
     ) {
         self.context = context
+        self.registry = registry
         self.keys = keys
         self.records = records
         self.overdue = overdue
@@ -112,11 +115,12 @@ final class StartLoader {
             if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
             lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
         }
-        records.schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
         followStarts(of: plan.keyState, sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
             isWhole = loadRequest(value, into: plan, isAnchor: key.part == .anchor) && isWhole
         }
+        records.schedule.checkAll(
+            of: plan, at: context.now.wallMilliseconds, hasEndedTopics: registry.table.hasEndedTopics)
         guard !isWhole else { return }
         summary.rowsUnreadable += 1
         context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))

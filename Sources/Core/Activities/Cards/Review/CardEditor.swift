@@ -79,7 +79,8 @@ final class CardEditor {
     }
 
     /// Moves the record of the phone's former name to its present one, and returns its place. A guest who signs in
-    /// keeps the card. A new device ID may be a new installation, so it gets another, quietly.
+    /// keeps the card. A new device ID may be a new installation, so it gets another, quietly, if the app can
+    /// remove a duplicate.
     func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true, facts.sent.isVacant,
             let place = formerPlace(of: facts.name, in: plan)
@@ -87,7 +88,8 @@ final class CardEditor {
         var former: Sent = plan.ledger.sent(at: place)
         let own: UInt16 = facts.sent.card?.generation ?? 0
         let keepsCard: Bool =
-            plan.ledger.device(at: place).device == facts.name.device && own < former.card?.generation ?? .max
+            former.card == nil
+            || plan.ledger.device(at: place).device == facts.name.device && own < former.card?.generation ?? .max
         if former.state == .sending || former.state.mayHaveCard {
             if former.state != .channel, former.card == nil { former.status.state = .joined }
             if former.state == .sending { former.status.state = .unknown }
@@ -124,7 +126,7 @@ final class CardEditor {
                 !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
             else { continue }
             let sent: Sent = plan.ledger.sent(at: place)
-            if !sent.state.mayBeStarted, sent.card != nil || sent.state != .ended && former.device == name.device {
+            if !sent.state.mayBeStarted, sent.card != nil || sent.state != .ended {
                 return place
             }
         }

@@ -67,7 +67,9 @@ final class CardReviewer {
         lastTurnAt = now
         if wasClockSetBack || policies != context.settings.cardPolicies || generation != registry.generation {
             (policies, generation) = (context.settings.cardPolicies, registry.generation)
-            for (_, plan) in records.plans.all { records.schedule.checkAll(of: plan, at: now) }
+            for (_, plan) in records.plans.all {
+                records.schedule.checkAll(of: plan, at: now, hasEndedTopics: registry.table.hasEndedTopics)
+            }
         }
         var left: Int = Self.recordsPerTurn
         let effort = Effort(in: registry.table)

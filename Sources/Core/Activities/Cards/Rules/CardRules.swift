@@ -33,7 +33,7 @@ struct CardRules {
             decision = begin(wanted, sent, seen, now)
         } else if sent.state.mayHaveCard {
             let sighting: Sighting = Sighting(sent, seen)
-            decision = correct(wanted, sent, sighting) ?? maintain(wanted, sent, seen, sighting, now)
+            decision = correct(wanted, sent, seen, sighting) ?? maintain(wanted, sent, seen, sighting, now)
         } else {
             decision = reconsider(wanted, sent, seen)
         }
@@ -95,9 +95,10 @@ struct CardRules {
     // MARK: A phone that may have a card
 
     /// Brings the record in line with the phone, and takes away a card that is no longer wanted.
-    private func correct(_ wanted: Wanted, _ sent: Sent, _ sighting: Sighting) -> CardDecision? {
+    private func correct(_ wanted: Wanted, _ sent: Sent, _ seen: Seen, _ sighting: Sighting) -> CardDecision? {
         if case .refused(let state, let generation) = sighting { return refuse(state, generation, sent) }
-        if wanted.audience == .dropped { return .withdraw(.unfollowed, sendsEnd: true) }
+        // An app that does not identify its cards ends none, so only a token can take one away.
+        if wanted.audience == .dropped, policy != nil || seen.hasToken { return .withdraw(.unfollowed, sendsEnd: true) }
         guard policy != nil, let card = sent.card else { return nil }
         if wanted.audience == .signedOut {
             return CardDecision(.end(.signedOut, .withdrawn, sendsEnd: false), .signedOut)

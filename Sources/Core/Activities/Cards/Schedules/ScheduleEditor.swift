@@ -9,6 +9,9 @@ import Wire
 
 /// Lists, moves, cancels and replaces scheduled starts.
 package final class ScheduleEditor {
+    /// Most starts that one request changes, because it does so in one turn.
+    private static let changesMax: Int = 10_000
+
     private let context: OwnerContext
     private let events: EventLayer
     private let records: StartRecords
@@ -35,7 +38,7 @@ package final class ScheduleEditor {
 
     /// The earliest first.
     package func starts(of keyState: KeyState, atMost count: Int = .max) -> [ScheduledStart] {
-        timetable.requests(of: keyState).prefix(count).map { request in
+        timetable.requests(of: keyState, atMost: count).map { request in
             let record: EventRecord = request.storedEvent.record
             return ScheduledStart(
                 eventID: record.eventID, dueAt: request.dueAt, expiresAt: record.expiresAtMilliseconds,
@@ -79,6 +82,10 @@ package final class ScheduleEditor {
             throw Fault(.unknownKey, "the activity has no scheduled start with this ID", at: "id")
         }
         let ahead: [StartRequest] = named.filter(timetable.isAhead)
+        guard ahead.count <= Self.changesMax else {
+            let detail: String = "the activity has over \(Self.changesMax) scheduled starts; change each by its ID"
+            throw Fault(.badField, detail, at: "id")
+        }
         guard ahead.isEmpty else { return ahead }
         guard named.allSatisfy(\.isCancelled) else {
             throw Fault(.superseded, "the start has already left or expired; publish an update or an end instead")

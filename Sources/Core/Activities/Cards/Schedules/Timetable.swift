@@ -22,9 +22,16 @@ final class Timetable {
     func count(of keyState: KeyState) -> Int { waiting[keyState]?.count ?? 0 }
 
     /// The earliest first.
-    func requests(of keyState: KeyState) -> [StartRequest] {
-        (waiting[keyState] ?? [:]).values.map { (rank: ($0.dueAt, $0.storedEvent.born), request: $0) }
-            .sorted { $0.rank < $1.rank }.map(\.request)
+    func requests(of keyState: KeyState, atMost count: Int) -> [StartRequest] {
+        var earliest: [(rank: (Int64, UInt64), request: StartRequest)] = []
+        for request in (waiting[keyState] ?? [:]).values {
+            let rank: (Int64, UInt64) = (request.dueAt, request.storedEvent.born)
+            let place: Int = earliest.lastIndex { $0.rank < rank }.map { $0 + 1 } ?? 0
+            guard place < count else { continue }
+            earliest.insert((rank, request), at: place)
+            if earliest.count > count { earliest.removeLast() }
+        }
+        return earliest.map(\.request)
     }
 
     /// Whether the request can still be changed. A former owner may have sent one that is due.

@@ -52,6 +52,7 @@ package final class DeviceTable {
     private var changed: [Int] = []
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
+    private var endedTopicCount: Int = 0
     private var mutes: MuteIndex = MuteIndex()
 
     /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
@@ -255,6 +256,7 @@ package final class DeviceTable {
         if let departure = TopicDeparture(of: key.name(app: app), from: old, to: new) { departures.append(departure) }
         if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
         mutes.update(device, app: app, from: old, to: new)
+        endedTopicCount += new.endedTopics.count - old.endedTopics.count
         countIfTokenless(device, -1)
         noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
@@ -269,6 +271,7 @@ package final class DeviceTable {
     }
 
     package var hasMutes: Bool { !mutes.isEmpty }
+    package var hasEndedTopics: Bool { endedTopicCount > 0 }
 
     /// Whether the device wants no alerts of an activity with these topics. One topic that it follows unmuted is enough
     /// for alerts.
