@@ -86,6 +86,8 @@ import Testing
 
     func log(_ message: String) { logged.append(message) }
 
+    func random(in range: ClosedRange<Double>) -> Double { range.lowerBound }
+
     func advance(_ seconds: TimeInterval) {
         now += seconds
         let due = process.timers.filter { $0.due <= now }

@@ -105,8 +105,9 @@ public import Foundation
         uploader = Uploader(
             transport: transport, phone: phone, store: store, refresh: { [weak self] in self?.refresh() },
             onResponse: { [weak self] in await self?.handle($1, to: $0) }, onError: report)
-        phone.observe(foreground: { [weak self] in self?.resume() }, settings: { [weak self] in self?.resume() })
-        resume()
+        let opened: @MainActor () -> Void = { [weak self] in self?.resume(isSpread: false) }
+        phone.observe(foreground: opened, settings: opened)
+        resume(isSpread: true)
     }
 
     /// Calls `request` to start a card, unless the phone already shows one for that name and instance.
@@ -146,16 +147,17 @@ public import Foundation
         await tracker?.finishRemovals()
     }
 
-    private func resume() {
+    private func resume(isSpread: Bool) {
         store.state.outbox.expire(now: phone.now)
         store.state.omitsStatuses = nil
+        listCardsSoon(isSpread: isSpread)
         synchronize()
-        listCardsSoon()
     }
 
-    /// Waits first, because iOS may list no activities right after a launch.
-    private func listCardsSoon() {
-        listTimer.schedule { [weak self] in
+    /// Waits first, because iOS may list no activities right after a launch. A start launches the app on all its
+    /// phones at once, so their lists are spread over a part of the background time.
+    private func listCardsSoon(isSpread: Bool = true) {
+        listTimer.schedule(spreadOver: isSpread ? 10 : 0) { [weak self] in
             guard let self else { return }
             logMissingUser()
             tracker?.reconcile()
@@ -178,8 +180,9 @@ public import Foundation
         if let id = report.checkedID { await tracker?.follow(CardVerdict(response: response.body), for: id) }
         guard report.body.cards?.isEmpty == false || report.body.endTopics != nil else { return }
         checkTimer.schedule { [weak self] in
-            self?.store.state.queueChecks()
-            self?.synchronize()
+            guard let self else { return }
+            store.state.queueChecks(in: phone.settings.environment, now: phone.now)
+            synchronize()
         }
     }
 

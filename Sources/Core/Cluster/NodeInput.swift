@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonCards
 package import CarillonDelivery
 package import Wire
 
@@ -10,6 +11,8 @@ package enum NodeInput: Sendable {
     indirect case control(ControlMessage, MeshHeader)
     /// A message on the data plane about copies, whose sender has been authenticated.
     indirect case replication(ReplicationMessage, MeshHeader)
+    /// Phones' routine lists of cards, from this node's callers or another's.
+    case cardLists([CardList])
     /// All batches up to this one are durable.
     case stored(batch: UInt64)
     /// This batch could not be written, and why.

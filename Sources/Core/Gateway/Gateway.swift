@@ -30,6 +30,7 @@ package struct Gateway {
     var receiptRoutes = ReceiptRoutes()
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
+    var listRelay: ListRelay = ListRelay()
     /// Which living members this node does not reach.
     package var gaps = MeshGaps()
     /// When a listener that can leave messages unread should do so.
@@ -162,6 +163,7 @@ package struct Gateway {
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
         watchNewChannels(core, now: now)
+        relayLists(core, now: now)
         askAboutMovedEvents(core, now: now)
         for request in requests.takeLate(now: now.bootMilliseconds) {
             counters.late += 1
@@ -171,8 +173,8 @@ package struct Gateway {
 
     /// When `watch` next has to give up a request, in milliseconds since boot.
     package var nextDeadline: Int64? {
-        guard let own = requests.nextDeadline else { return forwards.nextDeadline }
-        return min(own, forwards.nextDeadline ?? .max)
+        let next: Int64 = min(requests.nextDeadline ?? .max, forwards.nextDeadline ?? .max, listRelay.deadline ?? .max)
+        return next == .max ? nil : next
     }
 
     // MARK: Metrics

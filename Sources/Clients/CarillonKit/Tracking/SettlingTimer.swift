@@ -10,11 +10,11 @@ import Foundation
 
     init(phone: any Phone) { self.phone = phone }
 
-    func schedule(_ action: @escaping @MainActor () -> Void) {
+    func schedule(spreadOver spread: TimeInterval = 0, _ action: @escaping @MainActor () -> Void) {
         guard !isSet else { return }
         isSet = true
         let endTask: @MainActor () -> Void = phone.beginBackgroundTask()
-        phone.after(Self.delay) { [weak self] in
+        phone.after(Self.delay + phone.random(in: 0...spread)) { [weak self] in
             self?.isSet = false
             action()
             endTask()

@@ -14,7 +14,11 @@ struct Outbox: Codable, Equatable {
 
     var pending: [Entry] { entries.filter { $0.settledAt == nil } }
 
-    func isAccepted(_ report: Report) -> Bool { entries.contains { $0.report == report && $0.isAccepted } }
+    func isAccepted(_ report: Report) -> Bool { acceptanceTime(of: report) != nil }
+
+    func acceptanceTime(of report: Report) -> Date? {
+        entries.first { $0.report == report && $0.isAccepted }?.settledAt
+    }
 
     mutating func put(_ report: Report) {
         remove(subject: report.subject)

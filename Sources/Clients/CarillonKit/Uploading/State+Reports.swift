@@ -2,6 +2,8 @@ import Foundation
 
 /// Derives the outbox from what is known about the phone.
 extension Store.State {
+    private static let freshTokenTime: TimeInterval = 20
+
     /// The IDs of the reports that can be sent and of the cards that still need their first token.
     var awaited: Set<String> {
         let reports = outbox.pending.filter { user != nil || $0.report.formerUser != nil }
@@ -29,10 +31,13 @@ extension Store.State {
 
     func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
 
-    /// Asks the server about each running card. Only the app can end one that has no update token.
-    mutating func queueChecks() {
+    /// Asks the server about each running card. Only the app can end one that has no update token. A token that
+    /// was registered just now has had the same answer by push.
+    mutating func queueChecks(in environment: PushEnvironment, now: Date) {
         guard user != nil, omitsStatuses != true else { return }
         for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
+            let registeredAt: Date? = Report.activity(entry, in: environment).flatMap(outbox.acceptanceTime)
+            guard abs(now.timeIntervalSince(registeredAt ?? .distantPast)) > Self.freshTokenTime else { continue }
             outbox.put(.check(entry))
         }
     }

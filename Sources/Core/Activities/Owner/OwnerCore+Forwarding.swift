@@ -1,5 +1,5 @@
 package import CarillonActivityTypes
-import CarillonCards
+package import CarillonCards
 package import CarillonCoreTypes
 package import CarillonDelivery
 import CarillonDevices
@@ -82,6 +82,7 @@ extension OwnerCore {
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
+    package func isRoutine(_ list: CardList) -> Bool { cards.isRoutine(list) }
     package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
 
     /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.

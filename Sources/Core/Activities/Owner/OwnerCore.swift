@@ -1,5 +1,5 @@
 package import CarillonActivityTypes
-import CarillonCards
+package import CarillonCards
 import CarillonCoreTypes
 package import CarillonDelivery
 import CarillonDevices
@@ -127,6 +127,12 @@ package final class OwnerCore {
             }
         case .tick: break
         }
+    }
+
+    /// Takes phones' routine lists of cards.
+    package func hear(_ lists: [CardList], now: Moment) {
+        context.now = now
+        for list in lists { cards.hear(list) }
     }
 
     /// Installs new rights, and retries the withheld events.

@@ -42,6 +42,7 @@ final class InputDispatcher {
         case .channel(let request): channels.channel(request, now: now)
         case .control(let message, let header): control.receive(message, header, now: now)
         case .replication(let message, let header): replication.receive(message, header, now: now)
+        case .cardLists(let lists): owner.hear(lists, now: now)
         case .stored(let batch): health.stored(upTo: batch, now: now)
         case .storeFailed(let batch, let cause): health.storeFailed(batch, cause, now: now)
         case .report(let reports): bridge.tellOwner(.report(reports), now: now)

@@ -17,6 +17,7 @@ extension Gateway {
         if let listing = request.listing { return carry(listing, in: request, app, call, core, now: now) }
         let rights = settings.access.deviceRights(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
+        if takeRoutineList(request, app, rights, call, core, now: now) { return }
         let state = DeviceCall(request, app: app, rights, limits(of: call.user))
         let way = request.target.map { core.route($0.name, now: now) } ?? core.routeRegistry(now: now)
         // An older owner would only say that it does not know the command.

@@ -158,6 +158,7 @@ extension Gateway {
         var call = Call(caller: .peer(peer), user: forward.user, hops: hops)
         let mayBeOutdated = core.mayBeOutdated(header, now: now)
         switch forward.content {
+        case .frames where forward.request == ListRelay.request: if !mayBeOutdated { takeLists(forward, now: now) }
         case .event(let publish, _) where mayBeOutdated && ProducerMessage.publish(publish).mayUndoLaterOne:
             refuseOutdated(publish.sequence, peer)
         case .event(let publish, let inspection): take(publish, inspection, call, peer, core, now: now)

@@ -111,6 +111,20 @@ package final class CardLayer {
         reconciler.follow(changed)
     }
 
+    /// Whether the list need not be stored: it is plain, and so is the one that the registry has.
+    package func isRoutine(_ list: CardList) -> Bool {
+        guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
+            let profile = registry.table.profileWithoutTopics(of: list.device)
+        else { return false }
+        return profile.cards.allSatisfy(\.isCurrent) && (profile.cardsReportedAt > 0 || !list.cards.isEmpty)
+    }
+
+    /// Takes a routine list, which every node gets and none stores.
+    package func hear(_ list: CardList) {
+        reviewer.hear(list)
+        resender.note(list)
+    }
+
     /// Asks the budgets for the starts and notifications that are due.
     package func takeTurns() {
         reviewer.takeTurn()

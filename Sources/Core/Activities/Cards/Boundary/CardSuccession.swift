@@ -84,13 +84,9 @@ package struct CardSuccession {
 
     /// APNs may have accepted a channel's renewal that never arrived, and only the phone's list of cards shows that.
     private func isNewestListed(_ generation: UInt16?, at place: Int, in plan: StartPlan) -> Bool {
-        guard let generation, let profile = registry.table.profileWithoutTopics(of: plan.ledger.device(at: place)),
-            profile.cardsReportedAt > 0
-        else { return false }
-        let name: [UInt8] = Array(plan.keyState.stem.ownNameBytes)
-        return !profile.cards.contains { (card: ReportedCard) in
-            card.activity == name && card.instance == plan.instance && card.generation > generation
-        }
+        guard let generation else { return false }
+        let seen: Seen = judge.facts(of: plan.ledger.device(at: place), in: plan).seen
+        return seen.listsCards && !seen.cards.contains { $0.generation > generation }
     }
 
     private func find(_ device: DeviceName, _ keyState: KeyState?, _ instance: UInt32) -> (StartPlan, Int, Card)? {

@@ -46,6 +46,7 @@ final class StartPlan {
     var cardChecks: [Int64] = []
     /// `Seen.missingSince` of the records that wait for a repeat.
     var missingSince: LargeMap<Int, Int64> = LargeMap()
+    var routineLists: RoutineLists = RoutineLists()
     /// By `EventID.mark`. A plan and its requests hold each other until `StartRecords` removes the plan.
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.

@@ -94,6 +94,14 @@ final class CardJudge {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
         }
+        if device != nil, !plan.routineLists.isEmpty,
+            let entry = plan.ledger.place(of: name).flatMap({ plan.routineLists[$0] }),
+            entry.reportedAt > seen.reportedAt
+        {
+            let card: ReportedCard = ReportedCard(
+                instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
+            seen = Seen(reportedAt: entry.reportedAt, cards: entry.generation > 0 ? [card] : [])
+        }
         if plan.keyState.tokenCount > 0 {
             seen.tokenSince =
                 tokens.reportedToken(of: name, instance: plan.instance, plan.keyState).flatMap { tokens.active[$0] }?

@@ -4,6 +4,7 @@ import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import Wire
 
 /// Decides again about a record when its device has changed or its time has come, a bounded number in each turn.
 final class CardReviewer {
@@ -19,6 +20,8 @@ final class CardReviewer {
 
     /// Each with the topics that it has left, if that is the change.
     private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
+    /// The records that a routine list has been about.
+    private var listed: FIFO<(plan: StartPlan, place: Int)> = FIFO()
     /// The settings and the registry's generation under which the checks were scheduled.
     private var policies: [UInt16: CardPolicy]
     private var generation: Int = 0
@@ -45,7 +48,7 @@ final class CardReviewer {
 
     /// In milliseconds since boot.
     var deadline: Int64 {
-        let time: Int64? = changed.isEmpty ? records.schedule.nextTime : now
+        let time: Int64? = changed.isEmpty && listed.isEmpty ? records.schedule.nextTime : now
         return time.map { context.now.bootMilliseconds + max(1, $0 - now) } ?? .max
     }
 
@@ -60,6 +63,26 @@ final class CardReviewer {
         guard !audiences.isEmpty else { return }
         for departure in departures { changed.append((departure.device, departure.topics)) }
         for device in devices where context.settings.cardPolicies[device.app] != nil { changed.append((device, [])) }
+    }
+
+    /// Gives a routine list to the device's records.
+    func hear(_ list: CardList) {
+        for plan in audiences.isEmpty ? [] : audiences.plans(including: list.device) {
+            guard let place = plan.ledger.place(of: list.device) else { continue }
+            let card: ReportedCard? = list.cards.first {
+                $0.instance == plan.instance && $0.activity[...] == plan.keyState.stem.ownNameBytes
+            }
+            let entry: RoutineLists.Entry = RoutineLists.Entry(
+                reportedAt: list.reportedAt, generation: card?.generation ?? 0, isRunning: card?.status == .running)
+            guard entry.reportedAt >= plan.routineLists[place]?.reportedAt ?? 0 || isAhead(plan.routineLists[place])
+            else { continue }
+            plan.routineLists.set(entry, at: place)
+            listed.append((plan, place))
+        }
+    }
+
+    private func isAhead(_ entry: RoutineLists.Entry?) -> Bool {
+        entry.map { context.now.isFarBefore(stored: $0.reportedAt) } ?? false
     }
 
     func takeTurn() {
@@ -81,6 +104,10 @@ final class CardReviewer {
                 left -= 1
                 if let place = plan.ledger.place(of: device) { check(place..<place + 1, in: plan) }
             }
+        }
+        while left - effort.spent > Self.recordsPerTurn / 4, let (plan, place) = listed.removeFirst() {
+            left -= 1
+            check(place..<place + 1, in: plan)
         }
         while left > effort.spent, let (plan, places) = records.schedule.takeDue(now) {
             left -= Self.checkCost + check(places, in: plan)

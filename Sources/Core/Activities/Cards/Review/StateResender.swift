@@ -12,7 +12,7 @@ final class StateResender {
     private static let cardsPerTurn: Int = 512
 
     /// By the boot clock.
-    private var waiting: FIFO<(at: Int64, device: DeviceName)> = FIFO()
+    private var waiting: FIFO<(at: Int64, list: CardList)> = FIFO()
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
@@ -23,20 +23,27 @@ final class StateResender {
 
     var deadline: Int64 { waiting.first.map { max($0.at, context.now.bootMilliseconds + 1) } ?? .max }
 
+    /// Takes the devices whose stored list has changed.
     func note(_ reporters: [DeviceName]) {
         for device in reporters where events.tokens.tokenCount > 0 {
-            waiting.append((context.now.bootMilliseconds + CardRules.graceMilliseconds, device))
+            guard let profile = registry.table.profileWithoutTopics(of: device) else { continue }
+            note(CardList(device: device, cards: profile.cards, reportedAt: profile.cardsReportedAt))
         }
+    }
+
+    func note(_ list: CardList) {
+        guard events.tokens.tokenCount > 0, list.cards.contains(where: { token(of: $0, on: list.device) != nil })
+        else { return }
+        waiting.append((context.now.bootMilliseconds + CardRules.graceMilliseconds, list))
     }
 
     func takeTurn() {
         var left: Int = Self.cardsPerTurn
-        while left > 0, let (time, device) = waiting.first, time <= context.now.bootMilliseconds {
+        while left > 0, let (time, list) = waiting.first, time <= context.now.bootMilliseconds {
             waiting.removeFirst()
-            guard let profile = registry.table.profileWithoutTopics(of: device) else { continue }
-            left -= 1 + profile.cards.count
-            for card in profile.cards where card.status == nil || card.status == .running {
-                guard let token = token(of: card, on: device), mayHaveMissed(token, card, profile) else { continue }
+            left -= 1 + list.cards.count
+            for card in list.cards {
+                guard let token = needsState(card, list) else { continue }
                 // As a late subscriber, it gets the state without its alert.
                 let row: TokenRow = token.row
                 events.tokens.remove(token.destination)
@@ -45,6 +52,11 @@ final class StateResender {
                 events.settler.welcome(new)
             }
         }
+    }
+
+    private func needsState(_ card: ReportedCard, _ list: CardList) -> TokenEntry? {
+        guard card.isCurrent, let token = token(of: card, on: list.device) else { return nil }
+        return mayHaveMissed(token, card, list) ? token : nil
     }
 
     private func token(of card: ReportedCard, on device: DeviceName) -> TokenEntry? {
@@ -60,15 +72,15 @@ final class StateResender {
         }
     }
 
-    private func mayHaveMissed(_ token: TokenEntry, _ card: ReportedCard, _ profile: DeviceProfile) -> Bool {
+    private func mayHaveMissed(_ token: TokenEntry, _ card: ReportedCard, _ list: CardList) -> Bool {
         let keyState: KeyState = token.keyState
         guard let last = token.instance == keyState.instance ? keyState.current : keyState.protected,
             token.follows(last),
             token.has >= last.born, token.doubt == nil, !last.isExpired(now: context.now),
-            max(last.record.acceptedAtMilliseconds, last.dueAtMilliseconds) < profile.cardsReportedAt
+            max(last.record.acceptedAtMilliseconds, last.dueAtMilliseconds) < list.reportedAt
         else { return false }
         if last.isEnd, card.status == .running { return true }
         // Nothing shows whether it has arrived, so it is sent again only once.
-        return last.counts(token) && profile.cards.contains { $0.activity != card.activity }
+        return last.counts(token) && list.cards.contains { $0.activity != card.activity }
     }
 }

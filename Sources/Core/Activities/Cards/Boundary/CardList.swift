@@ -1,0 +1,27 @@
+package import CarillonActivityTypes
+package import Wire
+
+/// The cards that a phone has listed.
+package struct CardList: Sendable {
+    package let device: DeviceName
+    package let cards: [ReportedCard]
+    /// In milliseconds since 1970.
+    package let reportedAt: Int64
+
+    package init(device: DeviceName, cards: [ReportedCard], reportedAt: Int64) {
+        (self.device, self.cards, self.reportedAt) = (device, cards, reportedAt)
+    }
+
+    /// Whether it only shows pushed cards that run, one for each name. Nothing in it then has to outlast a failover.
+    var isPlain: Bool {
+        guard cards.count < ReportedCard.countMax, cards.allSatisfy({ $0.isCurrent && $0.generation > 0 }) else {
+            return false
+        }
+        return cards.count < 2 || Set(cards.map(\.activity)).count == cards.count
+    }
+}
+
+extension ReportedCard {
+    /// Whether the card runs, as far as the list says.
+    var isCurrent: Bool { status == nil || status == .running }
+}

@@ -1,0 +1,68 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCluster
+import CarillonCoreTypes
+import CarillonOwner
+import CarillonPrimitives
+import LiveActivity
+import Wire
+
+/// Answers a phone's routine list of cards at once, and tells the owners without a write
+/// (Docs/Internals/Registry.md).
+extension Gateway {
+    /// Returns false if the request is anything else, and so is for the registry's owner.
+    mutating func takeRoutineList(
+        _ request: DeviceRequest, _ app: UInt16, _ rights: DeviceRights, _ call: Call, _ core: NodeCore, now: Moment
+    ) -> Bool {
+        guard case .session = call.caller, case .update(let lines) = request.action, lines.count == 1,
+            !request.keepsOwners, !request.isFromAdmin, core.featureLevel.supports(.cardControl),
+            core.maySend(now: now),
+            let line = lines[0], let list = Self.list(in: line, app, rights, at: now.wallMilliseconds),
+            core.owner.isRoutine(list)
+        else { return false }
+        effects.append(.input(.cardLists([list])))
+        if core.present.count > 1 { listRelay.add(line, of: call.user, app: request.app, now: now.bootMilliseconds) }
+        var result: BulkResult = BulkResult()
+        result.accepted = 1
+        finish(
+            pending(request.sequence, .activity, call), GatewayMessage(devices: result.json, sequence: request.sequence)
+        )
+        return true
+    }
+
+    mutating func relayLists(_ core: NodeCore, now: Moment) {
+        for batch in listRelay.takeDue(now: now.bootMilliseconds) {
+            let request: ProducerMessage = .devices(DeviceRequest(app: batch.app, .update(batch.lines)))
+            let forward: Forward = Forward(
+                request: ListRelay.request, hops: 0, user: batch.user, session: 0, content: .frames(request.frames()))
+            for row in core.members where row.member.id != core.identity?.id && [.alive, .suspect].contains(row.state) {
+                effects.append(.send(.forward(forward), to: row.member))
+            }
+        }
+    }
+
+    /// Takes the lists that another node has relayed.
+    mutating func takeLists(_ forward: Forward, now: Moment) {
+        guard case .frames(let frames) = forward.content,
+            case .success(.devices(let request)) = ProducerMessage.decode(frames),
+            case .update(let lines) = request.action, let app = appIndex(Array(request.app.utf8)[...])
+        else { return }
+        let rights: DeviceRights = settings.access.deviceRights(
+            user: String(decoding: forward.user, as: UTF8.self), isAdmin: false, app: request.app)
+        let time: Int64 = now.wallMilliseconds - ListRelay.transitMilliseconds
+        let lists: [CardList] = (0..<lines.count).compactMap { index in
+            lines[index].flatMap { Self.list(in: $0, app, rights, at: time) }
+        }
+        effects.append(.input(.cardLists(lists)))
+    }
+
+    /// Nil unless the line has nothing but a list of cards.
+    private static func list(in bytes: [UInt8], _ app: UInt16, _ rights: DeviceRights, at time: Int64) -> CardList? {
+        guard let line = try? DeviceLine(bytes), let cards = line.cards, rights.refusal(of: line) == nil,
+            line.tokens.isEmpty, line.traits == DeviceTraits(), line.environment == nil, !line.controlsCards,
+            line.topics == nil, line.addedTopics.isEmpty, line.removedTopics.isEmpty
+        else { return nil }
+        return CardList(
+            device: DeviceName(app: app, user: line.user, device: line.device), cards: cards, reportedAt: time)
+    }
+}

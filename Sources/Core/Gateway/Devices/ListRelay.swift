@@ -1,0 +1,35 @@
+import Wire
+
+/// Collects phones' routine lists of cards, so that the other nodes get many in one message.
+struct ListRelay {
+    struct Batch {
+        let user: [UInt8]
+        let app: String
+        var lines: JSONLines = JSONLines()
+    }
+
+    /// The number of a relayed batch, which the gateway never assigns. It gets no response.
+    static let request: UInt64 = .max - 1
+    /// A receiver dates a list this far back, so that it never counts as newer than it is.
+    static let transitMilliseconds: Int64 = 1_000
+    private static let gatherMilliseconds: Int64 = 200
+
+    private var batches: [Batch] = []
+    /// In milliseconds since boot.
+    private(set) var deadline: Int64?
+
+    mutating func add(_ line: [UInt8], of user: [UInt8], app: String, now: Int64) {
+        let open: Int? = batches.lastIndex { $0.user == user && $0.app == app && !$0.lines.isFull }
+        if open == nil { batches.append(Batch(user: user, app: app)) }
+        let index: Int = open ?? batches.count - 1
+        batches[index].lines.append(line)
+        deadline = batches[index].lines.isFull ? now : deadline ?? now + Self.gatherMilliseconds
+    }
+
+    /// Lists that have waited through a stall are dropped, because newer ones may have been stored since.
+    mutating func takeDue(now: Int64) -> [Batch] {
+        guard let deadline, deadline <= now else { return [] }
+        defer { (batches, self.deadline) = ([], nil) }
+        return now - deadline < Self.transitMilliseconds - Self.gatherMilliseconds ? batches : []
+    }
+}
