@@ -56,7 +56,7 @@ else
     end_to_end='^EndToEndTests\.'
     node='^NodeTests\.'
     kit='^CarillonKitTests\.'
-    pure='^(Activities|API|Cluster|Codes|Decoder|Delivery|Gateway|'
+    pure='^(Activities|API|CardStory|Cluster|Codes|Decoder|Delivery|Gateway|'
     pure+='LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
     start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"

@@ -49,6 +49,48 @@ extension KitTests {
         #expect(app.statuses == [])
     }
 
+    @Test func anUnavailableRestartHoldsUpNoOtherReport() async throws {
+        let app = try await TestApp()
+        var responses = [CarillonResponse(status: 503, body: Data())]
+        app.intercept = { responses.popLast() }
+        app.kit.restart(app.name)
+        app.kit.follow("team.other")
+        await app.settle()
+        app.sent = []
+        await app.advance(2)
+        #expect(app.sent.first?.add_topics[0].string == "team.other")
+    }
+
+    @Test func aTopicIsLeftAlthoughTheServerCannotEndItsCards() async throws {
+        let app = try await TestApp()
+        var responses = [CarillonResponse(status: 400, body: Data())]
+        app.intercept = { responses.popLast() }
+        app.kit.unfollow(app.topic, endingCards: true)
+        await app.settle()
+        #expect(try app.devices().first?.topics.array.isEmpty == true)
+    }
+
+    @Test func aGuestsTopicsFollowASignInWithANewToken() async throws {
+        let app = try await TestApp(signsIn: false)
+        let user = app.user
+        app.user = ""
+        app.kit.signIn(user: "")
+        await app.settle()
+        (app.phone.startToken, app.user) = (try app.phone.issueStartToken(), user)
+        app.kit.signIn(user: user)
+        await app.settle()
+        #expect(try app.devices().first?.topics[0].string == app.topic)
+    }
+
+    @Test func aStartCostsOneTokenAndOneList() async throws {
+        let app = try await TestApp()
+        await app.advance(2)
+        app.sent = []
+        try await app.startByPush()
+        for _ in 0..<4 { await app.advance(2) }
+        #expect(app.sent.count == 2 && app.updateTokens.count == 1)
+    }
+
     @Test func rule10ABrieflyEmptyListEndsNothing() async throws {
         let app = try await TestApp()
         try await app.startByPush()

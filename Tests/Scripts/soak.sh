@@ -5,6 +5,7 @@
 #   --minutes N   how long (10 unless --seeds is given)
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
+#   --stories N   instead, so many generated stories of phones and their cards
 #   --scenarios   instead, the long scenarios on real nodes: faults, sabotage, load, Kubernetes and the Debian package
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
@@ -22,13 +23,17 @@ if [ "$*" = --scenarios ]; then
 fi
 
 minutes= seeds= first=$(($(date +%s) * 100000 + $$ % 100000))
+if [[ $* =~ ^--stories\ [1-9][0-9]*$ ]]; then
+    build_tests
+    CARILLON_STORIES="$first..$((first + $2 - 1))" exec swift test --skip-build --filter CardStoryTests
+fi
 while [ $# -gt 0 ]; do
     case "$1 ${2:-}" in
     "--minutes "[1-9]*) minutes=$2 ;;
     "--seeds "[1-9]*) seeds=$2 ;;
     "--first "[0-9]*) first=$2 ;;
     *)
-        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N] | --scenarios" >&2
+        echo "usage: Tests/Scripts/soak.sh [--minutes N] [--seeds N] [--first N] | --stories N | --scenarios" >&2
         exit 64
         ;;
     esac

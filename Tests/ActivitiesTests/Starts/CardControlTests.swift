@@ -63,6 +63,49 @@ import Wire
         #expect(stadium.started == ["ann", "ann", "bob"] && stadium.starts.last?.isSilentStart == true)
     }
 
+    @Test func withoutIdentifiedCardsOnlyATokenEndsATopicsCard() {
+        var stadium = match(identifies: false)
+        stadium.deliver(Stadium.start())
+        stadium.add(["ann", "bob"].map { user in change(user) { $0.endedTopics = [Array("red".utf8)] } })
+        stadium.run()
+        stadium.reportToken(of: "ann")
+        stadium.add([change("bob") { $0.addedTopics = [Array("red".utf8)] }])
+        stadium.run()
+        #expect(stadium.receivers(of: "dismissal-date") == ["tann"] && stadium.started == ["ann", "bob"])
+    }
+
+    @Test func anEndedTopicOutlastsAFailoverWithoutIdentifiedCards() {
+        var stadium = match(identifies: false)
+        stadium.deliver(Stadium.start())
+        stadium.reportToken(of: "ann")
+        stadium.driver.core.maySend = false
+        stadium.add([change("ann") { $0.endedTopics = [Array("red".utf8)] }])
+        stadium.crash()
+        stadium.run()
+        #expect(stadium.receivers(of: "dismissal-date") == ["tann"])
+    }
+
+    @Test func aNewDeviceIDKeepsACardThatTheAppCannotIdentify() {
+        var stadium = match(identifies: false)
+        stadium.deliver(Stadium.start())
+        var renamed = Stadium.fan("bob", topics: [])
+        (renamed.name.device, renamed.topics) = (Array("new".utf8), nil)
+        stadium.add([renamed])
+        stadium.run()
+        #expect(stadium.started == ["ann", "bob"] && stadium.driver.starts().contains("new channel"))
+    }
+
+    @Test func aUsersRestartAddsNoRecordOutsideTheAudience() {
+        var (stadium, tablet) = (match(identifies: true), Stadium.fan("tablet", topics: ["blue"]))
+        (tablet.name.user, tablet.name.device) = (Array("ann".utf8), Array("ipad".utf8))
+        stadium.add([tablet])
+        stadium.deliver(Stadium.start())
+        stadium.send(request(.end))
+        stadium.send(request(.restart))
+        stadium.run()
+        #expect(stadium.started == ["ann", "ann", "bob"] && stadium.driver.starts().count == 2)
+    }
+
     @Test(arguments: [false, true]) func aProducersEndCoversTheUsersLaterDevices(identifies: Bool) {
         var stadium = match(identifies: identifies)
         stadium.deliver(Stadium.start())

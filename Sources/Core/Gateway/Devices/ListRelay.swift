@@ -23,7 +23,7 @@ struct ListRelay {
         if open == nil { batches.append(Batch(user: user, app: app)) }
         let index: Int = open ?? batches.count - 1
         batches[index].lines.append(line)
-        deadline = batches[index].lines.isFull ? now : deadline ?? now + Self.gatherMilliseconds
+        deadline = min(deadline ?? .max, batches[index].lines.isFull ? now : now + Self.gatherMilliseconds)
     }
 
     /// Lists that have waited through a stall are dropped, because newer ones may have been stored since.
