@@ -6,6 +6,38 @@ import Testing
     /// Further failing stories are counted, but not shrunk.
     private static let shrunkMax = Int(ProcessInfo.processInfo.environment["CARILLON_SHRINK"] ?? "") ?? 3
 
+    /// Stories that have shown a fault, a minute between their steps.
+    static let regressions: [String: [Action]] = [
+        "a guest returns after a sign-out": [
+            .phone(0, .signIn("")), .phone(0, .follow("red")), start("red"), .phone(0, .signIn("ann")),
+            .phone(0, .signIn("")), .phone(0, .follow("red")),
+        ],
+        "a guest's topics do not pass a user who signed out offline": [
+            .phone(0, .signIn("")), .phone(0, .follow("red")), start("red"), .phone(0, .terminate),
+            .phone(0, .goOffline(minutes: 10, opensAfterwards: true)), .phone(0, .signIn("bob")),
+            .phone(0, .signIn("ann")),
+        ],
+        "the end of a guest's card is no swipe of the user": [
+            .phone(0, .signIn("")), .phone(0, .allow), .phone(0, .follow("red")), start("red"),
+            .phone(0, .unfollow("red", endingCards: true)), .phone(0, .signIn("ann")), .phone(0, .follow("red")),
+        ],
+    ]
+
+    private static func start(_ topic: String) -> Action {
+        .backend("a1", .start(.topic(topic), inMinutes: 0, fallback: false))
+    }
+
+    @Test func knownFaultsStayFixed() async {
+        for (name, actions) in Self.regressions {
+            for version in [17, 18] {
+                let story = Story(
+                    seed: 1, phones: [version], refusesDeadTokens: false, broadcastsDisplace: false,
+                    steps: actions.map { Story.Step(pause: Time.minute, action: $0) })
+                #expect(await StoryRun.play(story).failure == nil, "\(name), iOS \(version)")
+            }
+        }
+    }
+
     @Test func everyPhoneShowsTheRightCards() async throws {
         let environment = ProcessInfo.processInfo.environment
         let bounds = (environment["CARILLON_STORIES"] ?? "1..100").split(separator: "..").compactMap { UInt64($0) }

@@ -64,12 +64,8 @@ import Foundation
     /// The session lasts until the kit has made its first attempt.
     func signOut() async {
         let kit = open()
-        var isDone = false
-        Task {
-            await kit?.signOut()
-            isDone = true
-        }
-        await timeline.run(for: 20 * Time.second) { isDone }
+        Task { await kit?.signOut() }
+        await timeline.run(for: 2 * Time.second)
         session = nil
     }
 

@@ -43,7 +43,7 @@ public import Foundation
     /// Await it before you discard the user's session. It returns after one attempt; a failed one is retried later.
     public func signOut() async {
         tracker?.read()
-        store.state.signOut(now: phone.now)
+        store.state.signOut(phone.settings, now: phone.now)
         synchronize()
         await finishWork()
     }

@@ -11,8 +11,8 @@ import Foundation
         var notificationToken: String?
         var cards: CardLedger = CardLedger()
         var outbox: Outbox = Outbox()
-        /// Whether the server may still know the phone as a guest's, although a user has signed in.
-        var wasGuest: Bool?
+        /// The guest's choices, while the server may still know the phone as a guest's although a user has signed in.
+        var guestChoices: [Report]?
         /// Whether the server has refused statuses in the list of cards, as 0.3 does.
         var omitsStatuses: Bool?
         /// The identifier of the phone that `device` names.

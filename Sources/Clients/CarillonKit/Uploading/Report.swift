@@ -34,6 +34,12 @@ struct Report: Codable, Equatable {
             || ["mute", "restart/"].contains(where: subject.hasPrefix)
     }
 
+    /// For a choice about a topic or alerts, the report that restores the default.
+    var reversal: Report? {
+        if let topic = (body.addTopics ?? body.removeTopics ?? body.endTopics)?.first { return .endTopic(topic) }
+        return subject.hasPrefix("mute") ? .mute((body.muteTopics ?? body.unmuteTopics)?.first, isMuted: false) : nil
+    }
+
     /// Set only in a sign-out. All other reports are sent for the current user.
     var formerUser: String? { body.user }
 

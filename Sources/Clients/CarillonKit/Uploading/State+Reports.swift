@@ -46,12 +46,14 @@ extension Store.State {
     /// server knows, so its choices follow those again.
     mutating func signIn(_ name: String, _ settings: PhoneSettings, now: Date) {
         guard user == "" else {
-            if user != nil { signOut(now: now) }
+            if user != nil { signOut(settings, now: now) }
             return user = name
         }
         let all: [Report] = (choices ?? []) + outbox.pending.map(\.report).filter(\.isChoice)
         outbox.removeAllButSignOuts()
-        (user, wasGuest) = (name, true)
+        (user, guestChoices) = (
+            name, (guestChoices ?? []).filter { old in !all.contains { $0.subject == old.subject } } + all
+        )
         queueChanges(settings, now: now)
         for choice in all { outbox.put(choice) }
     }
@@ -69,17 +71,21 @@ extension Store.State {
         }
         guard !response.isPermanentFailure else { return }
         isSignedOut = false
-        if report.body.startToken != nil { wasGuest = nil }
+        if report.body.startToken != nil { guestChoices = nil }
         if report == cardList(now: now) { cards.noteListAccepted(now: now) }
     }
 
     /// Keeps the start and notification tokens, which iOS does not yield again.
-    mutating func signOut(now: Date) {
+    mutating func signOut(_ settings: PhoneSettings, now: Date) {
         cards.remove(as: .disowned, now: now) { _ in true }
         outbox.removeAllButSignOuts()
         if let user { outbox.put(.signOut(user)) }
-        if wasGuest.take() == true { outbox.put(.signOut("")) }
         (user, isSignedOut, choices) = (nil, true, nil)
+        guard let guestChoices else { return }
+        // The app may have no credentials for the guest any more, whose record then moves to the next user.
+        outbox.put(.signOut(""))
+        queueChanges(settings, now: now)
+        for reversal in guestChoices.compactMap(\.reversal) { outbox.put(reversal) }
     }
 
     private mutating func queue(_ entry: CardLedger.Entry, in environment: PushEnvironment, now: Date) {

@@ -64,9 +64,13 @@ package struct CardSuccession {
         guard let keyState, records[keyState]?.ledger.hasCards == true else { return false }
         let row: TokenRow? = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
-        guard let (plan, place, card) = find(device, keyState, row?.instance ?? input.instance ?? keyState.instance)
-        else {
-            return false
+        let instance: UInt32 = row?.instance ?? input.instance ?? keyState.instance
+        guard let (plan, place, card) = find(device, keyState, instance) else {
+            // A guest who has just signed in reports cards whose record has not moved yet.
+            let guest: DeviceName = DeviceName(app: device.app, user: [], device: device.device)
+            guard records[keyState]?.ledger.place(of: guest) != nil else { return false }
+            return find(guest, keyState, instance).map { (1..<max(1, $2.floor)).contains(input.generation ?? 0) }
+                ?? false
         }
         if card.fate != .unchanged || (1..<max(1, card.floor)).contains(input.generation ?? 0) { return true }
         if end == .ended, card.isReplacing, input.generation ?? (row == nil ? .max : 0) < card.generation {

@@ -87,6 +87,9 @@ final class CardEditor {
         else { return nil }
         var former: Sent = plan.ledger.sent(at: place)
         let own: UInt16 = facts.sent.card?.generation ?? 0
+        guard !former.isVacant || known == nil || own < former.card?.generation ?? 0 else { return nil }
+        // The former name may come back, as a guest does after a sign-out.
+        let vacated: Card? = former.card.map { Self.withdrawn($0, above: 0) }
         let keepsCard: Bool =
             former.card == nil
             || plan.ledger.device(at: place).device == facts.name.device && own < former.card?.generation ?? .max
@@ -100,7 +103,7 @@ final class CardEditor {
             former.card = former.card.map { Self.withdrawn($0, above: own) }
         }
         records.set(.ended, at: place, in: plan)
-        records.setCard(nil, at: place, in: plan)
+        records.setCard(vacated, at: place, in: plan)
         let status: StartLedger.Status = StartLedger.Status(
             state: former.state, marks: former.status.marks.intersection([.ofTopic, .onChannel]))
         let heir: Int = records.put(status, of: facts.name, at: known, in: plan)
