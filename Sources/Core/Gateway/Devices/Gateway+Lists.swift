@@ -16,7 +16,7 @@ extension Gateway {
     ) -> Bool {
         guard case .session = call.caller, case .update(let lines) = request.action, lines.count == 1,
             !request.keepsOwners, !request.isFromAdmin, core.featureLevel.supports(.cardControl),
-            core.maySend(now: now),
+            core.owner.maySend,
             let line = lines[0], let list = Self.list(in: line, app, rights, at: now.wallMilliseconds),
             core.owner.isRoutine(list)
         else { return false }
