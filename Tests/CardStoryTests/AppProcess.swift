@@ -36,9 +36,10 @@ import Foundation
         (self.timeline, self.handset, self.container) = (timeline, handset, container)
         kit = Carillon(phone: self, file: self) { [self] request in
             guard kit != nil else { throw CancellationError() }
+            defer { (timeline.resumingCount, timeline.isKitBusy) = (timeline.resumingCount - 1, true) }
             return try await withCheckedThrowingContinuation { continuation in
                 self.request = continuation
-                send(request) { [self] result in perform { [self] in self.request.take()?.resume(with: result) } }
+                send(request) { [self] result in perform { [self] in resume(with: result) } }
             }
         }
     }
@@ -46,8 +47,13 @@ import Foundation
     func terminate() {
         (kit, suspended, observers) = (nil, [], [:])
         (onForeground, onSettings, onNewActivity, onStartToken) = (nil, nil, nil, nil)
-        request.take()?.resume(throwing: CancellationError())
-        timeline.isKitBusy = true
+        resume(with: .failure(CancellationError()))
+    }
+
+    private func resume(with result: Result<CarillonResponse, any Error>) {
+        guard let continuation = request.take() else { return }
+        timeline.resumingCount += 1
+        continuation.resume(with: result)
     }
 
     // MARK: Running and being suspended

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 /// `CARILLON_STORIES=1..5000` chooses the seeds, and `CARILLON_TRACE=1` prints what happens in a shrunk story.
+/// `CARILLON_TRACE=all` prints all stories, and `CARILLON_SHRINK` says how many to shrink.
 @MainActor @Suite(.serialized) struct CardStoryTests {
     /// Further failing stories are counted, but not shrunk.
     private static let shrunkMax = Int(ProcessInfo.processInfo.environment["CARILLON_SHRINK"] ?? "") ?? 3
@@ -20,6 +21,11 @@ import Testing
         "the end of a guest's card is no swipe of the user": [
             .phone(0, .signIn("")), .phone(0, .allow), .phone(0, .follow("red")), start("red"),
             .phone(0, .unfollow("red", endingCards: true)), .phone(0, .signIn("ann")), .phone(0, .follow("red")),
+        ],
+        "a start from before the sign-in follows a newer one": [
+            .backend("a1", .start(.user("ann"), inMinutes: 0, fallback: false))
+        ] + Array(repeating: .phone(0, .terminate), count: 15) + [
+            .backend("a2", .start(.user("ann"), inMinutes: 0, fallback: false)), .phone(0, .signIn("ann")),
         ],
     ]
 
@@ -45,7 +51,7 @@ import Testing
         var (tally, failures) = (Inspector.Tally(), 0)
         for seed in seeds {
             let story = StoryWriter.story(seed: seed)
-            let outcome = await StoryRun.play(story)
+            let outcome = await StoryRun.play(story, isTraced: environment["CARILLON_TRACE"] == "all")
             tally.add(outcome.tally)
             guard let failure = outcome.failure else { continue }
             failures += 1

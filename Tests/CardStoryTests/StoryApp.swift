@@ -95,7 +95,7 @@ import Foundation
             #"{"app":"\#(StoryNode.app)","sub":"\#(request.user)","device":"\#(request.device)","#
             + #""exp":\#(timeline.now / 1_000 + 600),"topics":[""],"activities":[""]}"#
         let parts = [#"{"alg":"HS256"}"#, payload, "signature"].map {
-            String(Data($0.utf8).base64EncodedString().compactMap { $0 == "=" ? nil : ["+": "-", "/": "_"][$0] ?? $0 })
+            Data($0.utf8).base64EncodedString().replacingOccurrences(of: "=", with: "")
         }
         return try? PhoneToken(parts.joined(separator: ".")).claims(for: StoryNode.app, nowMilliseconds: timeline.now)
     }

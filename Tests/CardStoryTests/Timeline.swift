@@ -10,6 +10,8 @@ import CarillonRandomness
     private(set) var failure: String?
     /// Set whenever the kit has been called or has run, so that it may have tasks left.
     var isKitBusy = false
+    /// Tasks that have been resumed, and may still be on their way back to the main actor.
+    var resumingCount = 0
     /// The latest first.
     private var actions: [(at: Int64, run: @MainActor () -> Void)] = []
     private var random: SplitMix64
@@ -38,7 +40,7 @@ import CarillonRandomness
 
     /// The main actor runs its tasks in order, so an empty one comes after all that are ready.
     func finishTasks() async {
-        while isKitBusy {
+        while isKitBusy || resumingCount > 0 {
             isKitBusy = false
             await Task { @MainActor in }.value
         }

@@ -27,11 +27,12 @@ import Wire
 
     @Test mutating func onlyRunningCardsOfAKnownDeviceAreRoutine() {
         let core = stadium.driver.core
+        #expect(!core.isRoutine(list(of: "ann", [card(.running)])))
+        store([], of: "ann")
         #expect([card(.running), card(nil)].allSatisfy { core.isRoutine(list(of: "ann", [$0])) })
-        let others = [[card(.dismissed)], [card(.running, generation: 0)], [card(nil), card(nil, generation: 2)], []]
+        let others = [[card(.dismissed)], [card(.running, generation: 0)], [card(nil), card(nil, generation: 2)]]
         #expect(!others.contains { core.isRoutine(list(of: "ann", $0)) })
         #expect(!core.isRoutine(list(of: "stranger", [card(.running)])))
-        store([], of: "ann")
         #expect(core.isRoutine(list(of: "ann", [])))
         store([card(.dismissed)], of: "ann")
         #expect(!core.isRoutine(list(of: "ann", [card(.running, generation: 2)])))

@@ -111,12 +111,12 @@ package final class CardLayer {
         reconciler.follow(changed)
     }
 
-    /// Whether the list need not be stored: it is plain, and so is the one that the registry has.
+    /// Whether the list need not be stored: it is plain, and the registry has an earlier one that is plain too.
     package func isRoutine(_ list: CardList) -> Bool {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
         else { return false }
-        return profile.cards.allSatisfy(\.isCurrent) && (profile.cardsReportedAt > 0 || !list.cards.isEmpty)
+        return profile.cards.allSatisfy(\.isCurrent) && profile.cardsReportedAt > 0
     }
 
     /// Takes a routine list, which every node gets and none stores.

@@ -43,6 +43,8 @@ struct Card: Hashable, Sendable {
 
     var isRenewing: Bool { attempts > 0 }
     var isReplacing: Bool { isRenewing || hasPredecessor }
+    /// Whether the phone has shown that it has this generation, or else the one that it replaces.
+    var wasSeen: Bool { confirmed == generation || hasPredecessor && attempts == 0 && repeats == 0 }
 
     /// The part that nodes without `FeatureLevel.Feature.cardControl` can read.
     var basic: Card {

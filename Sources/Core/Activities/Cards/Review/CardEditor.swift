@@ -27,7 +27,7 @@ final class CardEditor {
     func confirm(_ facts: CardFacts, at place: Int, in plan: StartPlan) {
         guard var card = facts.sent.card else { return }
         (card.hasPredecessor, card.attempts, card.repeats) = (card.isReplacing, 0, 0)
-        if card.isOnChannel { card.confirm(card.generation) }
+        if card.isOnChannel || !card.isReplacing { card.confirm(card.generation) }
         records.setCard(card, at: place, in: plan)
         guard card.isOnChannel || !facts.sent.state.mayHaveCard else { return }
         records.set(

@@ -110,6 +110,9 @@ struct CardRules {
         case .gone: return .withdraw(.starting)
         case .running where card.isRenewing || card.repeats > 0 || card.isOnChannel && sent.state != .channel:
             return CardDecision(.confirm, .shown)
+        // A routine list is not stored, and it is the only sign of a card without a token.
+        case .running where !card.isOnChannel && !seen.hasToken && !card.wasSeen && sent.state != .joined:
+            return CardDecision(.confirm, .shown)
         default: return nil
         }
     }
@@ -135,7 +138,7 @@ struct CardRules {
         guard let time = policy.renewalTime(of: card) else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
         // Without any sign of the card, the user has probably removed it or never had it.
-        guard card.isOnChannel || seen.hasToken || card.isRenewing || sighting == .running && sent.state != .joined
+        guard card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.state != .joined
         else { return .wait(present) }
         return start(.renewal(attempt: card.attempts + 1), .renewing, wanted, now)
     }
