@@ -2,6 +2,8 @@ import Foundation
 
 /// Derives the outbox from what is known about the phone.
 extension Store.State {
+    private static let freshTokenTime: TimeInterval = 20
+
     /// The IDs of the reports that can be sent and of the cards that still need their first token.
     var awaited: Set<String> {
         let reports = outbox.pending.filter { user != nil || $0.report.formerUser != nil }
@@ -29,25 +31,31 @@ extension Store.State {
 
     func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
 
-    /// Asks the server about each running card. Only the app can end one that has no update token.
-    mutating func queueChecks() {
+    /// Asks the server about each running card. Only the app can end one that has no update token. A token that
+    /// was registered just now has had the same answer by push.
+    mutating func queueChecks(in environment: PushEnvironment, now: Date) {
         guard user != nil, omitsStatuses != true else { return }
         for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
+            let registeredAt: Date? = Report.activity(entry, in: environment).flatMap(outbox.acceptanceTime)
+            guard abs(now.timeIntervalSince(registeredAt ?? .distantPast)) > Self.freshTokenTime else { continue }
             outbox.put(.check(entry))
         }
     }
 
-    /// A guest keeps its cards. The server moves its topics with its tokens, so unsent choices must follow those.
+    /// A guest keeps its cards. The server moves its topics with its tokens, but it may have none that the
+    /// server knows, so its choices follow those again.
     mutating func signIn(_ name: String, _ settings: PhoneSettings, now: Date) {
         guard user == "" else {
-            if user != nil { signOut(now: now) }
+            if user != nil { signOut(settings, now: now) }
             return user = name
         }
-        let choices: [Report] = outbox.pending.map(\.report).filter(\.isChoice)
+        let all: [Report] = (choices ?? []) + outbox.pending.map(\.report).filter(\.isChoice)
         outbox.removeAllButSignOuts()
-        (user, wasGuest) = (name, true)
+        (user, guestChoices) = (
+            name, (guestChoices ?? []).filter { old in !all.contains { $0.subject == old.subject } } + all
+        )
         queueChanges(settings, now: now)
-        for choice in choices { outbox.put(choice) }
+        for choice in all { outbox.put(choice) }
     }
 
     /// Draws the consequences of the final response to a report of the current user.
@@ -57,19 +65,27 @@ extension Store.State {
             omitsStatuses = true
             outbox.put(cardList(now: now))
         }
+        // A server of 0.3 cannot end the cards, but it can still stop further ones.
+        if response.status == 400, let topic = report.body.endTopics?.first, outbox.contains(report) {
+            outbox.put(.topic(topic, isFollowed: false))
+        }
         guard !response.isPermanentFailure else { return }
         isSignedOut = false
-        if report.body.startToken != nil { wasGuest = nil }
+        if report.body.startToken != nil { guestChoices = nil }
         if report == cardList(now: now) { cards.noteListAccepted(now: now) }
     }
 
     /// Keeps the start and notification tokens, which iOS does not yield again.
-    mutating func signOut(now: Date) {
+    mutating func signOut(_ settings: PhoneSettings, now: Date) {
         cards.remove(as: .disowned, now: now) { _ in true }
         outbox.removeAllButSignOuts()
         if let user { outbox.put(.signOut(user)) }
-        if wasGuest.take() == true { outbox.put(.signOut("")) }
         (user, isSignedOut, choices) = (nil, true, nil)
+        guard let guestChoices else { return }
+        // The app may have no credentials for the guest any more, whose record then moves to the next user.
+        outbox.put(.signOut(""))
+        queueChanges(settings, now: now)
+        for reversal in guestChoices.compactMap(\.reversal) { outbox.put(reversal) }
     }
 
     private mutating func queue(_ entry: CardLedger.Entry, in environment: PushEnvironment, now: Date) {

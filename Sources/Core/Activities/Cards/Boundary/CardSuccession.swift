@@ -64,9 +64,13 @@ package struct CardSuccession {
         guard let keyState, records[keyState]?.ledger.hasCards == true else { return false }
         let row: TokenRow? = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
-        guard let (plan, place, card) = find(device, keyState, row?.instance ?? input.instance ?? keyState.instance)
-        else {
-            return false
+        let instance: UInt32 = row?.instance ?? input.instance ?? keyState.instance
+        guard let (plan, place, card) = find(device, keyState, instance) else {
+            // A guest who has just signed in reports cards whose record has not moved yet.
+            let guest: DeviceName = DeviceName(app: device.app, user: [], device: device.device)
+            guard records[keyState]?.ledger.place(of: guest) != nil else { return false }
+            return find(guest, keyState, instance).map { (1..<max(1, $2.floor)).contains(input.generation ?? 0) }
+                ?? false
         }
         if card.fate != .unchanged || (1..<max(1, card.floor)).contains(input.generation ?? 0) { return true }
         if end == .ended, card.isReplacing, input.generation ?? (row == nil ? .max : 0) < card.generation {
@@ -84,13 +88,9 @@ package struct CardSuccession {
 
     /// APNs may have accepted a channel's renewal that never arrived, and only the phone's list of cards shows that.
     private func isNewestListed(_ generation: UInt16?, at place: Int, in plan: StartPlan) -> Bool {
-        guard let generation, let profile = registry.table.profileWithoutTopics(of: plan.ledger.device(at: place)),
-            profile.cardsReportedAt > 0
-        else { return false }
-        let name: [UInt8] = Array(plan.keyState.stem.ownNameBytes)
-        return !profile.cards.contains { (card: ReportedCard) in
-            card.activity == name && card.instance == plan.instance && card.generation > generation
-        }
+        guard let generation else { return false }
+        let seen: Seen = judge.facts(of: plan.ledger.device(at: place), in: plan).seen
+        return seen.listsCards && !seen.cards.contains { $0.generation > generation }
     }
 
     private func find(_ device: DeviceName, _ keyState: KeyState?, _ instance: UInt32) -> (StartPlan, Int, Card)? {

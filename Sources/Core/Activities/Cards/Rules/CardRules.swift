@@ -33,7 +33,7 @@ struct CardRules {
             decision = begin(wanted, sent, seen, now)
         } else if sent.state.mayHaveCard {
             let sighting: Sighting = Sighting(sent, seen)
-            decision = correct(wanted, sent, sighting) ?? maintain(wanted, sent, seen, sighting, now)
+            decision = correct(wanted, sent, seen, sighting) ?? maintain(wanted, sent, seen, sighting, now)
         } else {
             decision = reconsider(wanted, sent, seen)
         }
@@ -95,9 +95,10 @@ struct CardRules {
     // MARK: A phone that may have a card
 
     /// Brings the record in line with the phone, and takes away a card that is no longer wanted.
-    private func correct(_ wanted: Wanted, _ sent: Sent, _ sighting: Sighting) -> CardDecision? {
+    private func correct(_ wanted: Wanted, _ sent: Sent, _ seen: Seen, _ sighting: Sighting) -> CardDecision? {
         if case .refused(let state, let generation) = sighting { return refuse(state, generation, sent) }
-        if wanted.audience == .dropped { return .withdraw(.unfollowed, sendsEnd: true) }
+        // An app that does not identify its cards ends none, so only a token can take one away.
+        if wanted.audience == .dropped, policy != nil || seen.hasToken { return .withdraw(.unfollowed, sendsEnd: true) }
         guard policy != nil, let card = sent.card else { return nil }
         if wanted.audience == .signedOut {
             return CardDecision(.end(.signedOut, .withdrawn, sendsEnd: false), .signedOut)
@@ -108,6 +109,9 @@ struct CardRules {
             return CardDecision(.end(.ended, .unchanged, sendsEnd: false), .timeLimit)
         case .gone: return .withdraw(.starting)
         case .running where card.isRenewing || card.repeats > 0 || card.isOnChannel && sent.state != .channel:
+            return CardDecision(.confirm, .shown)
+        // A routine list is not stored, and it is the only sign of a card without a token.
+        case .running where !card.isOnChannel && !seen.hasToken && !card.wasSeen && sent.state != .joined:
             return CardDecision(.confirm, .shown)
         default: return nil
         }
@@ -134,7 +138,7 @@ struct CardRules {
         guard let time = policy.renewalTime(of: card) else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
         // Without any sign of the card, the user has probably removed it or never had it.
-        guard card.isOnChannel || seen.hasToken || card.isRenewing || sighting == .running && sent.state != .joined
+        guard card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.state != .joined
         else { return .wait(present) }
         return start(.renewal(attempt: card.attempts + 1), .renewing, wanted, now)
     }
