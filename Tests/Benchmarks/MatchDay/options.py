@@ -16,7 +16,7 @@ def parse(parser: argparse.ArgumentParser, phases: tuple[str, ...]) -> argparse.
     parser.add_argument("--save", type=Path, metavar="FILE", help="write the results as JSON")
     parser.add_argument(
         "--baseline", type=Path, metavar="FILE",
-        help="the saved results of release 0.3 at the same sizes, for the targets that are relative to it",
+        help="the saved results of release 0.3, for the targets that are relative to it",
     )
     arguments = parser.parse_args()
     if unknown := set(arguments.phases) - set(phases):

@@ -65,9 +65,9 @@ def judge(report: Report, three: dict[str, Cost], six: dict[str, Cost]) -> None:
             report.compare(name, gain, None, "x")
     for work in (work for work in ("start", "updates") if work in three):
         report.add(f"Busiest of three nodes' share: {work}", 100 * three[work].busiest / three[work].total, 45, "%")
-        report.compare(f"CPU of three nodes: {work}", three[work].total, 1.2, "s")
+        report.compare(f"CPU of three nodes per push: {work}", three[work].total / three[work].items * 1e6, 1.2, "us")
     if small := three.get("small activities"):
-        report.compare("CPU of three nodes: small activities", small.total, None, "s")
+        report.compare("CPU of three nodes per push: small activities", small.total / small.items * 1e6, None, "us")
 
 
 def main() -> int:
