@@ -1,5 +1,6 @@
 import CLinux
 import Codes
+import Foundation
 import Loops
 
 /// A client that says exactly what a test wants it to say.
