@@ -1,4 +1,5 @@
 import CarillonCoreTypes
+import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
@@ -36,9 +37,16 @@ final class LoneNode {
     /// The receipts that connections were sent.
     private(set) var receipts: [EventReport] = []
 
-    init(_ change: (inout GatewaySettings) -> Void = { _ in }) {
+    /// The last response that a connection was sent.
+    private(set) var lastResponse: GatewayMessage?
+    /// Whether APNs accepts what the core offers. Otherwise it never responds.
+    var acceptsPushes: Bool = false
+    /// What APNs has accepted.
+    var pushes: [(item: PushItem, destination: Destination)] = []
+
+    init(owner: OwnerSettings = OwnerSettings(apps: ["shop"]), _ change: (inout GatewaySettings) -> Void = { _ in }) {
         core = NodeCore(
-            settings: NodeCoreSettings(core: OwnerSettings(apps: ["shop"]), clusterName: "test", voters: ["n1"]),
+            settings: NodeCoreSettings(core: owner, clusterName: "test", voters: ["n1"]),
             description: NodeDescription(name: "n1", control: "", data: "", producers: ""), random: 1)
         let scores = AccessControl.Grant(apps: ["shop"], prefixes: ["match/"], devices: [], starts: ["fan-"])
         var settings = GatewaySettings(
@@ -191,6 +199,18 @@ final class LoneNode {
         carryOut()
     }
 
+    func split(of key: Key) -> AudienceSplit? { core.owner.split(of: key) }
+
+    /// How many rows the shards of a key and of these partitions have.
+    func rowCount(of key: Key, _ partitions: [UInt16]) -> Int {
+        Set(partitions + [core.owner.shard(of: key)]).reduce(0) { sum, shard in
+            sum
+                + (core.shards?.rows(of: shard).count {
+                    $0.content.value != nil && $0.content.kind != StoredKind.startTimes.rawValue
+                } ?? 0)
+        }
+    }
+
     func newestEventID(of key: Key) -> String? {
         core.owner.events.keys.states[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
@@ -215,6 +235,9 @@ final class LoneNode {
                 let input = NodeInput.channel(.answered(intent: intent, response: response))
                 if makesChannels { core.handle(input, now: now) } else { lateResponses.append(input) }
             case .receipt(let receipt): gateway.tell(receipt, now: now)
+            case .offer(let item, let destinations) where acceptsPushes && !item.isRecall:
+                pushes += destinations.map { (item, $0) }
+                core.handle(.report(destinations.map { LaneReport(item, to: $0, .accepted) }), now: now)
             default: break
             }
         }
@@ -228,6 +251,7 @@ final class LoneNode {
         for effect in wanted {
             switch effect {
             case .response(let response, let connection):
+                lastResponse = response.message
                 heard.append("\(connection.number)/\(response.message.sequence ?? 0) \(response.message.word)")
             case .receipt(let response, _):
                 if case .receipt(let report) = response.message { receipts.append(report) }

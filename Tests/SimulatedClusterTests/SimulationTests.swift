@@ -47,6 +47,14 @@ import Testing
         #expect(hasToken == [true, false] && guests > 0 && report.startsOwed > 0)
     }
 
+    @Test(arguments: [.audiences] + NemesisPlan.stories) func promisesHoldInSplitAudiences(plan: NemesisPlan) {
+        var options = options(nodes: 3)
+        (options.plan, options.splitThreshold, options.names) = (plan, 4, 2)
+        let report = Simulation.run(seed: 2, options: options)
+        #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
+        #expect(report.partitionOffers > 20)
+    }
+
     /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
     @Test func aPauseThatNoClockShowsIsExcused() {
         var options = options(nodes: 3, chaos: 60_000)

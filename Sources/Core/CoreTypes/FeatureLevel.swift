@@ -42,6 +42,8 @@ extension FeatureLevel {
         /// Reloading a node's configuration through another node.
         case forwardedReload
         case lifecycleFields
+        /// Splitting a large audience into partitions.
+        case partitions
         /// Draining, weights and pausing by command.
         case placementCommands
         /// The higher defaults of the `limits` settings.
@@ -56,7 +58,7 @@ extension FeatureLevel {
             case .audiences, .cards, .channelAdoption, .deviceProfiles, .forwardedReload, .lifecycleFields,
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
-            case .cardControl: .release04
+            case .cardControl, .partitions: .release04
             }
         }
     }

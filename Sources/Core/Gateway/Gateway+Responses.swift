@@ -66,6 +66,8 @@ extension Gateway {
             guard let (whole, reply) = joints.response(joint, half, response.message) else { return }
             finish(whole, reply)
         case .listing(let call): if let page = call.take(response.message) { finish(call.request, page) }
+        case .part(let call, let index):
+            if let sum = call.take(response.message, of: index) { finish(call.request, sum) }
         case .newChannel(let key): newChannels.answered(key, response.message)
         case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }

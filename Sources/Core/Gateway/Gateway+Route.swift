@@ -130,6 +130,7 @@ extension Gateway {
         guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
         }
+        guard let request = directToParts(request, app, call, core, now: now) else { return }
         switch request {
         case .get(let get):
             direct(request, .get, call, core.route(get.target.name, now: now), core, now: now) { origin in
@@ -273,7 +274,10 @@ extension Gateway {
         _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
         switch inOrder(way, of: request.dependsOnOrder ? shard(of: request, core) : nil, call) {
-        case .here: effects.append(.input(input(rememberOwn(request.sequence, kind, call, now: now))))
+        case .here:
+            var own: NodeInput = input(rememberOwn(request.sequence, kind, call, now: now))
+            if call.part != nil, case .request(let inner) = own { own = .request(.forPart(inner)) }
+            effects.append(.input(own))
         case .node(let member):
             let outgoing = OutgoingRequest(request, kind, shard: shard(of: request, core))
             handOn(outgoing, call, to: member, core, now: now)
@@ -317,7 +321,7 @@ extension Gateway {
         case .session(let serial): (serial, nil)
         case .peer(let call): (0, call)
         case .joint(let joint, _): joints.caller(of: joint).map { home(of: $0) } ?? (0, nil)
-        case .newChannel, .movedEvent, .listing: (0, nil)
+        case .newChannel, .movedEvent, .listing, .part: (0, nil)
         }
     }
 

@@ -29,7 +29,7 @@ extension ShardSet {
             rowsWanted(requests, from: peer)
         case .digests(let digests):
             compare(digests, from: peer)
-        case .linkAsked, .linkHeard: break
+        case .linkAsked, .linkHeard, .partition: break
         }
         checkAll()
     }

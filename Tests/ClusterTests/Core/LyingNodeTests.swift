@@ -127,9 +127,10 @@ import Wire
         let node = try #require(net.nodes["n1"])
         let known = node.core.state.placement[7].epoch
         let (run, me) = (try #require(node.core.run), try #require(node.core.identity))
+        let peers = PeerSender(me.id, run.membership, node.core.log, Outbox(node.core.settings))
         let receiver = ReplicationReceiver(
             me.id, me.generation, run.shards, node.core.log, Outbox(node.core.settings), run.trust, run.directory,
-            run.links)
+            run.links, PartitionPost(me.id, node.core.owner, run.membership, node.core.log, peers))
         func isHeard(_ epoch: UInt64) -> Bool {
             receiver.credible(.promise([PromiseRequest(shard: 7, epoch: epoch)])) != nil
         }

@@ -10,6 +10,7 @@ import Wire
 @testable import CarillonConsensus
 @testable import CarillonCoreTypes
 @testable import CarillonDevices
+@testable import CarillonOperations
 @testable import CarillonReplication
 @testable import CarillonRows
 
@@ -63,6 +64,7 @@ import Wire
 
     private func isRead(_ kind: StoredKind, _ shard: UInt16, _ key: [UInt8], _ value: [UInt8]) -> Bool {
         let apps = StoredRows.apps
+        var splits = StagedSplits()
         return switch kind {
         case .record, .beside: EventRecord.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
@@ -79,6 +81,7 @@ import Wire
         case .start: DeviceStartRows.decodeStart(key: key, value: value) != nil
         case .startTimes: DeviceStartRows.decodeTimes(shard, key: key, value: value, apps: apps) != nil
         case .activityChannel: ActivityChannelRow(value) != nil
+        case .split: splits.add(RowContent(kind: kind.rawValue, key: key, value: value), in: shard, apps: apps)
         case .startPlan:
             switch StartRowKey(key)?.part {
             case .anchor, .request: StartRequestRow(value)?.record != nil

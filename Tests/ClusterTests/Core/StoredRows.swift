@@ -10,6 +10,7 @@ import Wire
 @testable import CarillonCoordination
 @testable import CarillonCoreTypes
 @testable import CarillonDevices
+@testable import CarillonOperations
 @testable import CarillonReplication
 @testable import CarillonRows
 
@@ -158,7 +159,29 @@ enum StoredRows {
             all.append((label, StoredShard.write(row, as: kind, version: ShardVersion(epoch: 3, count: 8), shard: 1)))
         }
         let stored = StoredShard.state(promised: 3, table: table, key: state)
-        return all + [("shard-state", StoreWrite(kind: .shardState, key: state, value: stored))]
+        all.append(("shard-state", StoreWrite(kind: .shardState, key: state, value: stored)))
+        return all
+            + ofSplit(name).map { label, row in
+                (label, StoredShard.write(row, as: .split, version: ShardVersion(epoch: 3, count: 8), shard: 1))
+            }
+    }
+
+    private static func ofSplit(_ name: [UInt8]) -> [(String, RowContent)] {
+        let position = Version(epoch: 3, sequence: 4)
+        func row(_ part: SplitRowKey.Part, _ fields: (inout Coder) -> Void) -> RowContent {
+            let key = SplitRowKey(part: part, position: position, name: name)
+            return RowContent(kind: StoredKind.split.rawValue, key: key.bytes, value: SplitRowKey.value(fields))
+        }
+        let start = EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.start)))!
+        var change = ActivityChange(.event, start.record, targets: StartTargets(topics: [[1]]), channelsMax: 6)
+        change.position = position
+        var split = AudienceSplit(id: 9, shards: [5, 4_095], residents: [7, 8])
+        var progress = SplitProgress(position: position, isOver: true)
+        return [
+            ("split-layout", row(.layout) { split.code(&$0) }),
+            ("split-progress", row(.progress) { progress.code(&$0) }),
+            ("split-change", row(.change) { change.code(&$0) }),
+        ]
     }
 
     private static func ofStarts(_ name: [UInt8], _ device: DeviceName) -> [(String, StoredKind, [UInt8], [UInt8]?)] {

@@ -155,6 +155,8 @@ enum MeshSamples {
         ),
         ("link-asked", .replication(.linkAsked(number: 7, padding: [0, 0, 0]))),
         ("link-heard", .replication(.linkHeard(number: 7, padding: []))),
+        ("partition", .replication(.partition(shard: 4095, wantsRelay: true, body: [1, 2]))),
+        ("forward-part", .forward(forwardToPart)),
         (
             "forward",
             .forward(
@@ -166,6 +168,12 @@ enum MeshSamples {
         ),
         ("forwarded", .forwarded(Forwarded(request: 21, session: 4, isResponse: false, frames: [[9]]))),
     ]
+
+    private static var forwardToPart: Forward {
+        var forward = Forward(request: 21, hops: 0, user: [0x75], session: 4, content: .frames([[1]]))
+        forward.part = 7
+        return forward
+    }
 
     static let publish = Publish(
         sequence: 7, target: Target(app: "shop", kind: .channel, name: "match/7")!, id: EventID("goal-1")!,

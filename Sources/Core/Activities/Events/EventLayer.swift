@@ -31,7 +31,7 @@ package final class EventLayer {
         signOutEnds = SignOutEnds(context: context)
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)
-        settler = Settler(context: context, writer: writer, tokens: tokens, monitor: monitor, scheduler: scheduler)
+        settler = Settler(context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers: OfferBuilder = OfferBuilder(
             context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes)

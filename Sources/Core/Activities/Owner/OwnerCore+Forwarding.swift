@@ -42,6 +42,10 @@ extension OwnerCore {
         get { context.retiresBefore }
         set { context.retiresBefore = newValue }
     }
+    package var shardsByOwner: () -> [[UInt16]] {
+        get { context.shardsByOwner }
+        set { context.shardsByOwner = newValue }
+    }
     package var appIndex: [String: UInt16] { _read { yield context.appIndex } }
 
     // MARK: OwnerOutbox
@@ -79,6 +83,11 @@ extension OwnerCore {
 
     // MARK: Keys, devices and cards
 
+    package func split(of activity: Key) -> AudienceSplit? { events.keys.split(of: activity) }
+    package func home(of device: DeviceName, token: [UInt8], isOfPhone: Bool) -> UInt32 {
+        registry.table.home(of: device, token: token, isOfPhone: isOfPhone)
+    }
+    package func knows(_ device: DeviceName) -> Bool { registry.table.slot(of: device) != nil }
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }

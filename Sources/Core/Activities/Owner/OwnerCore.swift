@@ -36,6 +36,8 @@ package final class OwnerCore {
     private let retention: Retention
     private let signOuts: SignOutEnforcer
     private let publisher: Publisher
+    private let partitions: PartitionLayer
+    private let partRequests: PartRequests
     private let releaser: Releaser
     private let registrar: Registrar
     private let remover: TokenRemover
@@ -58,27 +60,37 @@ package final class OwnerCore {
         cards = CardLayer(context: context, registry: registry, events: events)
         retention = Retention(context: context, registry: registry, events: events, cards: cards)
         signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
-        publisher = Publisher(context: context, events: events, cards: cards, retention: retention)
+        let splits = SplitActivities(
+            context: context, registry: registry, events: events, cards: cards, retention: retention)
+        publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)
+        partitions = PartitionLayer(
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            activities: splits, publisher: publisher)
+        partRequests = PartRequests(context: context, registry: registry, keys: events.keys, activities: splits)
         releaser = Releaser(context: context, events: events, cards: cards)
         let phones: PhoneRules = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
         registrar = Registrar(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
-            signOuts: signOuts, phones: phones)
+            signOuts: signOuts, phones: phones, splits: splits)
         remover = TokenRemover(context: context, registry: registry, events: events, cards: cards, phones: phones)
         channels = ChannelUpdater(context: context, events: events, cards: cards, retention: retention)
         status = OwnerStatus(context: context, registry: registry, events: events, cards: cards)
         inspector = KeyInspector(context: context, registry: registry, events: events, cards: cards)
-        queries = KeyQueries(context: context, keys: events.keys, cards: cards, inspector: inspector)
+        queries = KeyQueries(context: context, keys: events.keys, cards: cards, inspector: inspector, splits: splits)
         lister = ActivityLister(context: context, keys: events.keys, cards: cards)
         lookup = PhoneLookup(
             context: context, registry: registry, tokens: events.tokens, cards: cards, inspector: inspector)
         eraser = UserEraser(
             context: context, registry: registry, events: events, cards: cards, retention: retention, signOuts: signOuts
         )
-        transfers = Transfers(context: context, registry: registry, events: events, cards: cards, retention: retention)
-        handoff = ShardHandoff(context: context, events: events, cards: cards, retention: retention)
+        transfers = Transfers(
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            partitions: partitions)
+        handoff = ShardHandoff(
+            context: context, events: events, cards: cards, retention: retention, partitions: partitions)
         loader = ShardLoader(
-            context: context, registry: registry, events: events, cards: cards, retention: retention, handoff: handoff)
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            partitions: partitions, handoff: handoff)
         let served: Exporter = Exporter(context: context, registry: registry, events: events, cards: cards)
         replicaExport = ReplicaExport(context: context, registry: registry, served: served)
     }
@@ -92,7 +104,13 @@ package final class OwnerCore {
     package func handle(_ input: OwnerInput, now: Moment) {
         context.now = now
         if let origin = callerOfStuckShard(input) { return context.buffer.refuseStuck(origin) }
+        if !partRequests.refusesUndirected(input) { serve(input) }
+    }
+
+    private func serve(_ input: OwnerInput) {
         switch input {
+        case .forPart(let request): if partRequests.admits(request) { serve(request) }
+        case .partitionMessage(let bytes): partitions.receive(bytes)
         case .publish(let event): publisher.publish(event)
         case .publishToBoth(let channel, let activity):
             publisher.publish(channel, and: activity)
@@ -108,10 +126,10 @@ package final class OwnerCore {
         case .deviceTokenUsed(let destination): registry.noteUse(of: destination)
         case .showActivity(let origin, let key): queries.showActivity(origin, key)
         case .listActivities(let origin, let app, let listing, let scope): lister.serve(origin, app, listing, scope)
-        case .forget(let origin, let key): retention.forget(origin, key.base)
+        case .forget(let origin, let key): partitions.activities.forget(origin, key.base)
         case .channelChanged(let key, let entry): channels.setChannel(key.base, entry)
         case .cards(let request): cards.requests.serve(request)
-        case .schedule(let request): cards.schedules.serve(request)
+        case .schedule(let request): partitions.activities.serve(request)
         case .transfer(let request): transfers.serve(request)
         case .committed(let shard, let batch):
             context.buffer.committed(shard, upTo: batch)
@@ -154,6 +172,8 @@ package final class OwnerCore {
         context.buffer.watchForStuckShards(now: now)
         cards.recall(from: devices.endTurn())
         handoff.endTurn()
+        partitions.readMessages()
+        for request in partRequests.takeReady() { serve(.forPart(request)) }
         events.rejections.tryTokens()
         registry.renewUsedTokens()
         signOuts.endTurn()
@@ -163,6 +183,7 @@ package final class OwnerCore {
         releaser.releaseDue()
         if releaser.mayRelease { events.settler.settleExpired() }
         retention.forgetUnused()
+        partitions.endTurn()
         retention.withdrawForgotten()
         cards.endTurn(mayRelease: releaser.mayRelease)
         events.keys.repeatLostChannels()
@@ -187,7 +208,7 @@ package final class OwnerCore {
             mayRelease
                 ? min(events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now)) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
-            cards.deadline(mayRelease: mayRelease),
+            cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline,
             context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
         return next == .max ? nil : next
     }
@@ -201,6 +222,7 @@ package final class OwnerCore {
     /// The caller of a request, and the one or two shards that it is about.
     package func subject(of input: OwnerInput) -> (origin: UInt64, first: UInt16, second: UInt16?)? {
         switch input {
+        case .forPart(let request): subject(of: request)
         case .publish(let event): (event.origin, context.shards.shard(of: event.key), nil)
         case .publishToBoth(let channel, let activity):
             (channel.origin, context.shards.shard(of: channel.key), context.shards.shard(of: activity.key))
@@ -216,7 +238,7 @@ package final class OwnerCore {
         case .listActivities(let origin, _, let listing, _): listing.partOf.map { (origin, $0, nil) }
         case .status(let origin, _, let key, _): key.map { (origin, context.shards.shard(of: $0), nil) }
         case .deviceTokenRefused, .deviceTokenUsed, .channelChanged, .committed, .storeFailed, .storeRecovered,
-            .report, .tick:
+            .report, .tick, .partitionMessage:
             nil
         }
     }

@@ -69,9 +69,16 @@ struct ReplicaExport {
         let events: EventLayer = EventLayer(context: scratch, registry: empty, admission: AdmissionSettings())
         let cards: CardLayer = CardLayer(context: scratch, registry: empty, events: events)
         let retention: Retention = Retention(context: scratch, registry: empty, events: events, cards: cards)
+        let splits = SplitActivities(
+            context: scratch, registry: empty, events: events, cards: cards, retention: retention)
+        let partitions: PartitionLayer = PartitionLayer(
+            context: scratch, registry: empty, events: events, cards: cards, retention: retention, activities: splits,
+            publisher: Publisher(context: scratch, events: events, cards: cards, retention: retention, splits: splits))
         let loader: ShardLoader = ShardLoader(
             context: scratch, registry: empty, events: events, cards: cards, retention: retention,
-            handoff: ShardHandoff(context: scratch, events: events, cards: cards, retention: retention))
+            partitions: partitions,
+            handoff: ShardHandoff(
+                context: scratch, events: events, cards: cards, retention: retention, partitions: partitions))
         _ = loader.adopt([adoption], now: context.now)
         return Exporter(context: scratch, registry: registry, events: events, cards: cards)
     }

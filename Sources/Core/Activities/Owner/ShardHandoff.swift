@@ -18,8 +18,11 @@ package final class ShardHandoff {
     private let events: EventLayer
     private let cards: CardLayer
     private let retention: Retention
+    private let partitions: PartitionLayer
 
-    init(context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention) {
+    init(context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention, partitions: PartitionLayer)
+    {
+        self.partitions = partitions
         self.context = context
         self.events = events
         self.cards = cards
@@ -59,10 +62,17 @@ package final class ShardHandoff {
     }
 
     private func letGo(_ keyState: KeyState, _ tickets: inout [UInt64], _ receipts: inout LastReceipts) {
-        for event in cards.unsettledEvents(of: keyState) where event.wantsReceipts {
+        let isSplit: Bool = keyState.share != nil
+        for event in isSplit ? partitions.unload(keyState) : cards.unsettledEvents(of: keyState)
+        where event.wantsReceipts {
             guard context.shards.isAcknowledged(event.origin, event.firstBatch, in: keyState.shard) else { continue }
-            let isFollowed = event.isStart || !keyState.audience(of: event).isEmpty
-            receipts.add(keyState.receipt(for: event, .accepted), isFollowed: isFollowed)
+            func receipt() -> Receipt {
+                var receipt: Receipt = keyState.receipt(for: event, .accepted)
+                // The next owner adds up the counts of all parts.
+                if isSplit { (receipt.tally, receipt.mayHaveArrived) = (Tally(), true) }
+                return receipt
+            }
+            receipts.add(receipt(), isFollowed: isSplit || event.isStart || !keyState.audience(of: event).isEmpty)
         }
         tickets += keyState.ticketsInLanes
         events.tokens.unload(keyState)

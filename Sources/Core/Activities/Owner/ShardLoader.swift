@@ -17,6 +17,7 @@ package final class ShardLoader {
     private struct Staged {
         var events: StagedRows = StagedRows()
         var cards: StagedCards = StagedCards()
+        var splits: StagedSplits = StagedSplits()
     }
 
     private let context: OwnerContext
@@ -24,12 +25,14 @@ package final class ShardLoader {
     private let events: EventLayer
     private let cards: CardLayer
     private let retention: Retention
+    private let partitions: PartitionLayer
     private let handoff: ShardHandoff
 
     init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
-        handoff: ShardHandoff
+        partitions: PartitionLayer, handoff: ShardHandoff
     ) {
+        self.partitions = partitions
         self.context = context
         self.registry = registry
         self.events = events
@@ -93,6 +96,8 @@ package final class ShardLoader {
         case .start, .startTimes, .startPlan, .activityChannel:
             return staged.cards.addStartRow(kind, key, value, in: shard, apps: context.appIndex)
                 ? nil : .unreadable(kind, value)
+        case .split:
+            return staged.splits.add(stored, in: shard, apps: context.appIndex) ? nil : .unreadable(kind, value)
         case .deviceToken, .deviceProfile, .signOut, .erasure:
             guard shard == Shard.registry else { return Fault.unreadable(kind, value) }
             if context.mutant == .registryForgotten { return nil }
@@ -120,6 +125,7 @@ package final class ShardLoader {
         _ rows: Staged, _ adoptions: [Adoption], _ summary: inout RecoverySummary, firstApp: Int = 0
     ) {
         events.recovery.apply(rows.events)
+        partitions.load(rows.splits, partialShards: Set(adoptions.filter(\.isPartial).map(\.shard)))
         events.monitor.noteFutureTimestamps(adoptions)
         events.tokenLoader.restoreTokens(rows.events, &summary)
         if adoptions.contains(where: { $0.shard == Shard.registry }) {
@@ -136,6 +142,7 @@ package final class ShardLoader {
                 events.keys.resumeChannelDoubt(of: keyState)
                 retention.watchAge(keyState)
                 keyState.resumeRepetitions(now: now)
+                partitions.activities.resume(keyState)
             }
         }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)

@@ -26,6 +26,8 @@ package final class OwnerContext {
     /// What every member understands. Rows and messages of a higher level are not written.
     package var featureLevel: FeatureLevel = .newest
     package var memoryRoom: MemoryRoom = .unlimited
+    /// Lists the shards of each owner in the cluster, without the registry.
+    package var shardsByOwner: () -> [[UInt16]] = { [] }
     /// The time of the input that is being handled.
     package var now = Moment(wallMilliseconds: 0, bootMilliseconds: 0)
     /// `settings.mutant`, which is read on the way of every event.

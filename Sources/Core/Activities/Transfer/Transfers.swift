@@ -35,11 +35,14 @@ package final class Transfers {
     private let events: EventLayer
     private let cards: CardLayer
     private let retention: Retention
+    private let partitions: PartitionLayer
     private let exporter: Exporter
 
     package init(
-        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
+        partitions: PartitionLayer
     ) {
+        self.partitions = partitions
         self.context = context
         self.registry = registry
         self.events = events
@@ -125,7 +128,8 @@ package final class Transfers {
     ) -> ImportResult {
         var result = ImportResult()
         let importer = RecordImporter(
-            context: context, registry: registry, events: events, cards: cards, retention: retention, options: options)
+            context: context, registry: registry, events: events, cards: cards, retention: retention,
+            partitions: partitions, options: options)
         let erased = ErasedRecords(among: records.lazy.map(\.record), for: importer)
         for (line, record) in records {
             let shard: UInt16 = record.key.map(context.shards.shard) ?? Shard.registry

@@ -47,7 +47,8 @@ final class NodeRun {
         directory = DataDirectory(settings, membership, log, outbox, peers, trust, backup, identity: identity)
         duplicates = DuplicateNodeDetector(settings, membership, log, outbox, directory, lease)
         links = LinkProber(settings, me, membership, shards, log, outbox, peers, lease, now: now.bootMilliseconds)
-        let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers)
+        let post = PartitionPost(me, owner, membership, log, peers)
+        let bridge = OwnerBridge(settings, owner, shards, log, outbox, peers, post)
         health = HealthMonitor(settings, membership, shards, log, outbox, lease, links, bridge)
         channels = ChannelService(settings, owner, log, outbox, bridge)
         leadership = Leadership(me, membership, shards, log, outbox, peers, lease, health, channels)
@@ -72,7 +73,7 @@ final class NodeRun {
         let control = ControlReceiver(
             settings, me, generation, membership, log, outbox, trust, lease, directory, duplicates, coordination, loop,
             bootstrap)
-        let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links)
+        let replication = ReplicationReceiver(me, generation, shards, log, outbox, trust, directory, links, post)
         inputs = InputDispatcher(
             owner, lease, bridge, health, channels, leadership, intake, loop, drain, control, replication)
         let timers = NodeTimers(

@@ -16,7 +16,7 @@ struct AudienceRows {
 
 /// Queues the shards that `OwnerCore` has yet to load, and reads the large ones ahead over many turns.
 ///
-/// All tokens of an activity lie in one shard. Reading a million in one turn would cost each owner in turn the lease.
+/// A shard can have a million tokens of one activity. Reading them in one turn would cost each owner the lease.
 /// Requests for such a shard are told to retry meanwhile. The registry is in every node's memory already, so only its
 /// unconfirmed rows are read.
 final class ShardLoader {

@@ -101,7 +101,7 @@ final class LinkProber {
             if log.isPresent(header.sender) { messageAges.answered(number, header, now: now.bootMilliseconds) }
             return true
         case .copied, .promised, .rowsTaken: linkWatch.heard(header.sender)
-        case .copies, .promise, .rows, .rowsWanted, .digests: break
+        case .partition, .copies, .promise, .rows, .rowsWanted, .digests: break
         }
         probeIfOutdated(header, now: now)
         return false

@@ -17,6 +17,7 @@ final class ReplicationReceiver {
     private let trust: PeerTrust
     private let directory: DataDirectory
     private let links: LinkProber
+    private let post: PartitionPost
 
     /// How far a sender's epoch may be ahead, since the local log may lag. If it lags further, the sender retries.
     private static let epochsAhead: UInt64 = 1
@@ -25,8 +26,9 @@ final class ReplicationReceiver {
 
     init(
         _ me: NodeID, _ generation: UInt64, _ shards: ShardSet, _ log: ClusterLog, _ outbox: Outbox, _ trust: PeerTrust,
-        _ directory: DataDirectory, _ links: LinkProber
+        _ directory: DataDirectory, _ links: LinkProber, _ post: PartitionPost
     ) {
+        self.post = post
         self.me = me
         self.generation = generation
         self.shards = shards
@@ -50,6 +52,9 @@ final class ReplicationReceiver {
         guard directory.takesPart, !(outbox.disk.isCongested && message.isToBeWritten) else {
             return outbox.counters.notTaken += 1
         }
+        if case .partition(let shard, let wantsRelay, let body) = message {
+            return post.receive(body, for: shard, wantsRelay: wantsRelay, now: now)
+        }
         shards.handle(
             message, from: header.sender, generation: header.generation, batch: outbox.disk.openBatch,
             now: now.bootMilliseconds)
@@ -67,7 +72,7 @@ final class ReplicationReceiver {
         case .rows(let piece):
             let isPossible = piece.to.epoch <= piece.epoch && piece.rows.allSatisfy { $0.version <= piece.to }
             return isPossible ? message : nil
-        case .copies, .copied, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard: return message
+        case .copies, .copied, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard, .partition: return message
         }
     }
 
@@ -83,7 +88,7 @@ extension ReplicationMessage {
     fileprivate var isToBeWritten: Bool {
         switch self {
         case .copies, .promise, .rows: true
-        case .copied, .promised, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard: false
+        case .copied, .promised, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard, .partition: false
         }
     }
 }

@@ -40,9 +40,10 @@ extension Gateway {
         forwards.add(
             origin, of: call.user, to: neighbour, shard: request.shard, secondShard: request.secondShard,
             isDetour: isDetour, now: now.bootMilliseconds)
-        let forward = Forward(
+        var forward = Forward(
             request: origin, hops: isDetour ? Call.detour : call.isOnDetour ? 1 : call.hops, user: call.user,
             session: UInt64(RequestTable.session(of: origin)), content: request.content)
+        forward.part = call.part
         effects.append(.send(.forward(forward), to: neighbour))
     }
 
@@ -174,6 +175,7 @@ extension Gateway {
                     let node = core.member(header.sender)?.member.name ?? ""
                     call.audited = AuditedCommand(request, of: user, through: node)
                 }
+                call.part = forward.part
                 guard mayAsk(request, user) else { return refuseRight(request.sequence, peer, call.audited) }
                 carry(request, call, core, now: now)
             }

@@ -15,6 +15,8 @@ enum Caller: Hashable {
     case movedEvent(UInt64)
     /// The gateway itself, which asks one owner for its part of a page of activities.
     case listing(ListingCall)
+    /// The gateway itself, which asks one part of a split activity for its share of a request.
+    case part(PartsCall, index: Int)
 
     enum Half: Hashable {
         case channel
@@ -43,6 +45,9 @@ struct Call {
     var audited: AuditedCommand?
     /// Added to the event's acknowledgement. They stay on the producer's node when the event is forwarded.
     var warnings: [WireFinding] = []
+
+    /// As in `Forward`.
+    var part: UInt16?
 
     /// A special value of `hops`: the caller's node cannot reach the destination and asks the receiver to relay the
     /// request.

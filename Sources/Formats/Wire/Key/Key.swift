@@ -9,7 +9,8 @@
 ///     4 bytes     instance, big-endian, from 1
 ///     2 bytes     partition, big-endian; 0 is the key's own shard
 ///
-/// All instances and partitions of a name share a prefix (`nameBytes`), which is what the shard is computed from.
+/// All instances of a name share a prefix (`nameBytes`), which is what the shard is computed from. The last two bytes
+/// are not part of it and are unused; see `partitionShard` for the partitions of a large audience.
 public struct Key: Hashable, Sendable {
     /// What a key names.
     public enum Kind: UInt8, Sendable, CaseIterable {
@@ -56,7 +57,9 @@ public struct Key: Hashable, Sendable {
 
     /// Reads canonical bytes; nil unless they are exactly one well-formed key.
     public init?(bytes: [UInt8]) {
-        guard bytes.count >= 12, bytes[0] == Self.layoutVersion, Kind(rawValue: bytes[1]) != nil else { return nil }
+        guard bytes.count >= 12,
+            Self.isPartition(bytes) || bytes[0] == Self.layoutVersion && Kind(rawValue: bytes[1]) != nil
+        else { return nil }
         let appCount = Int(bytes[2])
         guard (1...Self.appBytesMax).contains(appCount), bytes.count >= 3 + appCount + 1 + 1 + 6 else { return nil }
         let nameCount = Int(bytes[3 + appCount])
@@ -77,7 +80,7 @@ public struct Key: Hashable, Sendable {
     private var nameEnd: Int { bytes.count - 6 }
 
     /// The kind.
-    public var kind: Kind { Kind(rawValue: bytes[1]) ?? .channel }
+    public var kind: Kind { Self.isPartition(bytes) ? .activity : Kind(rawValue: bytes[1]) ?? .channel }
     /// The app's name.
     public var app: String { String(decoding: bytes[3..<nameStart - 1], as: UTF8.self) }
     /// The name without app and instance.
@@ -86,7 +89,7 @@ public struct Key: Hashable, Sendable {
     public var nameBytes: ArraySlice<UInt8> { bytes[..<nameEnd] }
     /// Grows by one each time an ended name is started again.
     public var instance: UInt32 { bytes[nameEnd..<nameEnd + 4].reduce(0) { $0 << 8 | UInt32($1) } }
-    /// 0 for the key itself; others only fan out a large audience.
+    /// Unused.
     public var partition: UInt16 { bytes[(nameEnd + 4)...].reduce(0) { $0 << 8 | UInt16($1) } }
 
     /// The same name with another instance; itself when `instance` is 0, which no key has.

@@ -12,6 +12,9 @@ public struct Forward: Hashable, Sendable {
     public var session: UInt64
     /// What is asked.
     public var content: Content
+    /// The part of a split activity that the sender has chosen: the shard of a partition, or `Shard.registry` for the
+    /// activity itself. Events have none.
+    package var part: UInt16?
 
     /// The request, in a form that saves the receiver from repeating the sender's inspection.
     public enum Content: Hashable, Sendable {

@@ -64,6 +64,9 @@ public enum ReplicationMessage: Hashable, Sendable {
     case linkAsked(number: UInt64, padding: [UInt8])
     /// The answer, as large as the question.
     case linkHeard(number: UInt64, padding: [UInt8])
+    /// A message between a large activity and one of its partitions, for the owner of `shard`. With `wantsRelay`, the
+    /// receiver passes it on to that owner.
+    case partition(shard: UInt16, wantsRelay: Bool, body: [UInt8])
 }
 
 /// The changes of one shard.

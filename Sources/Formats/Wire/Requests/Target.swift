@@ -21,6 +21,11 @@ public struct Target: Hashable, Sendable {
     /// The key, when `newest` is the newest instance.
     public func key(newest: UInt32) -> Key { name.with(instance: instance ?? newest) }
 
+    /// The same instance in one partition of the activity. The partition is not written to headers.
+    package func with(partitionShard shard: UInt16?) -> Target {
+        Target(name: name.with(partitionShard: shard), instance: instance)
+    }
+
     /// Reads `app`, one of `channel` and `activity`, and `instance`.
     init(_ header: inout HeaderReader) throws(WireFault) {
         let app = try header.requireName("app", limit: Key.appBytesMax)

@@ -135,8 +135,11 @@ struct LineCoder {
         var (app, name) = (key.app, key.name)
         text("app", &app, 1...Key.appBytesMax)
         text(field, &name, 1...Key.nameBytesMax)
+        var partition: Int64? = key.partitionShard.map { Int64($0) }
+        if kind == .activity { optional("partition", &partition, 0...Int64(Shard.count - 1)) }
         guard isReading else { return }
-        let read: Key? = Key(app: app, kind: kind, name: name)
+        let read: Key? = Key(app: app, kind: kind, name: name)?.with(
+            partitionShard: partition.map { UInt16(clamping: $0) })
         require(read != nil, field, "or `app` is not a valid name")
         key = read ?? key
     }
@@ -146,6 +149,13 @@ struct LineCoder {
     mutating func texts(_ name: StaticString, _ values: inout [[UInt8]], _ sizes: ClosedRange<Int>) {
         for element in elements(name, atMost: Self.entriesMax) { values.append(string(element, name, sizes)) }
         writer?.strings(name, values.map { String(decoding: $0, as: UTF8.self) })
+    }
+
+    mutating func integers<Number: FixedWidthInteger>(
+        _ name: StaticString, _ values: inout [Number], _ range: ClosedRange<Number>, atMost count: Int
+    ) {
+        for element in elements(name, atMost: count) { values.append(number(element, name, range)) }
+        if !values.isEmpty { writer?.json(name, "[" + values.map { String($0) }.joined(separator: ",") + "]") }
     }
 
     mutating func object(_ name: StaticString, _ value: inout some LineCoded) {

@@ -4,6 +4,7 @@ import Codes
 package enum TransferRecord: Hashable, Sendable {
     case header(Header)
     case channel(Channel)
+    case split(Split)
     case token(Token)
     case state(State)
     case audience(Audience)
@@ -14,7 +15,8 @@ package enum TransferRecord: Hashable, Sendable {
 
     /// The values of the field `type`.
     package enum Kind: String, CaseIterable, Sendable {
-        case header, channel, token, state, audience, start, activityChannel = "activity_channel", device, trailer
+        case header, channel, split, token, state, audience, start, activityChannel = "activity_channel", device,
+            trailer
 
         private static let prefixes: [(Kind, [UInt8])] = allCases.map {
             ($0, Array(#"{"type":"\#($0.rawValue)""#.utf8))
@@ -48,6 +50,7 @@ package enum TransferRecord: Hashable, Sendable {
         switch try Kind(&coder) {
         case .header: self = .header(try coder.read())
         case .channel: self = .channel(try coder.read())
+        case .split: self = .split(try coder.read())
         case .token: self = .token(try coder.read())
         case .state: self = .state(try coder.read())
         case .audience: self = .audience(try coder.read())
@@ -63,6 +66,7 @@ package enum TransferRecord: Hashable, Sendable {
         switch self {
         case .header(let fields): LineCoder.write(fields, as: .header)
         case .channel(let fields): LineCoder.write(fields, as: .channel)
+        case .split(let fields): LineCoder.write(fields, as: .split)
         case .token(let fields): LineCoder.write(fields, as: .token)
         case .state(let fields): LineCoder.write(fields, as: .state)
         case .audience(let fields): LineCoder.write(fields, as: .audience)
@@ -76,6 +80,7 @@ package enum TransferRecord: Hashable, Sendable {
     /// The key in whose shard the record is stored, if any.
     package var key: Key? {
         switch self {
+        case .split(let fields): fields.key
         case .token(let fields): fields.key
         case .state(let fields): fields.key
         case .audience(let fields): fields.key

@@ -68,11 +68,6 @@ struct Checks: Sendable {
         leases.arrived(message, from: parcel.from, to: parcel.to, at: time)
     }
 
-    /// A request leaves for APNs.
-    mutating func written(_ mark: EventMark, _ item: PushItem, wallMilliseconds: Int64) -> Problem? {
-        deliveries.written(mark, item, wallMilliseconds: wallMilliseconds)
-    }
-
     /// Records that a request reached APNs. Returns true if no newer stamp arrived for its destination before.
     mutating func arrived(_ item: PushItem, at place: Destination) -> Bool { deliveries.arrived(item, at: place) }
 }

@@ -17,6 +17,8 @@ struct DeliveryChecks: Sendable {
     private struct Name: Hashable, Sendable {
         var producer: Int
         var instance: Int
+        /// Each part of a split activity has versions and timestamps of its own.
+        var partition: UInt16?
     }
 
     /// Versions of each instance of a name that were written, by sequence.
@@ -39,7 +41,9 @@ struct DeliveryChecks: Sendable {
     /// Whether the event's name has been forgotten since the event was published.
     func isForgotten(_ mark: EventMark) -> Bool { forgotten[mark.producer].map { mark <= $0 } ?? false }
 
-    mutating func written(_ mark: EventMark, _ item: PushItem, wallMilliseconds: Int64) -> Checks.Problem? {
+    mutating func written(_ mark: EventMark, _ item: PushItem, in partition: UInt16? = nil, wallMilliseconds: Int64)
+        -> Checks.Problem?
+    {
         let lead = item.timestampSeconds - wallMilliseconds / 1000
         leadMax = max(leadMax, lead)
         guard lead <= Self.leadSecondsMax else {
@@ -47,7 +51,7 @@ struct DeliveryChecks: Sendable {
         }
         // A start has no version of its own; see `follows`.
         guard !isForgotten(mark), item.event != .start else { return nil }
-        let name = Name(producer: mark.producer, instance: mark.instance)
+        let name = Name(producer: mark.producer, instance: mark.instance, partition: partition)
         var known = versions.removeValue(forKey: name) ?? []
         defer { versions[name] = known }
         let at = known.firstIndex { $0.sequence >= item.sequence } ?? known.count
@@ -70,9 +74,11 @@ struct DeliveryChecks: Sendable {
     /// Checks that every state that is newer than a start's has a higher timestamp, whichever is written first. So a
     /// start carries the newest state that was sent, does not follow an end, and makes no phone ignore an update.
     /// A start may leave out the states for which `isExempt` holds.
-    mutating func follows(_ mark: EventMark, _ item: PushItem, isExempt: (EventMark) -> Bool) -> Checks.Problem? {
+    mutating func follows(
+        _ mark: EventMark, _ item: PushItem, in partition: UInt16? = nil, isExempt: (EventMark) -> Bool
+    ) -> Checks.Problem? {
         guard !isForgotten(mark) else { return nil }
-        let name = Name(producer: mark.producer, instance: mark.instance)
+        let name = Name(producer: mark.producer, instance: mark.instance, partition: partition)
         func check(_ start: (state: EventMark, timestamp: Int64), _ other: EventMark, _ timestamp: Int64) -> Checks
             .Problem?
         {

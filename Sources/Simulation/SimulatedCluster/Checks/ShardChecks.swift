@@ -38,7 +38,7 @@ struct ShardChecks: Sendable {
             for row in piece.rows {
                 if let problem = holds(row, piece.shard) { return problem }
             }
-        case .copied, .promised, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard: break
+        case .copied, .promised, .rowsTaken, .rowsWanted, .digests, .linkAsked, .linkHeard, .partition: break
         }
         return nil
     }

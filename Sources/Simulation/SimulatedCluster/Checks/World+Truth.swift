@@ -251,8 +251,9 @@ extension World {
     // MARK: Lanes
 
     /// I23: once the sending loop has read that a shard has moved away, it chooses no more items of that shard.
-    mutating func checkPlace(_ node: SimulatedNode, _ producer: Int) {
-        guard let leftAt = checks.replicas.leftAt(node.index, shardNumber(ofProducer: producer)) else { return }
+    mutating func checkPlace(_ node: SimulatedNode, _ producer: Int, partition: UInt16?) {
+        let shard: UInt16 = partition ?? shardNumber(ofProducer: producer)
+        guard let leftAt = checks.replicas.leftAt(node.index, shard) else { return }
         guard node.mailReadBeforeChoice > leftAt else { return }
         fail(
             .leaseBeforeWrite, node,

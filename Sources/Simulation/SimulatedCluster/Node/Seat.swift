@@ -24,6 +24,8 @@ struct Seat: Sendable {
     var hasSmallPieces = false
     /// Whether the cards of a story are renewed.
     var renews = false
+    /// The size from which audiences are split; nil for the usual one, which no world reaches.
+    var splitThreshold: Int?
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -61,6 +63,9 @@ struct Seat: Sendable {
     private var settings: NodeCoreSettings {
         var core = OwnerSettings(apps: apps)
         core.mutant = mutant
+        if let splitThreshold {
+            (core.partitions.threshold, core.partitions.countMin, core.partitions.ownersMin) = (splitThreshold, 4, 1)
+        }
         var settings = NodeCoreSettings(
             core: core, clusterName: "world", voters: (0..<Self.voters(of: nodes)).map(Self.name),
             seeds: (0..<nodes).filter { $0 != index }.map { Seed(name: Self.name($0), control: Self.control($0)) })

@@ -43,6 +43,8 @@ final class SimulatedNode {
     var lines = ProducerLines()
     /// Which kind of name each unanswered publish is for, by origin (plan `pairs`).
     var halves: [UInt64: Key.Kind] = [:]
+    /// The shards of the partitions that have made offers in this run, by ticket.
+    var partitions: [UInt64: UInt16] = [:]
     /// When it last told another node that it does not coordinate, or left a request for a lease unread.
     var turnedAwayAt: Int64 = 0
     /// How many names this run had forgotten at the end of its last turn.
@@ -140,7 +142,7 @@ final class SimulatedNode {
         lease = SendingLease(untilBootMilliseconds: .min)
         reach = .idle
         spending = Spending(from: now.bootMilliseconds, budgets: budgets)
-        connections = [:]
+        (connections, partitions) = ([:], [:])
         managed = 1
     }
 

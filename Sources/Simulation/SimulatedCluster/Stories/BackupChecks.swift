@@ -10,7 +10,10 @@ struct BackupChecks {
         }
         for activity in story.activities where activity.course == .continues && activity !== story.erasedActivity {
             guard let owed = activity.newest(before: time) else { continue }
-            let revision: Int64 = find("state", "activity", activity.name)?["newest"]?["revision"]?.integer ?? 0
+            let state: JSONValue? = records.first {
+                $0["type"]?.string == "state" && $0["activity"]?.string == activity.name && $0["partition"] == nil
+            }
+            let revision: Int64 = state?["newest"]?["revision"]?.integer ?? 0
             if revision <= owed { return "the export lacks event \(owed) of \(activity.name)" }
         }
         for phone in story.phones where !phone.losesAccount {
@@ -39,7 +42,9 @@ struct BackupChecks {
             }
             return fields.joined(separator: " ")
         }
-        let names: [String] = ["type", "activity", "instance", "channel_id", "user", "token", "environment", "topics"]
+        let names: [String] = [
+            "type", "activity", "partition", "instance", "channel_id", "user", "token", "environment", "topics",
+        ]
         let event: JSONValue? = record["newest"] ?? record["event"]
         let fields: [JSONValue?] = names.map { record[$0] } + ["id", "revision", "payload"].map { event?[$0] }
         return fields.compactMap { $0?.line }.joined(separator: " ")

@@ -19,6 +19,10 @@ final class StoryBackup {
 
     func records(of types: String...) -> [JSONValue] { records.filter { types.contains($0["type"]?.string ?? "") } }
 
+    var partitionShards: [UInt16] {
+        records(of: "split").flatMap { $0["partitions"]?.array ?? [] }.map { UInt16($0.integer ?? 0) }
+    }
+
     private func export(from cursor: ExportCursor, _ shards: Set<UInt16>) {
         send(.export(cursor)) { [unowned self] response in
             guard case .devices(_, let document) = response, let page = ExportPage(document: document) else { return }
@@ -38,7 +42,8 @@ final class StoryBackup {
         var options = ImportOptions()
         (options.resumes, options.exportedAt) = (resumes, SimulatedClock.start + beganAt)
         adopt(records(of: "channel")[...]) { [unowned self] in
-            restore(records(of: "token", "state", "audience", "start", "activity_channel"), options) { [unowned self] in
+            restore(records(of: "split", "token", "state", "audience", "start", "activity_channel"), options) {
+                [unowned self] in
                 restore(records(of: "device"), options) { [unowned self] in
                     options.opensAudiences = true
                     restore(resumes ? records(of: "audience") : [], options) { [unowned self] in isImported = true }

@@ -99,7 +99,7 @@ extension World {
         check(backup, of: story)
         guard violation == nil else { return }
         story.hasMoved = true
-        replaceCluster()
+        replaceCluster(for: backup)
         advance(to: time + dice.between(1_000, 12_000))
         storyChecks?.expectsSilence = !resumes
         backup.restore(resumes: resumes)
@@ -114,11 +114,12 @@ extension World {
     }
 
     /// Only the story, APNs, the time and the run's results carry over.
-    private mutating func replaceCluster() {
+    private mutating func replaceCluster(for backup: StoryBackup) {
         trace(nil, "a new cluster replaces the old one")
         var shorter: SimulationOptions = options
         (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
-        var next = World(seed: ~seed, options: shorter)
+        shorter.splitThreshold = splitThreshold ?? .max
+        var next = World(seed: ~seed, options: shorter, imported: backup.partitionShards)
         next.agenda.postpone(by: time)
         next.options.chaosMilliseconds += time
         (next.seed, next.time, next.hash, next.report) = (seed, time, hash, report)

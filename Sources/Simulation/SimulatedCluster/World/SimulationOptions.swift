@@ -16,6 +16,8 @@ package struct SimulationOptions: Sendable {
     package var faults: FaultKinds?
     /// The scripted fault scenario; nil lets the seed choose.
     package var plan: NemesisPlan?
+    /// The size from which audiences are split; nil lets the seed choose.
+    package var splitThreshold: Int?
     /// Gets a line for everything that happens; nil: none is made.
     package var trace: (@Sendable (String) -> Void)?
 

@@ -30,6 +30,8 @@ package struct SimulationReport: Sendable {
     package var expired = 0
     /// Fallback alerts that APNs accepted.
     package var fallbacks = 0
+    /// Pushes that partitions of split activities have offered.
+    package var partitionOffers: Int = 0
     /// Requests that were refused at a limit of names or tokens.
     package var limitsMet = 0
     /// Times that a key in use was forgotten because of its age.

@@ -138,6 +138,7 @@ extension World {
         case .notice, .stage: break
         case .offer(let item, let places):
             trace(node, "offers v\(item.sequence) of ticket \(item.ticket) to \(places.count)")
+            notePartition(of: item, node)
             if !item.isRecall { spend(node, item, places, now) }
             noteLateOffer(item, places)
             if scheme.plan == .fallbacks { noteAlertOffer(item, places) }

@@ -108,7 +108,7 @@ extension World {
         let event: EventMark = item.event == .start ? EventMark(of: item) ?? mark : mark
         checks.receipts.written(event)
         checkLease(node)
-        checkPlace(node, mark.producer)
+        checkPlace(node, mark.producer, partition: node.partitions[item.ticket])
         checkAge(node, item)
         checkFollows(node, place, mark)
         checkAudience(node, place, mark)
@@ -116,7 +116,8 @@ extension World {
         checkExpiry(node, event)
         checkOrder(node, place, mark, item)
         let latest = SimulatedClock.start + time + scheme.clocksAheadMost
-        if let problem = checks.written(mark, item, wallMilliseconds: latest) { fail(problem.0, node, problem.1) }
+        let problem = checks.deliveries.written(mark, item, in: node.partitions[item.ticket], wallMilliseconds: latest)
+        if let problem { fail(problem.0, node, problem.1) }
         checkStartOrder(node, mark, item)
     }
 

@@ -73,7 +73,8 @@ struct World {
     var effects: [NodeEffect] = []
     var arrivals: [Int64] = []
 
-    init(seed: UInt64, options: SimulationOptions) {
+    /// `imported` are further shards to place, in which an import has partitions.
+    init(seed: UInt64, options: SimulationOptions, imported: [UInt16] = []) {
         var dice = Dice(seed: seed)
         let nodes = min(max(options.nodes, 1), 9)
         var scheme = Scheme(plan: options.plan ?? NemesisPlan.drawn(seed: seed, nodes: nodes), seed: seed)
@@ -101,7 +102,7 @@ struct World {
         }
         self.places = places
         shardSeed = dice.bytes(16)
-        let named = Self.shards(ofNames: max(options.names, 1), scheme.plan, seed: shardSeed)
+        let named = Set(Self.shards(ofNames: max(options.names, 1), scheme.plan, seed: shardSeed) + imported).sorted()
         shards = seed % 50 == 0 ? Array(0...Shard.registry) : named
         replicas = Self.replicas(of: nodes, scheme.plan, seed: seed)
         checks = Checks(
@@ -144,7 +145,7 @@ struct World {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
-            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true)
+            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true, splitThreshold: splitThreshold)
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.

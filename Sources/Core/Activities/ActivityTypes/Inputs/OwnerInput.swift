@@ -40,6 +40,10 @@ package enum OwnerInput: Sendable {
     case showActivity(origin: UInt64, key: Key)
     /// Asks for this node's part of a page of the activities whose names have a prefix in `scope`.
     indirect case listActivities(origin: UInt64, app: UInt16, ActivityListing, scope: [[UInt8]])
+    /// A request that the gateway has directed to one part of a split activity.
+    indirect case forPart(OwnerInput)
+    /// An encoded `PartitionMessage`.
+    case partitionMessage([UInt8])
     /// Deletes the record, tokens and starts of the key's name.
     case forget(origin: UInt64, key: Key)
     /// The catalogue's entry for this channel; nil if it was removed. Sent for every channel at start-up and on every

@@ -51,6 +51,8 @@ package struct PublishInput: Hashable, Sendable {
     package var lifecycle: LifecycleOptions = LifecycleOptions()
     /// Set by `LifecyclePolicy`.
     package var storedLifecycle: StoredLifecycle?
+    /// For a partition: when its activity accepted the event, in milliseconds since 1970.
+    package var acceptedAtMilliseconds: Int64?
     /// Most keys that the producer may have begun here.
     package var keysMax = Int.max
     /// Most starts on devices that may be remembered here for the keys that the producer has begun.

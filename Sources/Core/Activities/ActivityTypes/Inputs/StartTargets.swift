@@ -1,4 +1,5 @@
 package import LiveActivity
+package import Wire
 
 /// The topics, users and devices that one start names, and the options that only such a start has.
 package struct StartTargets: Hashable, Sendable {
@@ -35,6 +36,21 @@ package struct StartTargets: Hashable, Sendable {
     /// The recipients as device names, in which an empty device stands for all devices of the user.
     package func names(app: UInt16) -> [DeviceName] {
         recipients.map { DeviceName(app: app, user: $0.user, device: $0.device) }
+    }
+
+    /// The stored form.
+    package mutating func code(_ coder: inout Coder) {
+        let most: Int = Int(UInt16.max)
+        coder.choice(&channelStorage)
+        coder.list(&topics, limit: most, smallest: 2, blank: []) { $1.bytes(&$0, limit: most) }
+        coder.list(&recipients, limit: most, smallest: 4, blank: Recipient(user: [])) {
+            $1.bytes(&$0.user, limit: DeviceName.bytesMax)
+            $1.bytes(&$0.device, limit: DeviceName.bytesMax)
+        }
+        coder.list(&alerts, limit: most, smallest: 4, blank: Alert(language: [], json: [])) {
+            $1.bytes(&$0.language, limit: most)
+            $1.bytes(&$0.json, limit: most)
+        }
     }
 
     /// Compares without regard to order.

@@ -86,6 +86,7 @@ package struct OwnerSettings: Hashable, Sendable {
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// Where each app's channel IDs are valid.
     package var channelScopes: [UInt16: ChannelScope] = [:]
+    package var partitions: PartitionSettings = PartitionSettings()
     /// Whether `stage` effects are wanted.
     package var traces = false
     /// Whether `feedback` notices are wanted.

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
@@ -13,14 +14,17 @@ extension CardLayer {
 
     /// The activities whose audience includes the device, whether it has a record or not.
     package func activities(including device: DeviceName) -> [KeyState] {
-        (audiences.plans(including: device) + index.plans(awaitedBy: device, in: registry.table)).map(\.keyState)
+        (audiences.plans(including: device) + index.plans(awaitedBy: device, in: registry.table)).map(\.keyState).filter
+        { registry.table.isServed(device, by: $0) }
     }
 
     package func topics(of keyState: KeyState) -> Set<[UInt8]> { records[keyState]?.topics ?? [] }
 
     /// How many devices have each state and reason, in a time that does not depend on their number.
     package func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
-        records[keyState]?.ledger.totals.map { ($0.status.state, $0.status.reason, $0.count) } ?? []
+        records[keyState]?.ledger.totals.filter { !$0.status.marks.contains(.elsewhere) }.map {
+            ($0.status.state, $0.status.reason, $0.count)
+        } ?? []
     }
 
     /// When the first start is due; nil once one has been.
@@ -50,6 +54,31 @@ extension CardLayer {
             }
         }
         return requests.contains(where: \.wantsChannel) && !requests.contains(where: \.options.followsChannel)
+    }
+
+    /// What the newest state of a late key waits for.
+    package func delay(of keyState: KeyState) -> Delay {
+        if !context.maySend { return .lease }
+        if context.buffer.storeIsFailing { return .disk }
+        let shard = context.shards[keyState.shard]
+        if shard.isPaused { return .move }
+        if keyState.lacksChannel { return .channel }
+        if let delay = queries.delay(of: keyState) { return delay }
+        guard keyState.waiting == nil else {
+            // Admit does not know the reason of this wait.
+            if events.scheduler.holds.isWithheld(keyState) { return .rights }
+            if context.lanesAreFull { return .lanes }
+            return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
+        }
+        if keyState.offeredBatch > shard.committed { return .replicas }
+        // The key keeps a channel that APNs has rejected until the loss is confirmed.
+        if keyState.unsettled.isEmpty, let reason = events.monitor.misses[keyState]?.outcome.reason,
+            reason == "ChannelNotRegistered" || reason == "BadChannelId"
+        {
+            return .channel
+        }
+        if keyState.deferral != nil { return .apns }
+        return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
     }
 
     /// When the current state goes stale on a device, or with nil on those that were started first.

@@ -154,6 +154,12 @@ package final class CardLayer {
     /// Records the app's report that the activity is over on a device, which a dead token alone would not prove.
     package func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
         guard let keyState = known?.keyState ?? events.keys.states[input.key], keyState.isUsed else { return }
+        // Several parts of a split activity may hear of it.
+        let isOfPhone: Bool = input.producer.isOfPhones
+        guard
+            known != nil
+                || keyState.share?.includes(registry.table.home(of: input.deviceName, isOfPhone: isOfPhone)) != false
+        else { return }
         noteCreator(keyState, input.producer)
         reports.noteEnd(end, of: keyState, input, known)
     }

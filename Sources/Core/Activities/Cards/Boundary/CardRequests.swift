@@ -64,7 +64,15 @@ package final class CardRequests {
             throw Fault(.producerLimit, "the activity has its maximum of start records")
         }
         return .changed(
-            devices: all.count { input.operation == .end ? end($0, input, plan) : restart($0, input, plan) })
+            devices: all.count { facts in
+                let isChanged: Bool = input.operation == .end ? end(facts, input, plan) : restart(facts, input, plan)
+                return isChanged && isServed(facts, plan)
+            })
+    }
+
+    /// Every part of a split activity records the end of a user's cards, since the user's next device may be its own.
+    private func isServed(_ facts: CardFacts, _ plan: StartPlan) -> Bool {
+        facts.seen.hasToken || registry.table.isServed(facts.name, by: plan.keyState)
     }
 
     /// A card may belong to a device that the registry does not have.
@@ -81,8 +89,9 @@ package final class CardRequests {
     }
 
     private func place(of facts: CardFacts, in plan: StartPlan) -> Int {
-        let status: StartLedger.Status = StartLedger.Status(
+        var status: StartLedger.Status = StartLedger.Status(
             state: .ended, marks: facts.wanted.isByTopic ? .ofTopic : [])
+        if !isServed(facts, plan) { status.marks.insert(.elsewhere) }
         return plan.ledger.place(of: facts.name) ?? records.put(status, of: facts.name, at: nil, in: plan)
     }
 
@@ -98,7 +107,7 @@ package final class CardRequests {
 
     private func restart(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
         let isRevoked: Bool = facts.sent.fate.isRevoked || facts.wanted.isRevoked && facts.sent.card == nil
-        let isReachable: Bool = facts.request != nil && facts.device != nil
+        let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
         guard isReachable || isRevoked, !isRevoked || !input.producer.isOfPhones else { return false }
         let place: Int = place(of: facts, in: plan)
         if facts.sent.state == .dismissed { records.set(.ended, at: place, in: plan) }

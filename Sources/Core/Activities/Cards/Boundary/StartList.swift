@@ -12,10 +12,14 @@ package struct StartList: RandomAccessCollection {
 
     package subscript(place: Int) -> ActivityStart {
         let status: StartLedger.Status = ledger.status(at: place)
+        let isHidden: Bool = status.marks.contains(.elsewhere)
         return ActivityStart(
-            name: ledger.device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
+            name: isHidden ? DeviceName(app: ledger.app, user: [], device: []) : ledger.device(at: place),
+            instance: instance, state: status.state, sinceMilliseconds: status.since,
             reason: status.reason)
     }
 
-    package func start(on device: DeviceName) -> ActivityStart? { ledger.place(of: device).map { self[$0] } }
+    package func start(on device: DeviceName) -> ActivityStart? {
+        ledger.place(of: device).map { self[$0] }.flatMap { $0.name.isNamed ? $0 : nil }
+    }
 }

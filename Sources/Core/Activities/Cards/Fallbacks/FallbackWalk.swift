@@ -27,7 +27,7 @@ struct FallbackWalk {
             defer { places = places.dropFirst(count) }
             return places.prefix(count).map(plan.ledger.device)
         }
-        let found: [DeviceName] = walk.next(count, of: targets, app: plan.ledger.app, in: table)
+        let found: [DeviceName] = walk.next(count, of: targets, for: plan.keyState, in: table)
         if !walk.isInPass {
             cancelled.removeLast()
             walk = AudienceWalk()

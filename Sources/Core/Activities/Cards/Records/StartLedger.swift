@@ -18,6 +18,8 @@ struct StartLedger: RandomAccessCollection {
         static let hadFallback: Marks = Marks(rawValue: 16)
         /// The record was added by a topic start.
         static let ofTopic: Marks = Marks(rawValue: 32)
+        /// Another partition serves the device. The record only says that its user's cards were ended.
+        static let elsewhere: Marks = Marks(rawValue: 64)
     }
 
     struct Status: Hashable {

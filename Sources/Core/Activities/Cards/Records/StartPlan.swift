@@ -103,9 +103,21 @@ final class StartPlan {
 
     var funnel: StartFunnel? {
         guard anchor != nil || ledger.totals.contains(where: { $0.status.state != .dismissed }) else { return nil }
+        var funnel: StartFunnel = counts
+        funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
+        funnel.topics = Set(requests.all.filter { !$0.value.isCancelled }.flatMap(\.value.targets.topics)).sorted {
+            $0.lexicographicallyPrecedes($1)
+        }
+        funnel.channelID = keyState.channel(of: instance, isMuted: false)?.destination.address
+        return funnel
+    }
+
+    /// The funnel without what only the requests can tell.
+    var counts: StartFunnel {
         var funnel = StartFunnel()
-        funnel.targeted = ledger.count
-        for (status, count) in ledger.totals {
+        funnel.isInProgress = !attempts.isEmpty
+        for (status, count) in ledger.totals where !status.marks.contains(.elsewhere) {
+            funnel.targeted += count
             let (state, marks) = (status.state, status.marks)
             // A device may report a dismissal without ever having been in the audience.
             if state == .dismissed, marks.isEmpty { funnel.targeted -= count }
@@ -119,11 +131,6 @@ final class StartPlan {
                 funnel.failed[status.reason.isEmpty ? state.name : status.reason, default: 0] += count
             }
         }
-        funnel.isInProgress = !attempts.isEmpty || requests.all.contains { !$0.value.outcome.isFinal }
-        funnel.topics = Set(requests.all.filter { !$0.value.isCancelled }.flatMap(\.value.targets.topics)).sorted {
-            $0.lexicographicallyPrecedes($1)
-        }
-        funnel.channelID = keyState.channel(of: instance, isMuted: false)?.destination.address
         return funnel
     }
 }

@@ -81,16 +81,7 @@ struct StartRequestRow {
         outcome = known
         channelsMax = Int(coder.coded(Int64(channelsMax)))
         coder.bytes(&recordBytes, limit: most)
-        coder.choice(&targets.channelStorage)
-        coder.list(&targets.topics, limit: most, smallest: 2, blank: []) { $1.bytes(&$0, limit: most) }
-        coder.list(&targets.recipients, limit: most, smallest: 4, blank: StartTargets.Recipient(user: [])) {
-            $1.bytes(&$0.user, limit: DeviceName.bytesMax)
-            $1.bytes(&$0.device, limit: DeviceName.bytesMax)
-        }
-        coder.list(&targets.alerts, limit: most, smallest: 4, blank: StartTargets.Alert(language: [], json: [])) {
-            $1.bytes(&$0.language, limit: most)
-            $1.bytes(&$0.json, limit: most)
-        }
+        targets.code(&coder)
     }
 }
 

@@ -52,7 +52,8 @@ final class StateResender {
             let key = Key(
                 app: context.settings.apps[Int(device.app)], kind: .activity,
                 name: String(decoding: card.activity, as: UTF8.self)),
-            let keyState = events.keys.states[key], context.shards.releases(keyState.shard)
+            case let part = events.keys.split(of: key)?.part(of: registry.table.home(of: device)),
+            let keyState = events.keys.states[key.with(partitionShard: part)], context.shards.releases(keyState.shard)
         else { return nil }
         let instance: UInt32 = card.generation == 0 ? keyState.instance : card.instance
         return events.tokens.reportedToken(of: device, instance: instance, keyState).flatMap {

@@ -4,7 +4,7 @@ import CarillonEvents
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
-import Codes
+package import Codes
 import Wire
 
 /// Lists, moves, cancels and replaces scheduled starts.
@@ -45,23 +45,19 @@ package final class ScheduleEditor {
 
     // MARK: Moving and cancelling
 
-    package func serve(_ input: ScheduleInput) {
-        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
-        do throws(Fault) {
-            let requests: [StartRequest] = try find(input)
-            switch input.operation {
-            case .move(let time):
-                for request in requests { try checkMove(of: request, to: time) }
-                for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
-            case .cancel:
-                // An overdue idle end would otherwise come before the producer's next start.
-                if let last = requests.last { timetable.restartTimers(for: last, at: now) }
-                requests.forEach(cancel)
-            }
-            context.buffer.respondAfterWrites(shard, input.origin, .cards(.changed(devices: requests.count)))
-        } catch {
-            context.outbox.refuseWithoutRetry(input.origin, error)
+    /// Returns how many starts it has changed.
+    package func apply(_ input: ScheduleInput) throws(Fault) -> Int {
+        let requests: [StartRequest] = try find(input)
+        switch input.operation {
+        case .move(let time):
+            for request in requests { try checkMove(of: request, to: time) }
+            for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
+        case .cancel:
+            // An overdue idle end would otherwise come before the producer's next start.
+            if let last = requests.last { timetable.restartTimers(for: last, at: now) }
+            requests.forEach(cancel)
         }
+        return requests.count
     }
 
     /// Returns none for a cancellation that is repeated.

@@ -54,7 +54,8 @@ final class AudienceIndex {
         var count: Int = 0
         for (topic, requests) in byTopic.all where topic.app == app {
             for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
-                count += request.walk.remaining(of: topic.name, among: request.targets, app: app, in: table)
+                let all: Int = request.walk.remaining(of: topic.name, among: request.targets, app: app, in: table)
+                count += all / request.partCount
             }
         }
         return count

@@ -1,5 +1,8 @@
 import CarillonActivityTypes
+import CarillonDelivery
 import CarillonDevices
+import CarillonEvents
+import CarillonKeys
 import CarillonPrimitives
 
 /// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
@@ -35,17 +38,24 @@ struct AudienceWalk {
     }
 
     /// Returns about `count` devices at most. Latecomers come after the pass, and never together with others.
-    mutating func next(_ count: Int, of targets: StartTargets, app: UInt16, in table: DeviceTable) -> [DeviceName] {
+    mutating func next(_ count: Int, of targets: StartTargets, for keyState: KeyState, in table: DeviceTable)
+        -> [DeviceName]
+    {
+        let (app, share): (UInt16, AudienceShare?) = (keyState.account.app, keyState.share)
+        if share?.isEmpty == true { topic = targets.topics.count }
         hasBegun = true
         guard isInPass else { return Self.take(count, from: &latecomers, targets, table) }
         var found = Self.take(count, from: &retries, targets, table)
         while found.count < count, recipient < targets.recipients.count {
-            found += table.devices(of: targets.recipients[recipient], app: app)
+            found += table.devices(of: targets.recipients[recipient], app: app).filter {
+                table.isServed($0, by: keyState)
+            }
             recipient += 1
         }
         while found.count < count, topic < targets.topics.count {
             found += table.devices(
-                following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count)
+                following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count,
+                filter: share?.includes)
             guard cursor.isFinished else { break }
             (topic, cursor) = (topic + 1, TopicCursor())
         }

@@ -63,7 +63,8 @@ final class StartConditions {
         // Trials may have begun while the start waited for the budget.
         if awaitsTrials(request) { return .wait(.devices) }
         guard !request.walk.hasBegun else { return .send }
-        if request.wantsChannel, channels.awaitsChannel(for: request) { return .wait(.channel) }
+        let hasDevices: Bool = request.keyState.share?.isEmpty != true
+        if request.wantsChannel, hasDevices, channels.awaitsChannel(for: request) { return .wait(.channel) }
         // The end of the previous instance goes first.
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send

@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
+import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
@@ -20,6 +21,8 @@ final class StartReconciler {
     private var changed: FIFO<DeviceName> = FIFO()
     /// `DeviceRegistry.generation` as last seen.
     private var generation: Int = 0
+    /// The activities that have just sent starts, and have enough devices to be split.
+    private var grown: [KeyState] = []
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -129,6 +132,7 @@ final class StartReconciler {
     }
 
     func admit(_ device: DeviceName, to request: StartRequest) {
+        guard registry.table.isServed(device, by: request.keyState) else { return }
         request.walk.addLatecomer(device)
         queue.wake(request)
     }
@@ -168,7 +172,13 @@ final class StartReconciler {
         guard maySend(request) else { return request.walk = AudienceWalk() }
         let choices = selector.choose(among: chunk.devices, for: request, isFirstPass: chunk.isFirstPass)
         sender.send(choices, of: request, counts: chunk.isFirstPass)
+        if request.plan.ledger.count >= context.settings.partitions.threshold { grown.append(request.keyState) }
         review(request)
+    }
+
+    func takeGrown() -> [KeyState] {
+        defer { grown = [] }
+        return grown
     }
 
     /// Returns the plan of the start that the report is about.
@@ -203,7 +213,7 @@ final class StartReconciler {
             request.window.fit(
                 audience: request.targets.topics.reduce(0) {
                     max($0, registry.table.slots(following: $1, app: app).count)
-                })
+                }, parts: request.partCount)
         }
         let wasInPass: Bool = request.walk.isInPass
         let isFirstPass = wasInPass && !request.outcome.isFinal
@@ -211,8 +221,8 @@ final class StartReconciler {
         var (devices, seen): ([DeviceName], Int) = ([], 0)
         // After a failover most devices have a record, and skipping them must not go at the window's pace.
         repeat {
-            let found = request.walk.next(room, of: request.targets, app: app, in: registry.table)
-            seen += max(1, found.count)
+            let found = request.walk.next(room, of: request.targets, for: request.keyState, in: registry.table)
+            seen += max(request.hasTopics && request.partCount > 1 ? room / 2 : 0, 1, found.count)
             devices = found.filter { device in
                 guard let place = plan.ledger.place(of: device) else { return true }
                 let sent: Sent = plan.ledger.sent(at: place)

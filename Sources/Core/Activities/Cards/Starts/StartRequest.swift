@@ -56,6 +56,8 @@ final class StartRequest {
     var keyState: KeyState { plan.keyState }
     var hasTopics: Bool { !targets.topics.isEmpty }
     var wantsChannel: Bool { hasTopics && !choosesSubscription }
+    /// Among how many keys its audience is divided.
+    var partCount: Int { 1 + (keyState.share?.split.shards.count ?? 0) }
     /// Whether it names one user or device, which its record then holds too.
     var isSingle: Bool { !options.user.isEmpty || !options.device.isEmpty }
 

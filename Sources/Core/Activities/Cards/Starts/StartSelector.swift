@@ -36,7 +36,8 @@ final class StartSelector {
         let earlier = targets.topics.map { open(index.requests(topic: $0, app: app)) }
         if earlier.contains(where: \.isEmpty) { return true }
         if let plan, !earlier.isEmpty, earlier.joined().allSatisfy(\.outcome.isFinal),
-            hasFailedFollower(of: targets.topics, attributesType, in: plan.ledger)
+            keyState.share?.others.funnel.failed.isEmpty == false
+                || hasFailedFollower(of: targets.topics, attributesType, in: plan.ledger)
         {
             return true
         }
@@ -98,7 +99,7 @@ final class StartSelector {
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
-        for name in devices {
+        for name in devices where registry.table.isServed(name, by: plan.keyState) {
             var known: Int? = plan.ledger.place(of: name)
             var facts: CardFacts = judge.facts(
                 of: name, common, known.map(plan.ledger.sent) ?? fresh, request, in: plan)
@@ -126,7 +127,7 @@ final class StartSelector {
     /// Counts a start that the rules have decided on. A first one sets the record to `sending`.
     func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, producer: UInt32) -> StartChoice? {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
-            let device = facts.device,
+            let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
             let token = device.token, registry.mayUse(token, ifRefused: true),
             let place = purpose == .first ? record(.sending, facts, at: known, in: request.plan) : known
         else { return nil }

@@ -16,7 +16,10 @@ struct StartWindow {
     /// How many starts may be sent now. It is 0 until there is room for a chunk that is worth a write.
     var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
 
-    mutating func fit(audience count: Int) { sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) }
+    /// The parts of a split activity share the limit.
+    mutating func fit(audience count: Int, parts: Int = 1) {
+        sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / parts
+    }
 
     mutating func take() { used += 1 }
 

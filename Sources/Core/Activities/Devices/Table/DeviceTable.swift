@@ -53,6 +53,8 @@ package final class DeviceTable {
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
     private var mutes: MuteIndex = MuteIndex()
+    /// The home of the device in each slot (`AudienceSplit`).
+    private(set) var homes: [UInt32] = []
 
     /// How many topics of devices have been read, indexed or looked up so far. A device may have a thousand, so loops
     /// over devices charge the growth of this number to their turn; see `Effort`.
@@ -255,6 +257,7 @@ package final class DeviceTable {
         if let departure = TopicDeparture(of: key.name(app: app), from: old, to: new) { departures.append(departure) }
         if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
         mutes.update(device, app: app, from: old, to: new)
+        if new.formerNames != old.formerNames { homes[device] = key.home(after: new.formerNames) }
         countIfTokenless(device, -1)
         noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
@@ -305,16 +308,6 @@ package final class DeviceTable {
     /// The slots of a topic's devices, or with nil of all devices of the app.
     package func slots(following topic: [UInt8]?, app: UInt16) -> SlotSet {
         topic.map { topics.slots(of: $0, app: app) } ?? byApp[app] ?? SlotSet()
-    }
-
-    /// The next devices of a topic. A device that follows it throughout the walk is never missed.
-    package func devices(following topic: [UInt8], app: UInt16, cursor: inout TopicCursor, atMost: Int) -> [DeviceName]
-    {
-        guard !cursor.isFinished else { return [] }
-        let first = cursor.generation == generation ? cursor.nextSlot : 0
-        let (found, next) = topics.slots(of: topic, app: app).page(from: first, atMost: atMost)
-        cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, generation: generation)
-        return found.compactMap(name(at:))
     }
 
     /// The slots of the devices that have got a usable start token or a topic since the last call.
@@ -399,6 +392,8 @@ package final class DeviceTable {
         let (user, device) = (key.bytes[key.user], entries.add(Device(app: app)))
         byName.insert(hash: Self.hash(app, user, key.bytes[key.device]), position: device)
         byApp[app, default: SlotSet()].insert(device)
+        while homes.count <= device { homes.append(0) }
+        homes[device] = key.home(after: [])
         if let first = firstSlot(app, user) {
             entries[device].nextOfUser = entries[first].nextOfUser
             entries[first].nextOfUser = Int32(device)

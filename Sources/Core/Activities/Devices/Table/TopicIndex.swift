@@ -100,13 +100,22 @@ package struct SlotSet {
 
     /// The lowest slots from `first` on, and the one that follows them.
     func page(from first: Int, atMost most: Int) -> (slots: [Int], next: Int?) {
+        page(from: first, atMost: most, testing: .max) { _ in true }
+    }
+
+    /// The same for the slots that are wanted, among the next `tests`.
+    func page(from first: Int, atMost most: Int, testing tests: Int, where isWanted: (Int) -> Bool) -> (
+        slots: [Int], next: Int?
+    ) {
+        var tests: Int = tests
         guard count > 0 else { return ([], nil) }
         let (run, place) = position(of: first)
         var found: [Int] = []
         for index in run..<runs.count {
             for slot in runs[index].dropFirst(index == run ? place : 0) {
-                guard found.count < most else { return (found, Int(slot)) }
-                found.append(Int(slot))
+                guard found.count < most, tests > 0 else { return (found, Int(slot)) }
+                tests -= 1
+                if isWanted(Int(slot)) { found.append(Int(slot)) }
             }
         }
         return (found, nil)

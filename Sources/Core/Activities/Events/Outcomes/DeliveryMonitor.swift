@@ -174,7 +174,8 @@ package final class DeliveryMonitor {
     }
 
     func noteTokenless(_ keyState: KeyState) {
-        guard !keyState.isChannel else { return }
+        // The other parts of a split activity may have tokens.
+        guard !keyState.isChannel, keyState.share == nil else { return }
         // Later states find no token because APNs has refused them all, so that refusal is still the reason.
         if misses[keyState]?.outcome.blamesSettings == true, tokens.quarantine.byKey[keyState] != nil { return }
         misses.markTokenless(keyState)

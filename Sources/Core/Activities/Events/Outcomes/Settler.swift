@@ -12,16 +12,17 @@ package final class Settler {
 
     private let context: OwnerContext
     private let writer: KeyWriter
+    private let splits: SplitTable
     private let tokens: UpdateTokens
     private let monitor: DeliveryMonitor
     private let scheduler: SendScheduler
 
     init(
-        context: OwnerContext, writer: KeyWriter, tokens: UpdateTokens, monitor: DeliveryMonitor,
+        context: OwnerContext, keys: KeyStore, tokens: UpdateTokens, monitor: DeliveryMonitor,
         scheduler: SendScheduler
     ) {
         self.context = context
-        self.writer = writer
+        (writer, splits) = (keys.writer, keys.splits)
         self.tokens = tokens
         self.monitor = monitor
         self.scheduler = scheduler
@@ -125,8 +126,9 @@ package final class Settler {
         monitor.noteSettled(event, of: keyState, found == .superseded ? found : outcome)
     }
 
-    /// Emits an event's receipt and the end of its trace.
+    /// Emits an event's receipt and the end of its trace. A split activity does that for the sum of its parts.
     package func announce(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
+        guard keyState.share == nil else { return splits.record(outcome, of: event, keyState) }
         if event.wantsReceipts, context.mutant != .receiptWithheld || outcome != .superseded {
             let told = context.mutant == .receiptUntrue && event !== keyState.newest ? .superseded : outcome
             let receipt = OwnerEffect.receipt(keyState.receipt(for: event, told))
@@ -151,6 +153,7 @@ package final class Settler {
         event.noteDeferral(reason)
         // Only the first is noted: thousands of tokens would push all other events out of the trace.
         guard !isKnown else { return }
+        guard keyState.share == nil else { return splits.noteChange(of: keyState) }
         if context.settings.traces {
             context.outbox.emit(.stage(TraceID(event, of: keyState), .retried(reason: reason)))
         }

@@ -80,7 +80,8 @@ package final class UpdateTokens {
         let others = active.count + quarantine.count - (quarantine[destination] == nil ? 0 : 1)
         guard others < context.settings.tokensMax else { return false }
         guard let keyState else { return true }
-        return keyState.subscribers.hasRoom(in: instance, tokensMax: context.settings.tokensPerActivityMax)
+        let room: Int = context.settings.tokensPerActivityMax - keyState.otherTokenCount(of: instance)
+        return room > 0 && keyState.subscribers.hasRoom(in: instance, tokensMax: room)
     }
 
     /// Adds a token with a new row, which the caller writes.

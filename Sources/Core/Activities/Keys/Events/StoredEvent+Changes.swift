@@ -12,7 +12,7 @@ extension StoredEvent {
     package func noteSentToOthers() { wentToOthers = true }
 
     /// Whether the allowance has lowered its priority.
-    var isDemoted: Bool { record.flags.contains(.demoted) }
+    package var isDemoted: Bool { record.flags.contains(.demoted) }
 
     package func demote() {
         var fields = record.fields

@@ -41,7 +41,8 @@ extension KeyState {
             event: event.event,
             important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
-            expiresAtMilliseconds: event.expiresAtMilliseconds, acceptedAtMilliseconds: now.wallMilliseconds,
+            expiresAtMilliseconds: event.expiresAtMilliseconds,
+            acceptedAtMilliseconds: event.acceptedAtMilliseconds ?? now.wallMilliseconds,
             eventID: event.eventID, producer: event.producer, audience: event.audience?.packed ?? [],
             layout: event.layout,
             payload: event.payload, lifecycle: event.storedLifecycle)

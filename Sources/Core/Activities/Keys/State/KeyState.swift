@@ -18,6 +18,7 @@ package final class KeyState {
         var formerRepeatsUntil = Int64.min
         var dismissedCount = 0
         var deletion = ChannelDeletion()
+        var share: AudienceShare?
     }
 
     /// App, kind and name. They lie in the newest record's row, once there is one.
@@ -161,6 +162,12 @@ package final class KeyState {
     package internal(set) var deletion: ChannelDeletion {
         get { rare?.deletion ?? ChannelDeletion() }
         set { madeRare().deletion = newValue }
+    }
+
+    /// Nil unless the key is a part of a split activity.
+    package internal(set) var share: AudienceShare? {
+        get { rare?.share }
+        set { madeRare().share = newValue }
     }
 
     private func madeRare() -> Rare {

@@ -9,6 +9,7 @@ package import Wire
 /// The activities and channels in memory, and this node's copy of the channel catalogue.
 package final class KeyStore {
     package let states: KeyTable = KeyTable()
+    package let splits: SplitTable = SplitTable()
     package private(set) var channels = KnownChannels()
     package let writer: KeyWriter
     private var byShard: [ShardKeys] = Array(repeating: ShardKeys(), count: Int(Shard.registry) + 1)
@@ -110,7 +111,17 @@ package final class KeyStore {
         return states(in: shard)
     }
 
-    package func remove(_ keyState: KeyState) { states.remove(keyState) }
+    package func remove(_ keyState: KeyState) {
+        states.remove(keyState)
+        splits.remove(keyState)
+    }
+
+    /// How an activity is split; nil if it is not, or if this node serves none of its parts.
+    package func split(of activity: Key) -> AudienceSplit? {
+        guard !splits.isEmpty else { return nil }
+        if let own = states[activity] { return own.share?.split }
+        return splits[activity]
+    }
 
     package func makeTicket(for keyState: KeyState) -> UInt64 { states.makeTicket(for: keyState) }
 

@@ -14,8 +14,10 @@ final class PublishCheck {
     private let context: OwnerContext
     private let keys: KeyStore
     private let cards: CardLayer
+    private let splits: SplitActivities
 
-    init(context: OwnerContext, keys: KeyStore, cards: CardLayer) {
+    init(context: OwnerContext, keys: KeyStore, cards: CardLayer, splits: SplitActivities) {
+        self.splits = splits
         self.context = context
         self.keys = keys
         self.cards = cards
@@ -71,6 +73,9 @@ final class PublishCheck {
         if key.kind == .channel, keys.channels[key]?.takesEvents != true { return .failure(Fault(.unknownChannel)) }
         if let keyState, keyState.deletion.isUnderWay(now: now) {
             return .failure(Fault(.overloaded, "the channel is being deleted"))
+        }
+        if let keyState, keyState.share != nil, let fault = splits.refusal(toChange: keyState) {
+            return .failure(fault)
         }
         if let fault = EventTimes.fault(event, now: now.wallMilliseconds) { return .failure(fault) }
         if let audience = event.audience, !audience.isShort {

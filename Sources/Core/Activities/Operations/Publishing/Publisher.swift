@@ -21,15 +21,19 @@ package final class Publisher {
     private let events: EventLayer
     private let cards: CardLayer
     private let retention: Retention
+    private let splits: SplitActivities
     private let checks: PublishCheck
     private let deduplication: Deduplication
 
-    package init(context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention) {
+    package init(
+        context: OwnerContext, events: EventLayer, cards: CardLayer, retention: Retention, splits: SplitActivities
+    ) {
+        self.splits = splits
         self.context = context
         self.events = events
         self.cards = cards
         self.retention = retention
-        checks = PublishCheck(context: context, keys: events.keys, cards: cards)
+        checks = PublishCheck(context: context, keys: events.keys, cards: cards, splits: splits)
         deduplication = Deduplication(context: context, cards: cards)
     }
 
@@ -45,7 +49,8 @@ package final class Publisher {
             }
             context.outbox.counters.repeated += 1
             guard !context.buffer.storeIsFailing else { return context.outbox.refuseNotStored(event.origin) }
-            return events.writer.afterWrites(of: keyState, .reply(origin: event.origin, .acknowledged(response)))
+            events.writer.awaitSettlement(of: keyState)
+            return acknowledge(event, of: keyState, with: response)
         }
         switch checks.admit(event, key, keyState) {
         case .failure(let fault): context.outbox.refuse(event.origin, fault.code, fault.detail, at: fault.place)
@@ -53,9 +58,39 @@ package final class Publisher {
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
-            let response = accept(event, keyState, instance: instance)
-            context.buffer.respondAfterWrites(keyState.shard, event.origin, .acknowledged(response))
+            let isNext: Bool = instance != keyState.instance
+            acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
+    }
+
+    /// An event that begins or ends an instance of a split activity is acknowledged once all partitions have it, so
+    /// that later requests about single devices find it there.
+    private func acknowledge(
+        _ event: PublishInput, of keyState: KeyState, with response: Acknowledgement, isNext: Bool = false
+    ) {
+        guard keyState.share != nil, event.event != .update || event.begins || isNext || response.isRepeated else {
+            return context.buffer.respondAfterWrites(keyState.shard, event.origin, .acknowledged(response))
+        }
+        splits.respond(to: event.origin, with: .acknowledged(response), for: keyState)
+    }
+
+    /// Accepts an event in a partition, after its activity has checked it. Returns false if it has to wait.
+    /// `isReplaced` says that a later update or end has come too.
+    func repeatEvent(_ event: PublishInput, in keyState: KeyState, isReplaced: Bool) -> Bool {
+        let instance: UInt32 = event.instance ?? keyState.instance
+        if let newest = keyState.newest {
+            let (isNext, isState): (Bool, Bool) = (instance > keyState.instance, event.audience == nil)
+            // Only an activity that has lost data can be behind its partition.
+            guard isNext || instance == keyState.instance && !(isState && newest.isEnd && !newest.isRetired) else {
+                return true
+            }
+            if isNext, cards.isStillEnding(keyState) { return false }
+            if isNext || isState, keyState.lackOfPlace(for: event, beginsInstance: isNext, now: now) != nil {
+                return !isNext && isReplaced
+            }
+        }
+        _ = store(event, keyState, instance: instance)
+        return true
     }
 
     /// Publishes one event to two keys. Both are checked before either accepts it, and the reply waits for both
@@ -138,21 +173,10 @@ package final class Publisher {
 
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
-        var addsAudience: Bool = event.audience != nil && keyState.newest != nil && instance == keyState.instance
-        if addsAudience, cards.schedules.makeWay(for: event, in: keyState) { addsAudience = false }
-        let (epoch, replicaCount) = (context.shards[keyState.shard].epoch, context.shards[keyState.shard].replicaCount)
-        let stored =
-            addsAudience
-            ? keyState.acceptAddedStart(event, epoch: epoch, now: now)
-            : replaceState(with: event, keyState, instance: instance)
-        stored.noteAccepted(inBatch: context.buffer.batchNumber)
+        let stored: StoredEvent = store(event, keyState, instance: instance)
         context.outbox.counters.accepted += 1
-        if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
-        if stored.isPushToStart { cards.add(stored, event, to: keyState) }
-        if stored.isEnd { cards.noteEnd(of: keyState) }
-        if let lifecycle = event.storedLifecycle {
-            scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
-        }
+        if keyState.share != nil || event.targets != nil { splits.noteAccepted(stored, event, by: keyState) }
+        let replicaCount: Int = context.shards[keyState.shard].replicaCount
         var response = Acknowledgement(
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
@@ -163,6 +187,24 @@ package final class Publisher {
             context.outbox.emit(.stage(id, .accepted(stored.record, ticket: keyState.tickets.first)))
         }
         return response
+    }
+
+    private func store(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
+        var addsAudience: Bool = event.audience != nil && keyState.newest != nil && instance == keyState.instance
+        if addsAudience, cards.schedules.makeWay(for: event, in: keyState) { addsAudience = false }
+        let epoch: UInt64 = context.shards[keyState.shard].epoch
+        let stored =
+            addsAudience
+            ? keyState.acceptAddedStart(event, epoch: epoch, now: now)
+            : replaceState(with: event, keyState, instance: instance)
+        stored.noteAccepted(inBatch: context.buffer.batchNumber)
+        if context.mutant != .eventIsNoUse { retention.noteUse(keyState, notBefore: event.notBeforeMilliseconds) }
+        if stored.isPushToStart { cards.add(stored, event, to: keyState) }
+        if stored.isEnd { cards.noteEnd(of: keyState) }
+        if let lifecycle = event.storedLifecycle {
+            scheduleIdleEnd(of: keyState, at: lifecycle.idleEndSeconds, isScheduled: event.waits(now))
+        }
+        return stored
     }
 
     private func mayBeLateStart(_ event: PublishInput, _ keyState: KeyState) -> Bool {

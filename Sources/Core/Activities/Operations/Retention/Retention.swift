@@ -19,6 +19,7 @@ package final class Retention {
     private var aging = TimeLine<KeyState>()
     /// The tickets of keys that were forgotten in this turn, if lanes may have their offers.
     private var forgottenTickets: [UInt64] = []
+    private var unusedParts: [KeyState] = []
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
@@ -80,8 +81,9 @@ package final class Retention {
             if cards.isRenewing(keyState) || cards.hasScheduledStart(keyState) {
                 keyState.noteUse(now: now, notBefore: nil)
             }
-            let isOver = keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } ?? false
-            if isOver, keyState.waiting == nil, !mayAwaitReplicas(keyState) {
+            if keyState.share != nil {
+                if isUnused(keyState) { unusedParts.append(keyState) }
+            } else if isUnused(keyState) {
                 guard events.keys.isKnownChannel(keyState) else {
                     forget(keyState, unoffered: .failed(reason: "no-follower"))
                     continue
@@ -90,6 +92,19 @@ package final class Retention {
             }
             watchAge(keyState)
         }
+    }
+
+    /// Whether no phone can show the key any more.
+    func isUnused(_ keyState: KeyState) -> Bool {
+        keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } == true
+            && keyState.waiting == nil && !mayAwaitReplicas(keyState) && !cards.isRenewing(keyState)
+            && !cards.hasScheduledStart(keyState)
+    }
+
+    /// The parts of split activities that were found unused. They are forgotten only together.
+    func takeUnusedParts() -> [KeyState] {
+        defer { unusedParts = [] }
+        return unusedParts
     }
 
     /// Handles a request to forget a key, even one that is in use.
@@ -108,14 +123,15 @@ package final class Retention {
     /// nobody. `response` is sent once all its rows are deleted.
     package func forget(_ keyState: KeyState, unoffered: EventOutcome, response: (origin: UInt64, reply: Reply)? = nil)
     {
-        let receipts = cards.unsettledEvents(of: keyState).filter(\.wantsReceipts).map { event in
+        let unsettled: [StoredEvent] = keyState.share == nil ? cards.unsettledEvents(of: keyState) : []
+        let receipts = unsettled.filter(\.wantsReceipts).map { event in
             let outcome = event.isUnoffered ? unoffered : event.tally.accepted > 0 ? .apnsAccepted : .unknown
             return keyState.receipt(for: event, keyState.allowingForLostResponses(outcome, of: event))
         }
-        let feedback: [OwnerEffect] = cards.unsettledEvents(of: keyState).filter(\.isUnoffered).compactMap {
+        let feedback: [OwnerEffect] = unsettled.filter(\.isUnoffered).compactMap {
             context.feedback(on: keyState.allowingForLostResponses(unoffered, of: $0), of: $0, keyState)
         }
-        context.outbox.counters.forgotten += 1
+        if !keyState.stem.isOfPartition { context.outbox.counters.forgotten += 1 }
         if keyState.hasOffersUnderWay || cards.mayHaveOffers(of: keyState) { withdrawOffers(of: keyState) }
         for kind in [StoredKind.record, .beside, .intent, .settlement] {
             context.buffer.writeKeyRow(keyState, kind, nil)

@@ -33,11 +33,13 @@ package final class Registrar {
     private let retention: Retention
     private let signOuts: SignOutEnforcer
     private let phones: PhoneRules
+    private let splits: SplitActivities
 
     package init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
-        signOuts: SignOutEnforcer, phones: PhoneRules
+        signOuts: SignOutEnforcer, phones: PhoneRules, splits: SplitActivities
     ) {
+        self.splits = splits
         self.context = context
         self.registry = registry
         self.events = events
@@ -136,6 +138,7 @@ package final class Registrar {
         }
         if known == nil { phones.noteCreation(by: input) }
         add(input, to: keyState, instance: instance, mayBeLate: mayBeLate, role: role)
+        splits.noteToken(of: keyState)
         return registered(true, keyState, instance)
     }
 
@@ -258,7 +261,7 @@ package final class Registrar {
     }
 
     private func roomRefusal(_ input: RegisterInput, _ instance: UInt32) -> Refusal {
-        if events.keys.states[input.key]?.subscribers.tokenCount(of: instance) ?? 0
+        if events.keys.states[input.key]?.wholeTokenCount(of: instance) ?? 0
             >= context.settings.tokensPerActivityMax
         {
             let limit = "\(context.settings.tokensPerActivityMax) tokens"
@@ -272,7 +275,7 @@ package final class Registrar {
     }
 
     private func registered(_ isNew: Bool, _ keyState: KeyState, _ instance: UInt32) -> Reply {
-        .registered(isNew: isNew, instance: instance, tokens: keyState.subscribers.tokenCount(of: instance))
+        .registered(isNew: isNew, instance: instance, tokens: keyState.wholeTokenCount(of: instance))
     }
 
     /// The instance that a token belongs to; nil if it takes no tokens. A known token keeps its instance: each activity

@@ -76,7 +76,7 @@ package final class TokenRemover {
             single.device = device.device
             if let end { cards.noteEnd(end, single, nil) }
         }
-        let count = keyState.subscribers.tokenCount(of: instance)
+        let count = keyState.wholeTokenCount(of: instance)
         return .unregistered(wasKnown: !found.isEmpty, instance: instance, tokens: count)
     }
 
@@ -95,6 +95,6 @@ package final class TokenRemover {
         if let end { cards.noteEnd(end, input, owner) }
         return .unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
-            tokens: known.map { $0.keyState.subscribers.tokenCount(of: $0.row.instance) } ?? 0)
+            tokens: known.map { $0.keyState.wholeTokenCount(of: $0.row.instance) } ?? 0)
     }
 }

@@ -15,7 +15,7 @@ extension StoredKind {
         case .start: 1
         case .startTimes: 2
         case .startPlan: 1
-        case .activityChannel: 1
+        case .activityChannel, .split: 1
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max
         }
     }

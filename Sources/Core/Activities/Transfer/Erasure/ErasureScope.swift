@@ -23,7 +23,7 @@ struct ErasureScope {
 
     /// Call it for an activity in which something is covered.
     func coversWhole(_ keyState: KeyState) -> Bool {
-        guard cards.erasure.coversAllStarts(of: keyState) else { return false }
+        guard keyState.share == nil, cards.erasure.coversAllStarts(of: keyState) else { return false }
         let isOnlyToken: Bool = keyState.tokenCount + tokens.quarantine.destinations(of: keyState).count == 1
         func isOwn(_ row: TokenRow) -> Bool {
             guard row.user.isEmpty, cards.queries.wasStarted(keyState) else { return covers(row, of: keyState) }

@@ -77,7 +77,7 @@ package struct Exporter {
             (place.item, place.epoch, place.instance) = (item.sortKey, epoch, item.instance)
         }
         for section in item.sections(place.instance) where section.id >= place.section {
-            if section.id > place.section {
+            if section.id > place.section || section.id == 0 && place.size == 0 {
                 (place.section, place.size, place.done) = (section.id, UInt32(clamping: section.count), 0)
             }
             while place.done < place.size {
@@ -129,6 +129,9 @@ package struct Exporter {
                 return record(
                     token.destination, token.row, of: key, isBehind: keyState.current.map(token.lacks) == true)
             }
+        }
+        if let split = keyState.share?.split {
+            sections.append(ExportSection(id: 0, count: 1) { _ in TransferRecord(split, of: key) })
         }
         sections.sort { $0.id < $1.id }
         let refused: [Destination] = events.tokens.quarantine.destinations(of: keyState)

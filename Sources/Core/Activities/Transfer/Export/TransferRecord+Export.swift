@@ -56,6 +56,12 @@ extension TransferRecord {
         self = .device(record)
     }
 
+    init(_ split: AudienceSplit, of key: Key) {
+        var record = Split()
+        (record.key, record.id, record.shards, record.residents) = (key, split.id, split.shards, split.residents)
+        self = .split(record)
+    }
+
     init?(stateOf keyState: KeyState) {
         guard let newest = keyState.newest else { return nil }
         func event(_ stored: StoredEvent) -> Event {

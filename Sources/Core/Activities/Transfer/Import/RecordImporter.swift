@@ -20,12 +20,15 @@ struct RecordImporter {
     let events: EventLayer
     let cards: CardLayer
     let retention: Retention
+    let partitions: PartitionLayer
     let options: ImportOptions
 
     var now: Moment { context.now }
 
     func add(_ record: TransferRecord) throws(Fault) -> Bool {
+        try checkPart(of: record)
         switch record {
+        case .split(let split): return try add(split)
         case .token(let token): return try add(token)
         case .state(let state): return try add(state)
         case .audience(let audience): return try add(audience)
@@ -101,6 +104,7 @@ struct RecordImporter {
         let adoption: Adoption = Adoption(shard: keyState.shard, epoch: context.shards[keyState.shard].epoch, rows: [])
         cards.resume(keyState, isPartial: false)
         events.recovery.resume(keyState, adoption, [:], &summary)
+        partitions.activities.resume(keyState)
         return true
     }
 

@@ -31,7 +31,7 @@ package final class ActivityLister {
         }
         let prefix: [UInt8] = Array(listing.prefix.utf8)
         let part: ActivityListPart = part(of: listing) { keyState in
-            guard !keyState.isChannel, keyState.account.app == app else { return false }
+            guard !keyState.isChannel, !keyState.stem.isOfPartition, keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
             guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
             guard let wanted = listing.status else { return true }
@@ -77,7 +77,8 @@ package final class ActivityLister {
         guard let newest = keyState.newest else { return nil }
         if newest.isEnd, newest.isDue(now: context.now) { return .ended }
         let isScheduled: Bool = cards.hasScheduledStart(keyState)
-        guard isScheduled || newest.isCancelled, keyState.tokenCount == 0, cards.queries.starts(of: keyState).isEmpty
+        guard isScheduled || newest.isCancelled, keyState.wholeTokenCount(of: keyState.instance) == 0,
+            cards.queries.starts(of: keyState).isEmpty, keyState.share?.others.starts.isEmpty != false
         else { return .live }
         return isScheduled ? .scheduled : nil
     }
@@ -86,7 +87,9 @@ package final class ActivityLister {
         var entry: ActivityList.Entry = ActivityList.Entry(
             activity: keyState.key.name, instance: keyState.instance, status: status(of: keyState)?.rawValue ?? "none")
         entry.updatedAtMilliseconds = keyState.newest?.record.acceptedAtMilliseconds ?? 0
-        (entry.tokenCount, entry.scheduledCount) = (keyState.tokenCount, cards.schedules.count(of: keyState))
+        (entry.tokenCount, entry.scheduledCount) = (
+            keyState.wholeTokenCount(of: keyState.instance), cards.schedules.count(of: keyState)
+        )
         entry.scheduled = cards.schedules.views(of: keyState)
         return entry
     }

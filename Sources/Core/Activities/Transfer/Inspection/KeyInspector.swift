@@ -39,14 +39,14 @@ package final class KeyInspector {
         var found: [UInt16: LateStates] = [:]
         let limit = now.bootMilliseconds &- milliseconds
         for entry in events.monitor.lacking(before: limit, atMost: Self.lateMax, now: now)
-        where delay(entry.item) != .rights {
+        where cards.delay(of: entry.item) != .rights {
             let app = entry.item.account.app
             var late = found[app] ?? LateStates(app: app, example: entry.item.key)
             let age = now.bootMilliseconds &- entry.milliseconds
             if age > late.milliseconds {
                 (late.milliseconds, late.example) = (age, entry.item.key)
                 late.reason = events.monitor.obstacle(entry.item)
-                late.delay = delay(entry.item)
+                late.delay = cards.delay(of: entry.item)
             }
             late.keyCount += 1
             late.destinations += max(1, events.monitor.unservedCount(entry.item))
@@ -63,7 +63,7 @@ package final class KeyInspector {
     /// How many of the keys that `missedCount` counts had their miss in the last 15 minutes, and some of them.
     package func recentMisses(atMost count: Int, now: Moment) -> (count: Int, rows: [KeyRow]) {
         let found = events.monitor.misses.recent(now: now)
-        let rows: [KeyRow] = found.prefix(count).map { keyRow($0, now) }
+        let rows: [KeyRow] = keyRows(found.prefix(count), now)
         return (found.count, rows)
     }
 
@@ -74,7 +74,7 @@ package final class KeyInspector {
 
     /// The keys whose devices have lacked the newest state for longest.
     package func worstKeys(atMost count: Int, now: Moment) -> [KeyRow] {
-        events.monitor.longestUnsent(atMost: count).map { keyRow($0.item, now) }
+        keyRows(events.monitor.longestUnsent(atMost: count).map(\.item), now)
     }
 
     /// Keys that contain `text`, scanning from slot `first`. `next` is the slot to continue from; nil at the end.
@@ -85,7 +85,8 @@ package final class KeyInspector {
         var slot = min(max(0, first), events.keys.states.slots.count)
         let end = min(events.keys.states.slots.count, slot + Self.lookMax)
         while slot < end, rows.count < count {
-            if let keyState = events.keys.states.slots[slot], keyState.stem.ownNameBytes.holds(text),
+            if let keyState = events.keys.states.slots[slot], !keyState.stem.isOfPartition,
+                keyState.stem.ownNameBytes.holds(text),
                 belongs(keyState, in: list, now)
             {
                 rows.append(keyRow(keyState, now))
@@ -109,7 +110,9 @@ package final class KeyInspector {
             let isLate: Bool = keyState.unsentSinceMilliseconds ?? .max < now.bootMilliseconds - Self.lateMilliseconds
             let misses: Bool =
                 events.monitor.misses[keyState] != nil || events.monitor.misses.tokenless.contains(keyState)
-            return (isLate || misses) && hasBegun
+            let others: AudienceTotals? = keyState.share?.others
+            let isLateElsewhere: Bool = others?.unsentSeconds ?? 0 >= Self.lateMilliseconds / 1_000
+            return (isLate || misses || isLateElsewhere || others?.miss != nil) && hasBegun
         }
     }
 
@@ -135,12 +138,11 @@ package final class KeyInspector {
     /// has accepted a state, `counted` the starts scanned for that, and `known` all starts. `activities-off` is a
     /// part of `refused`.
     package func startCounts(of key: Key) -> [String: Int] {
-        guard let keyState = events.keys.states[key], case let all = cards.queries.starts(of: keyState), !all.isEmpty
-        else {
-            return [:]
-        }
-        var counts = ["known": all.count, "counted": min(all.count, Self.lookMax)]
-        for (state, reason, count) in cards.startTotals(of: keyState) {
+        guard let keyState = events.keys.states[key], case let totals = startTotals(of: keyState), !totals.isEmpty
+        else { return [:] }
+        let all: StartList = cards.queries.starts(of: keyState)
+        var counts = ["known": totals.reduce(0) { $0 + $1.count }, "counted": min(all.count, Self.lookMax)]
+        for (state, reason, count) in totals {
             counts[state.name, default: 0] += count
             if reason == StartState.activitiesOff { counts[reason, default: 0] += count }
         }
@@ -201,7 +203,8 @@ package final class KeyInspector {
             events: zip(keyState.recent.items, keyState.recent.entries).map {
                 ($0.mark, $1.instance, $1.outcome)
             },
-            activity: activity(keyState), channelID: events.keys.channels[key.base]?.channelID,
+            activity: activity(keyState).adding(keyState.share?.others),
+            channelID: events.keys.channels[key.base]?.channelID,
             allowance: events.scheduler.admission.allowance(
                 of: keyState.tickets.first, keyState.budgetAccount, now: now))
     }
@@ -213,42 +216,30 @@ package final class KeyInspector {
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             acceptedAtMilliseconds: keyState.newest?.record.acceptedAtMilliseconds,
             unsentMilliseconds: since.map { max(0, now.bootMilliseconds - $0) },
-            delay: since == nil ? nil : delay(keyState), outcome: events.monitor.lastOutcome(keyState),
+            delay: since == nil ? nil : cards.delay(of: keyState), outcome: events.monitor.lastOutcome(keyState),
             isTokenless: events.monitor.misses.tokenless.contains(keyState),
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
         row.isCancelled = cards.isCancelled(keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
-        for (state, reason, count) in cards.startTotals(of: keyState) {
+        for (state, reason, count) in startTotals(of: keyState) {
             if state == .channel { row.onChannelCount += count }
             if state == .refused, reason != StartState.activitiesOff { row.refusedCount += count }
         }
+        if let others = keyState.share?.others { row.add(others) }
         return row
     }
 
-    private func delay(_ keyState: KeyState) -> Delay {
-        if !context.maySend { return .lease }
-        if context.buffer.storeIsFailing { return .disk }
-        let shard = context.shards[keyState.shard]
-        if shard.isPaused { return .move }
-        if keyState.lacksChannel { return .channel }
-        if let delay = cards.queries.delay(of: keyState) { return delay }
-        guard keyState.waiting == nil else {
-            // Admit does not know the reason of this wait.
-            if events.scheduler.holds.isWithheld(keyState) { return .rights }
-            if context.lanesAreFull { return .lanes }
-            return events.scheduler.admission.deferral(of: keyState.tickets.first).map { .budget($0) } ?? .turn
-        }
-        if keyState.offeredBatch > shard.committed { return .replicas }
-        // The key keeps a channel that APNs has rejected until the loss is confirmed.
-        if keyState.unsettled.isEmpty, let reason = events.monitor.misses[keyState]?.outcome.reason,
-            reason == "ChannelNotRegistered" || reason == "BadChannelId"
-        {
-            return .channel
-        }
-        if keyState.deferral != nil { return .apns }
-        return events.scheduler.exhaustedApps.contains(keyState.account.app) ? .budget(.app) : .response
+    /// Those of a split activity include its partitions'.
+    private func startTotals(of keyState: KeyState) -> [(state: StartState, reason: String, count: Int)] {
+        cards.startTotals(of: keyState) + (keyState.share?.others.starts ?? []).map { ($0.state, $0.reason, $0.count) }
+    }
+
+    /// One row for each activity, however many of its partitions are in the list.
+    private func keyRows(_ keyStates: some Sequence<KeyState>, _ now: Moment) -> [KeyRow] {
+        var seen: Set<Key> = []
+        return keyStates.filter { seen.insert($0.key.whole).inserted }.map { keyRow($0, now) }
     }
 
     /// The tokens and starts of a key's newest instance.
@@ -282,8 +273,10 @@ package final class KeyInspector {
     package func diagnosis(of key: Key, now: Moment) -> KeyDiagnosis {
         guard let keyState = events.keys.states[key] else { return KeyDiagnosis() }
         var found: KeyDiagnosis = KeyDiagnosis(
-            hasLostChannel: cards.hasLostChannel(keyState), staleAt: cards.staleTime(of: keyState),
+            hasLostChannel: cards.hasLostChannel(keyState) || keyState.share?.others.hasLostChannel == true,
+            staleAt: cards.staleTime(of: keyState),
             priorityUse: events.scheduler.priorities.use(of: keyState, now: now.bootMilliseconds))
+        found.tokenFaults = keyState.share?.others.tokenFaults ?? [:]
         found.topics = cards.topics(of: keyState).prefix(Self.topicsMax).sorted { $0.lexicographicallyPrecedes($1) }
             .map { topics.row($0, app: keyState.account.app) }
         for destination in events.tokens.quarantine.destinations(of: keyState).prefix(Self.lookMax) {
@@ -292,7 +285,7 @@ package final class KeyInspector {
             else { continue }
             found.tokenFaults[fault.name, default: 0] += 1
         }
-        for (state, reason, count) in cards.startTotals(of: keyState) where state == .refused {
+        for (state, reason, count) in startTotals(of: keyState) where state == .refused {
             found.startRefusals[reason, default: 0] += count
         }
         return found

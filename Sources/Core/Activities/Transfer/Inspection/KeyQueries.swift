@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 package import CarillonCards
 package import CarillonKeys
+package import CarillonOperations
 package import CarillonRows
 import Codes
 package import Wire
@@ -12,8 +13,12 @@ package final class KeyQueries {
     private let keys: KeyStore
     private let cards: CardLayer
     private let inspector: KeyInspector
+    private let splits: SplitActivities
 
-    package init(context: OwnerContext, keys: KeyStore, cards: CardLayer, inspector: KeyInspector) {
+    package init(
+        context: OwnerContext, keys: KeyStore, cards: CardLayer, inspector: KeyInspector, splits: SplitActivities
+    ) {
+        self.splits = splits
         self.context = context
         self.keys = keys
         self.cards = cards
@@ -27,17 +32,22 @@ package final class KeyQueries {
         let current = keyState.standing?.record ?? record
         let response = StateResponse(
             key: keyState.instanceKey, record: current,
-            outcome: keyState.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
+            outcome: splits.result(of: EventReference(current), in: keyState)?.outcome
+                ?? keyState.recent.outcome(ofSequence: current.version.sequence) ?? .unknown)
         keys.writer.afterWrites(of: keyState, .reply(origin: origin, .state(response)))
     }
 
     package func status(_ origin: UInt64, _ eventID: [UInt8], _ key: Key?, _ instance: UInt32?) {
         guard let keyState = find(eventID, key),
-            let response = cards.queries.status(of: eventID, instance: instance, in: keyState)
+            var response = cards.queries.status(of: eventID, instance: instance, in: keyState)
                 ?? keyState.status(of: eventID, instance: instance)
         else {
             return refuseUnknown(
                 origin, key, "no such event among the last 16 of its key")
+        }
+        let event = EventReference(mark: EventID.mark(of: eventID), instance: response.key.instance)
+        if let sum = splits.result(of: event, in: keyState) {
+            (response.outcome, response.tally, response.isDemoted) = (sum.outcome, sum.tally, sum.isDemoted)
         }
         // Without a key `handle` could not tell the shard.
         guard !context.buffer.isStuck(keyState.shard) else { return context.buffer.refuseStuck(origin) }
@@ -66,6 +76,8 @@ package final class KeyQueries {
     private func find(_ eventID: [UInt8], _ key: Key?) -> KeyState? {
         guard !eventID.isEmpty else { return nil }
         if let key { return keys.states[key] }
-        return keys.states.slots.lazy.compactMap(\.self).first { $0.recent.find(id: eventID) != nil }
+        return keys.states.slots.lazy.compactMap(\.self).first {
+            !$0.stem.isOfPartition && $0.recent.find(id: eventID) != nil
+        }
     }
 }

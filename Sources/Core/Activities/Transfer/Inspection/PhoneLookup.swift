@@ -119,7 +119,9 @@ package final class PhoneLookup {
             }
             for keyState in recorded + cards.activities(including: device).filter({ !$0.hasEnded })
             where found.count <= Self.phonesMax {
-                for name in [device] + (keyState.hasEnded ? [] : siblings) {
+                for name in [device]
+                    + (keyState.hasEnded ? [] : siblings.filter { registry.table.isServed($0, by: keyState) })
+                {
                     found.insert(Pair(keyState: keyState, device: name))
                 }
             }

@@ -29,7 +29,7 @@ package struct ScheduleListing {
         isWhole = activities.count <= Self.lookMax
         var found: [(keyState: KeyState, start: ScheduledStart)] = []
         var effort: Int = 0
-        for keyState in activities where keyState.stem.ownNameBytes.holds(text) {
+        for keyState in activities where !keyState.stem.isOfPartition && keyState.stem.ownNameBytes.holds(text) {
             let number: Int = schedules.count(of: keyState)
             count += number
             guard effort + number <= Self.lookMax else {

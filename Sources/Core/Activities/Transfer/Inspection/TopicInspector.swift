@@ -46,7 +46,8 @@ package struct TopicInspector {
     package func inUse(holding text: [UInt8], atMost most: Int) -> (rows: [TopicRow], isWhole: Bool) {
         var (rows, effort): ([TopicRow], Int) = ([], 0)
         for keyState in cards.queries.activities(atMost: Self.lookMax + 1) {
-            let topics: Set<[UInt8]> = keyState.hasEnded ? [] : cards.topics(of: keyState)
+            let topics: Set<[UInt8]> =
+                keyState.hasEnded || keyState.stem.isOfPartition ? [] : cards.topics(of: keyState)
             effort += max(1, topics.count)
             guard effort <= Self.lookMax else { return (rows, false) }
             for topic in topics where topic[...].holds(text) {

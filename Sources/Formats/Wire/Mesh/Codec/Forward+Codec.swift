@@ -8,7 +8,11 @@ extension Forward {
     public static let frameBytesMax = ProducerProtocol.documentBytesMax
 
     /// The request that reading fills in. Only the message's kind tells which case its content has.
-    static func blank(_ content: Content) -> Self { Self(request: 0, hops: 0, user: [], session: 0, content: content) }
+    static func blank(_ content: Content, part: UInt16? = nil) -> Self {
+        var blank: Self = Self(request: 0, hops: 0, user: [], session: 0, content: content)
+        blank.part = part
+        return blank
+    }
 
     mutating func code(_ coder: inout Coder) {
         coder.field(&request)
@@ -22,6 +26,9 @@ extension Forward {
         case .frames(var frames):
             coder.frames(&frames)
             if coder.isReading { content = .frames(frames) }
+            guard var shard = part else { return }
+            coder.shard(&shard)
+            part = shard
         }
     }
 }

@@ -48,10 +48,12 @@ enum MeshKind: UInt8, CaseIterable {
     case digests = 136
     case linkAsked = 137
     case linkHeard = 138
+    case partition = 139
 
     case forward = 161
     case forwarded = 162
     case forwardEvent = 163
+    case forwardPart = 164
 
     /// What faults call it.
     var name: StaticString {
@@ -101,9 +103,11 @@ enum MeshKind: UInt8, CaseIterable {
         case .digests: "digests"
         case .linkAsked: "link-asked"
         case .linkHeard: "link-heard"
+        case .partition: "partition"
         case .forward: "forward"
         case .forwarded: "forwarded"
         case .forwardEvent: "forward-event"
+        case .forwardPart: "forward-part"
         }
     }
 }

@@ -35,7 +35,7 @@ extension DataMessage: MeshMessage {
         case .forward(let message):
             switch message.content {
             case .event: .forwardEvent
-            case .frames: .forward
+            case .frames: message.part == nil ? .forward : .forwardPart
             }
         case .forwarded: .forwarded
         }
@@ -45,6 +45,7 @@ extension DataMessage: MeshMessage {
         switch kind {
         case .forward: .forward(.blank(.frames([])))
         case .forwardEvent: .forward(.blank(.blankEvent))
+        case .forwardPart: .forward(.blank(.frames([]), part: 0))
         case .forwarded: .forwarded(.blank)
         default: ReplicationMessage.blank(kind).map(replication)
         }

@@ -22,6 +22,7 @@ extension ReplicationMessage: MeshMessage {
         case .digests: .digests
         case .linkAsked: .linkAsked
         case .linkHeard: .linkHeard
+        case .partition: .partition
         }
     }
 
@@ -37,6 +38,7 @@ extension ReplicationMessage: MeshMessage {
         case .digests: .digests([])
         case .linkAsked: .linkAsked(number: 0, padding: [])
         case .linkHeard: .linkHeard(number: 0, padding: [])
+        case .partition: .partition(shard: 0, wantsRelay: false, body: [])
         default: nil
         }
     }
@@ -62,6 +64,11 @@ extension ReplicationMessage: MeshMessage {
             self = .linkAsked(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
         case .linkHeard(let number, let padding):
             self = .linkHeard(number: coder.coded(number), padding: coder.coded(padding, limit: Self.paddingMax))
+        case .partition(var shard, let wantsRelay, let body):
+            coder.shard(&shard)
+            self = .partition(
+                shard: shard, wantsRelay: coder.coded(wantsRelay),
+                body: coder.coded(body, limit: MeshFrame.bytesMax, prefix: .fourBytes))
         }
     }
 }

@@ -1,0 +1,94 @@
+import CarillonCoreTypes
+import LiveActivity
+package import Wire
+
+/// Something that a split activity has accepted, and that each of its partitions repeats in the same order.
+package struct ActivityChange: Hashable, Sendable {
+    /// Raw values are on disk.
+    package enum Kind: UInt8, Sendable {
+        case event, move, cancellation
+        /// The newest update once more, for a partition that was imported with an older one.
+        case repair
+    }
+
+    /// The epoch of the activity's shard, and a count.
+    package var position: Version = Version(epoch: 0, sequence: 0)
+    package private(set) var kind: Kind = .event
+    /// The event's stored form; empty for a move or cancellation.
+    private var recordBytes: [UInt8] = []
+    private var targets: StartTargets?
+    private var channelsMax: Int64 = 0
+    private var startsMax: Int64 = 0
+    /// The start that is moved or cancelled, or none for all.
+    private var eventID: [UInt8] = []
+    private var notBeforeMilliseconds: Int64 = 0
+
+    package init() {}
+
+    package init(
+        _ kind: Kind = .event, _ record: EventRecord, targets: StartTargets? = nil, channelsMax: Int = .max,
+        startsMax: Int = .max
+    ) {
+        var (record, none): (EventRecord, RecentEvents) = (record, RecentEvents())
+        recordBytes = record.moveIntoRow(.record, key: [], recent: &none).bytes
+        (self.kind, self.targets) = (kind, targets)
+        (self.channelsMax, self.startsMax) = (Int64(channelsMax), Int64(startsMax))
+    }
+
+    package init(_ input: ScheduleInput) {
+        (kind, eventID) = (.cancellation, input.eventID ?? [])
+        if case .move(let time) = input.operation { (kind, notBeforeMilliseconds) = (.move, time) }
+    }
+
+    package var record: EventRecord? {
+        EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
+    }
+
+    package func schedule(for key: Key) -> ScheduleInput {
+        ScheduleInput(
+            origin: 0, kind == .move ? .move(notBeforeMilliseconds: notBeforeMilliseconds) : .cancel, key: key,
+            eventID: eventID.isEmpty ? nil : eventID)
+    }
+
+    /// The event as a partition accepts it. It has no automatic end, because the activity publishes that.
+    package func event(for key: Key, app: UInt16, now: Int64) -> PublishInput? {
+        guard let record else { return nil }
+        let acceptedAt: Int64 = min(now, record.acceptedAtMilliseconds)
+        var event: PublishInput = PublishInput(
+            origin: 0, producer: record.producer, app: app, key: key, instance: record.instance,
+            eventID: record.eventID, event: record.event, important: record.important, priority: record.priority,
+            revision: record.revision, notBeforeMilliseconds: record.notBeforeMilliseconds,
+            expiresAtMilliseconds: record.expiresAtMilliseconds.map {
+                $0 <= record.acceptedAtMilliseconds ? min($0, acceptedAt) : $0
+            }, audience: StartAudience(packed: record.audience), payload: Array(record.payload),
+            layout: record.layout, wantsReceipts: false, conflates: !record.flags.contains(.keepsAlert),
+            isUnstored: record.flags.contains(.unstored))
+        (event.targets, event.wantsFallback) = (targets, record.flags.contains(.fallback))
+        (event.channelsMax, event.startsMax) = (Int(channelsMax), Int(startsMax))
+        (event.storedLifecycle, event.acceptedAtMilliseconds) = (record.lifecycle, acceptedAt)
+        event.storedLifecycle?.idleEndSeconds = 0
+        return event
+    }
+
+    package mutating func code(_ coder: inout Coder) {
+        position.code(&coder)
+        coder.choice(&kind)
+        coder.bytes(&recordBytes, limit: Int(UInt16.max))
+        coder.require(kind == .move || kind == .cancellation || record != nil)
+        coder.optional(&targets, blank: StartTargets()) { $0.code(&$1) }
+        coder.field(&channelsMax)
+        coder.field(&startsMax)
+        coder.bytes(&eventID, limit: EventID.bytesMax)
+        coder.time(&notBeforeMilliseconds)
+    }
+}
+
+extension Version {
+    package static let zero: Version = Version(epoch: 0, sequence: 0)
+
+    package mutating func code(_ coder: inout Coder) {
+        coder.field(&epoch)
+        coder.field(&sequence)
+        coder.require(sequence <= Self.sequenceMax)
+    }
+}

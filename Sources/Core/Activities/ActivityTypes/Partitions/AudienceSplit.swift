@@ -1,0 +1,60 @@
+package import Wire
+
+/// Which part of a large activity serves which device. It never changes, so all nodes that know it agree.
+///
+/// A device is placed by its *home*, a hash of its name. A *part* is the shard of a partition, or nil for the activity
+/// itself.
+package struct AudienceSplit: Hashable, Sendable {
+    /// When the activity was split, in milliseconds since 1970. A name that is forgotten may be split again.
+    package private(set) var id: Int64 = 0
+    package private(set) var shards: [UInt16] = []
+    /// The homes of the devices and tokens that the activity had at the split, and keeps. They are sorted.
+    package private(set) var residents: [UInt32] = []
+
+    package init(id: Int64 = 0, shards: [UInt16] = [], residents: Set<UInt32> = []) {
+        (self.id, self.shards, self.residents) = (id, shards, residents.sorted())
+    }
+
+    /// The activity comes first.
+    package var parts: [UInt16?] { [nil] + shards }
+
+    package func part(of home: UInt32) -> UInt16? { isResident(home) ? nil : shard(of: home) }
+
+    /// For most devices of other partitions, this costs one division.
+    package func includes(_ home: UInt32, in part: UInt16?) -> Bool {
+        guard let part else { return isResident(home) }
+        return shard(of: home) == part && !isResident(home)
+    }
+
+    private func shard(of home: UInt32) -> UInt16 { shards[Int(home % UInt32(shards.count))] }
+
+    private func isResident(_ home: UInt32) -> Bool {
+        var (low, high): (Int, Int) = (0, residents.count)
+        while low < high {
+            let middle: Int = (low + high) / 2
+            if residents[middle] < home { low = middle + 1 } else { high = middle }
+        }
+        return low < residents.count && residents[low] == home
+    }
+
+    package mutating func code(_ coder: inout Coder) {
+        coder.field(&id)
+        coder.list(&shards, limit: TransferRecord.Split.partitionsMax, smallest: 2, blank: 0) { $1.field(&$0) }
+        coder.require(!shards.isEmpty && Set(shards).count == shards.count && shards.allSatisfy { $0 < Shard.count })
+        coder.list(&residents, limit: TransferRecord.Split.residentsMax, smallest: 4, blank: 0) { $1.field(&$0) }
+    }
+
+    // MARK: Homes. They are stored, so they must never change.
+
+    /// The home of a name that the registry knows nothing more about. Device IDs alone need not be unique.
+    package static func home(user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) -> UInt32 {
+        user.isEmpty ? hash(device, kind: 2) : hash(user, kind: 1)
+    }
+
+    /// The home of an update token that names neither a user nor a device.
+    package static func home(token: [UInt8]) -> UInt32 { hash(token[...], kind: 3) }
+
+    private static func hash(_ bytes: ArraySlice<UInt8>, kind: UInt64) -> UInt32 {
+        UInt32(truncatingIfNeeded: SipHash.hash(bytes, seed: (kind, 0)))
+    }
+}

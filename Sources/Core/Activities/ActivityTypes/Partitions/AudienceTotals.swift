@@ -1,0 +1,102 @@
+import CarillonDelivery
+import Wire
+
+/// The counts and problems of one partition, or of several together.
+package struct AudienceTotals: Hashable, Sendable {
+    /// How many start records have a state and a reason.
+    package struct Starts: Hashable, Sendable {
+        package fileprivate(set) var state: StartState
+        package fileprivate(set) var reason: String
+        package fileprivate(set) var count: Int
+
+        package init(state: StartState, reason: String, count: Int) {
+            (self.state, self.reason, self.count) = (state, reason, count)
+        }
+    }
+
+    /// Indices are in mesh messages.
+    private static let delays: [Delay] = [
+        .response, .budget(.key), .budget(.channel), .budget(.app), .budget(.notBefore), .rights, .devices, .turn,
+        .lease, .disk, .replicas, .move, .lanes, .apns, .channel,
+    ]
+
+    package var tokenCount: Int = 0
+    package var quarantinedCount: Int = 0
+    /// By `TokenFault.name`, without dead tokens.
+    package var tokenFaults: [String: Int] = [:]
+    package var starts: [Starts] = []
+    /// Its topics and channel are not set.
+    package var funnel: StartFunnel = StartFunnel()
+    package var hasLostChannel: Bool = false
+    /// For how long devices have lacked the newest state, and why.
+    package var unsentSeconds: Int64?
+    package var delay: Delay = .response
+    package var deferral: String = ""
+    /// The outcome of a state that devices have missed.
+    package var miss: EventOutcome?
+    /// Whether the activity must not be forgotten yet.
+    package var isInUse: Bool = false
+
+    package init() {}
+
+    package mutating func add(_ other: AudienceTotals) {
+        tokenCount += other.tokenCount
+        quarantinedCount += other.quarantinedCount
+        tokenFaults.merge(other.tokenFaults, uniquingKeysWith: +)
+        starts += other.starts
+        funnel.add(other.funnel)
+        hasLostChannel = hasLostChannel || other.hasLostChannel
+        if other.unsentSeconds ?? -1 > unsentSeconds ?? -1 {
+            (unsentSeconds, delay, deferral) = (other.unsentSeconds, other.delay, other.deferral)
+        }
+        (miss, isInUse) = (miss ?? other.miss, isInUse || other.isInUse)
+    }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.count(&tokenCount)
+        coder.count(&quarantinedCount)
+        coder.counts(&tokenFaults)
+        coder.list(&starts, limit: 65_535, smallest: 7, blank: Starts(state: .wanted, reason: "", count: 0)) {
+            $1.choice(&$0.state)
+            $1.lenientText(&$0.reason, limit: 65_535)
+            $1.count(&$0.count)
+        }
+        for field in StartFunnel.counts { coder.count(&funnel[keyPath: field]) }
+        coder.counts(&funnel.failed)
+        coder.field(&funnel.isInProgress)
+        coder.field(&hasLostChannel)
+        coder.optional(&unsentSeconds)
+        coder.require((0..<1 << 40).contains(unsentSeconds ?? 0))
+        let index: Int = Int(coder.coded(UInt8(Self.delays.firstIndex(of: delay) ?? 0)))
+        delay = index < Self.delays.count ? Self.delays[index] : .response
+        coder.lenientText(&deferral, limit: 65_535)
+        coder.optional(&miss, blank: .unknown) { $0.code(&$1) }
+        coder.field(&isInUse)
+    }
+}
+
+extension StartFunnel {
+    fileprivate static var counts: [WritableKeyPath<StartFunnel, Int>] {
+        [\.targeted, \.sent, \.accepted, \.onChannel, \.tokenReported, \.dismissed, \.unknown]
+    }
+
+    /// Adds the devices of another part.
+    package mutating func add(_ other: StartFunnel) {
+        for field in Self.counts { self[keyPath: field] += other[keyPath: field] }
+        failed.merge(other.failed, uniquingKeysWith: +)
+        isInProgress = isInProgress || other.isInProgress
+    }
+}
+
+extension Coder {
+    mutating func count(_ value: inout Int) { value = Int(coded(UInt32(clamping: value))) }
+
+    fileprivate mutating func counts(_ values: inout [String: Int]) {
+        var pairs: [(key: String, value: Int)] = values.sorted { $0.key < $1.key }
+        list(&pairs, limit: 65_535, smallest: 6, blank: ("", 0)) {
+            $1.lenientText(&$0.key, limit: 65_535)
+            $1.count(&$0.value)
+        }
+        values = Dictionary(pairs.map { ($0.key, $0.value) }, uniquingKeysWith: +)
+    }
+}

@@ -1,0 +1,93 @@
+import Wire
+
+/// Names an event in all parts of an activity, which give it different versions.
+package struct EventReference: Hashable, Sendable {
+    /// `EventID.mark` of its ID.
+    package private(set) var mark: UInt64
+    package private(set) var instance: UInt32
+
+    package init(mark: UInt64 = 0, instance: UInt32 = 0) { (self.mark, self.instance) = (mark, instance) }
+
+    package init(_ record: EventRecord) { self.init(mark: record.eventMark, instance: record.instance) }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&mark)
+        coder.field(&instance)
+    }
+}
+
+/// What has become of an event in one part of a split activity, or in all together.
+package struct EventResult: Hashable, Sendable {
+    /// Raw values are in mesh messages.
+    package enum Standing: UInt8, Sendable {
+        /// The part never got the event, or no longer remembers it.
+        case absent
+        /// The part has released the event and had no subscriber for it.
+        case idle
+        case active
+    }
+
+    package var standing: Standing
+    package var outcome: EventOutcome
+    package var tally: Tally
+    package var isDemoted: Bool = false
+
+    package init(_ standing: Standing = .active, _ outcome: EventOutcome = .accepted, _ tally: Tally = Tally()) {
+        (self.standing, self.outcome, self.tally) = (standing, outcome, tally)
+    }
+
+    /// Adds the parts up by the rules for the subscribers of one key. The sum is final once all active parts are.
+    package init(sumOf parts: [EventResult]) {
+        let active: [EventResult] = parts.filter { $0.standing == .active }
+        self.init(active.isEmpty ? .idle : .active)
+        for part in active { tally.add(part.tally) }
+        isDemoted = active.contains(where: \.isDemoted)
+        if active.allSatisfy(\.outcome.isFinal) {
+            outcome = active.max { $0.weight < $1.weight }?.outcome ?? .accepted
+        } else if active.contains(where: { $0.outcome == .deferred }) {
+            outcome = .deferred
+        }
+    }
+
+    /// A part that had destinations says more than one that had none.
+    private var weight: Int {
+        let base: Int = tally.offered > 0 ? 10 : 0
+        switch outcome {
+        case .apnsAccepted: return 30
+        case .unknown: return 20
+        case .superseded: return base + 4
+        case .expired: return base + 3
+        case .failed(let reason):
+            return base + (reason == "no-follower" ? 0 : reason == StartState.tokenless.name ? 1 : 2)
+        case .accepted, .deferred: return -1
+        }
+    }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.choice(&standing)
+        var isDeferred: Bool = outcome == .deferred
+        coder.field(&isDeferred)
+        outcome.code(&coder)
+        if isDeferred { outcome = .deferred }
+        for field in Tally.fields { coder.field(&tally[keyPath: field]) }
+        coder.field(&isDemoted)
+    }
+}
+
+extension Tally {
+    fileprivate static var fields: [WritableKeyPath<Tally, UInt32>] {
+        [\.offered, \.accepted, \.superseded, \.expired, \.failed, \.gone, \.unknown, \.fallbacks]
+    }
+
+    fileprivate mutating func add(_ other: Tally) {
+        for field in Self.fields { self[keyPath: field] &+= other[keyPath: field] }
+    }
+}
+
+extension EventOutcome {
+    mutating func code(_ coder: inout Coder) {
+        let (kind, limit): (UInt8, Int) = (coder.coded(code), RecentEvents.reasonBytesMax)
+        let text: [UInt8] = coder.coded(Array(reason.utf8.prefix(limit)), limit: limit)
+        if let known = EventOutcome(code: kind, reason: text) { self = known } else { coder.refuse() }
+    }
+}

@@ -1,0 +1,103 @@
+package import Wire
+
+/// A message between a split activity and one of its partitions. Any of them may be lost, repeated or late.
+package struct PartitionMessage: Hashable, Sendable {
+    /// From the activity. The partition responds with a `Report`.
+    package struct Feed: Hashable, Sendable {
+        /// Only for a partition that may not exist yet.
+        package var split: AudienceSplit?
+        /// The partition gets no changes up to this one any more.
+        package var base: Version = .zero
+        /// The next changes that the partition may lack, in order.
+        package var changes: [ActivityChange] = []
+        /// The events that the partition is to report on.
+        package var questions: [EventReference] = []
+        package var instance: UInt32 = 1
+        /// How many tokens the other parts have.
+        package var otherTokenCount: Int = 0
+        /// Whether the partition is to forget the activity.
+        package var isOver: Bool = false
+
+        package init() {}
+    }
+
+    /// From a partition, once all that it says is committed.
+    package struct Report: Hashable, Sendable {
+        /// The last change that it has; nil if the partition does not exist.
+        package var position: Version?
+        /// 0 until it has had an event.
+        package var instance: UInt32 = 0
+        package var totals: AudienceTotals = AudienceTotals()
+        package var results: [EventReference: EventResult] = [:]
+
+        package init() {}
+    }
+
+    package static let questionsMax: Int = 1_024
+
+    /// The partition.
+    package private(set) var key: Key
+    /// `AudienceSplit.id`.
+    package private(set) var splitID: Int64
+    /// Whether it goes through a third node, because the direct way may be cut.
+    package private(set) var isRelayed: Bool
+    package private(set) var feed: Feed?
+    package private(set) var report: Report?
+
+    package init(for key: Key, splitID: Int64, isRelayed: Bool = false, feed: Feed? = nil, report: Report? = nil) {
+        (self.key, self.splitID, self.isRelayed, self.feed, self.report) = (key, splitID, isRelayed, feed, report)
+    }
+
+    package init?(_ bytes: [UInt8]) {
+        var (name, message): ([UInt8], PartitionMessage?) = ([], nil)
+        let isValid: Bool = Coder.decode(bytes) { coder in
+            Self.codeHead(&name, &coder)
+            message = Key(nameBytes: name).map { PartitionMessage(for: $0, splitID: 0) }
+            message?.code(&coder)
+        }
+        guard isValid, let message, message.key.partitionShard != nil else { return nil }
+        self = message
+    }
+
+    package var bytes: [UInt8] {
+        var (name, copy): ([UInt8], PartitionMessage) = (Array(key.nameBytes), self)
+        return Coder.encode { coder in
+            Self.codeHead(&name, &coder)
+            copy.code(&coder)
+        }
+    }
+
+    private static func codeHead(_ name: inout [UInt8], _ coder: inout Coder) {
+        coder.version(1)
+        coder.bytes(&name, limit: Key.bytesMax)
+    }
+
+    private mutating func code(_ coder: inout Coder) {
+        coder.field(&splitID)
+        coder.field(&isRelayed)
+        coder.optional(&feed, blank: Feed()) { feed, coder in
+            coder.optional(&feed.split, blank: AudienceSplit()) { $0.code(&$1) }
+            feed.base.code(&coder)
+            coder.list(&feed.changes, limit: 65_535, smallest: 40, blank: ActivityChange()) { $0.code(&$1) }
+            coder.list(&feed.questions, limit: Self.questionsMax, smallest: 12, blank: EventReference()) {
+                $0.code(&$1)
+            }
+            coder.field(&feed.instance)
+            coder.count(&feed.otherTokenCount)
+            coder.field(&feed.isOver)
+        }
+        coder.optional(&report, blank: Report()) { report, coder in
+            coder.optional(&report.position, blank: .zero) { $0.code(&$1) }
+            coder.field(&report.instance)
+            report.totals.code(&coder)
+            var pairs: [(key: EventReference, value: EventResult)] = report.results.sorted {
+                ($0.key.instance, $0.key.mark) < ($1.key.instance, $1.key.mark)
+            }
+            coder.list(&pairs, limit: Self.questionsMax, smallest: 40, blank: (EventReference(), EventResult())) {
+                $0.key.code(&$1)
+                $0.value.code(&$1)
+            }
+            report.results = Dictionary(pairs.map { ($0.key, $0.value) }) { first, _ in first }
+        }
+    }
+}

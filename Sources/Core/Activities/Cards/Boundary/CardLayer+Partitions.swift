@@ -1,0 +1,55 @@
+package import CarillonActivityTypes
+import CarillonDevices
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+
+/// What splitting an activity and adding up its parts need of cards.
+extension CardLayer {
+    /// How many devices have a start record, and how many starts the instance keeps.
+    package func size(of keyState: KeyState) -> (devices: Int, starts: Int) {
+        records[keyState].map { ($0.ledger.count, $0.requests.count) } ?? (0, 0)
+    }
+
+    /// The activities whose start records may have become too many for one key.
+    package func takeGrown() -> [KeyState] { reconciler.takeGrown() }
+
+    /// The starts of the instance, as a new partition needs them. Closed ones start nobody there.
+    package func changes(startsOf keyState: KeyState) -> [ActivityChange] {
+        (records[keyState]?.requests.all.map(\.value) ?? []).filter { !$0.isCancelled }.map { request in
+            var record: EventRecord = request.storedEvent.record
+            if request.closure != nil { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds }
+            return ActivityChange(
+                .event, record, targets: request.targets, channelsMax: request.channelsMax,
+                startsMax: request.storedEvent.startsMax ?? .max)
+        }
+    }
+
+    /// Up to `count` of the instance's starts, the latest last.
+    package func startEvents(of keyState: KeyState, atMost count: Int) -> [StoredEvent] {
+        (records[keyState]?.requests.last(count).map(\.value.storedEvent) ?? []).sorted { $0.born < $1.born }
+    }
+
+    /// The funnel's counts, in a time that depends on neither devices nor starts.
+    package func counts(of keyState: KeyState) -> StartFunnel { records[keyState]?.counts ?? StartFunnel() }
+
+    /// Nil if the event is no start that the instance keeps.
+    package func result(ofStart event: EventReference, in keyState: KeyState) -> EventResult? {
+        guard let request = request(event, in: keyState) else { return nil }
+        let isDeferred: Bool = !request.outcome.isFinal && request.storedEvent.isDeferred
+        return EventResult(.active, isDeferred ? .deferred : request.outcome, request.storedEvent.tally)
+    }
+
+    /// Replaces the final outcome of a start by that of all parts together.
+    package func correctOutcome(ofStart event: EventReference, in keyState: KeyState, to outcome: EventOutcome) {
+        guard let request = request(event, in: keyState), request.outcome.isFinal, request.outcome != outcome,
+            !request.isCancelled
+        else { return }
+        request.outcome = outcome
+        records.store(request)
+    }
+
+    private func request(_ event: EventReference, in keyState: KeyState) -> StartRequest? {
+        records[keyState].flatMap { $0.instance == event.instance ? $0.requests[event.mark] : nil }
+    }
+}

@@ -1,0 +1,39 @@
+package import CarillonActivityTypes
+
+/// What a key knows as one part of a split activity: as the activity itself, or as one of its partitions.
+package final class AudienceShare {
+    package let split: AudienceSplit
+    /// Nil for the activity itself.
+    package let part: UInt16?
+    /// The other parts as last reported. A partition learns only their token count.
+    package var others: AudienceTotals = AudienceTotals()
+    /// The results of settled events, whose counts a key does not keep.
+    package private(set) var results: [EventReference: EventResult] = [:]
+    /// Whether the key is among `SplitTable.takeChanged`.
+    var hasChanged: Bool = false
+
+    init(_ split: AudienceSplit, part: UInt16?) { (self.split, self.part) = (split, part) }
+
+    /// Whether this is an activity that has left all devices to its partitions.
+    package var isEmpty: Bool { part == nil && split.residents.isEmpty }
+
+    package func includes(_ home: UInt32) -> Bool { split.includes(home, in: part) }
+
+    func record(_ result: EventResult, of event: EventReference) { results[event] = result }
+
+    package func keepResults(of events: [EventReference]) {
+        guard results.count > events.count else { return }
+        let kept: Set<EventReference> = Set(events)
+        results = results.filter { kept.contains($0.key) }
+    }
+}
+
+extension KeyState {
+    /// How many tokens the other parts of a split activity have for an instance.
+    package func otherTokenCount(of asked: UInt32) -> Int { asked == instance ? share?.others.tokenCount ?? 0 : 0 }
+
+    /// How many tokens all parts have together, as far as this one knows.
+    package func wholeTokenCount(of asked: UInt32) -> Int {
+        subscribers.tokenCount(of: asked) + otherTokenCount(of: asked)
+    }
+}

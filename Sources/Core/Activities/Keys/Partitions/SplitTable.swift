@@ -1,0 +1,53 @@
+package import CarillonActivityTypes
+package import Wire
+
+/// The parts of split activities that this node serves.
+package final class SplitTable {
+    /// By the activity's key. No list is empty.
+    private var parts: [Key: [KeyState]] = [:]
+    private var changed: [KeyState] = []
+
+    package var isEmpty: Bool { parts.isEmpty }
+    package var hasChanges: Bool { !changed.isEmpty }
+
+    /// The split of an activity, if this node serves any of its parts. A partition may outlast its split for a moment.
+    package subscript(activity: Key) -> AudienceSplit? {
+        parts[activity.base]?.compactMap(\.share?.split).max { $0.id < $1.id }
+    }
+
+    package func add(_ keyState: KeyState, to split: AudienceSplit) {
+        remove(keyState)
+        // The parts on this node share one list of residents.
+        let known: AudienceSplit? = self[keyState.key.whole]
+        keyState.share = AudienceShare(known == split ? known ?? split : split, part: keyState.key.partitionShard)
+        parts[keyState.key.whole, default: []].append(keyState)
+    }
+
+    package func remove(_ keyState: KeyState) {
+        guard keyState.share != nil else { return }
+        let activity: Key = keyState.key.whole
+        let rest: [KeyState] = parts[activity, default: []].filter { $0 !== keyState }
+        parts[activity] = rest.isEmpty ? nil : rest
+    }
+
+    /// Keeps the outcome that an event has in this part, until the activity has added it up.
+    package func record(_ outcome: EventOutcome, of event: StoredEvent, _ keyState: KeyState) {
+        var result: EventResult = EventResult(.active, outcome, event.tally)
+        result.isDemoted = event.isDemoted
+        keyState.share?.record(result, of: EventReference(event.record))
+        noteChange(of: keyState)
+    }
+
+    /// Notes that a part has something new to report.
+    package func noteChange(of keyState: KeyState) {
+        guard let share = keyState.share, !share.hasChanged else { return }
+        share.hasChanged = true
+        changed.append(keyState)
+    }
+
+    package func takeChanged() -> [KeyState] {
+        defer { changed = [] }
+        for keyState in changed { keyState.share?.hasChanged = false }
+        return changed
+    }
+}

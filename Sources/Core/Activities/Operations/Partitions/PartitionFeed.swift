@@ -1,0 +1,153 @@
+import CarillonActivityTypes
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Codes
+import LiveActivity
+import Wire
+
+/// One split activity's side of the exchange with its partitions: it sends each the changes that it lacks, and takes
+/// their reports.
+final class PartitionFeed {
+    /// A response that waits until all partitions have the change at `position`.
+    private struct Held {
+        let origin: UInt64
+        let reply: Reply
+        let position: Version
+        /// In milliseconds since boot.
+        let deadline: Int64
+    }
+
+    /// The gateway has timed the request out by then.
+    private static let holdMilliseconds: Int64 = 6_000
+
+    let keyState: KeyState
+    let events: SummedEvents
+    private var log: ChangeLog
+    private var links: [PartitionLink]
+    private var held: [Held] = []
+    private var hasRepaired: Set<UInt16> = []
+
+    private let share: AudienceShare
+    private let context: OwnerContext
+
+    init(of keyState: KeyState, _ share: AudienceShare, log: ChangeLog, isNew: Bool, inspector: PartInspector) {
+        (self.keyState, self.share, self.log, context) = (keyState, share, log, inspector.context)
+        events = SummedEvents(of: keyState, inspector: inspector)
+        links = share.split.shards.map { PartitionLink(shard: $0, isNew: isNew) }
+        share.others.isInUse = true
+    }
+
+    var position: Version { log.progress.position }
+    var isOver: Bool { log.progress.isOver }
+
+    /// Whether every partition has forgotten the activity.
+    var isDissolved: Bool { isOver && links.allSatisfy { $0.report != nil && $0.isMissing } }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { links.filter(isAwaited).map(\.sendAt).min() ?? .max }
+
+    /// Why the activity takes no change now.
+    var refusal: Fault? {
+        if isOver { return Fault(.shardMoves, "the activity is being forgotten") }
+        return log.isFull ? Fault(.overloaded, "a partition of the activity is not responding") : nil
+    }
+
+    /// The events that still need a receipt, and whose producers have their acknowledgement.
+    var acknowledgedEvents: [StoredEvent] {
+        events.owedEvents.filter { event in !held.contains { $0.origin == event.origin } }
+    }
+
+    func append(_ change: ActivityChange) {
+        if let replaced = log.append(change) { events.skip(replaced) }
+        for index in links.indices { links[index].hurry() }
+    }
+
+    /// Responds once all partitions have every change so far.
+    func respond(to origin: UInt64, with reply: Reply) {
+        let deadline: Int64 = context.now.bootMilliseconds + Self.holdMilliseconds
+        held.append(Held(origin: origin, reply: reply, position: position, deadline: deadline))
+        releaseResponses()
+    }
+
+    /// Has the partitions forget the activity.
+    func close() {
+        guard !isOver else { return }
+        log.close()
+        links = share.split.shards.map { PartitionLink(shard: $0, isNew: false) }
+    }
+
+    func takeResponses() -> [(origin: UInt64, reply: Reply)] {
+        defer { held = [] }
+        return held.map { ($0.origin, $0.reply) }
+    }
+
+    /// The messages leave once the changes in them are committed.
+    func sendDue() {
+        let now: Int64 = context.now.bootMilliseconds
+        releaseResponses()
+        for index in links.indices where links[index].sendAt <= now && isAwaited(links[index]) {
+            let link: PartitionLink = links[index]
+            var feed: PartitionMessage.Feed = PartitionMessage.Feed()
+            (feed.base, feed.changes) = log.next(after: link.position)
+            (feed.questions, feed.instance, feed.isOver) = (events.questions, keyState.instance, isOver)
+            feed.split = link.isMissing ? share.split : nil
+            feed.otherTokenCount = keyState.tokenCount + share.others.tokenCount - (totals(of: link)?.tokenCount ?? 0)
+            let isRelayed: Bool = links[index].noteSent(feed, now: now)
+            let message = PartitionMessage(
+                for: keyState.key.with(partitionShard: link.shard), splitID: share.split.id, isRelayed: isRelayed,
+                feed: feed)
+            context.buffer.afterWrites(
+                keyState.shard, .partitionMessage(message.bytes, shard: link.shard, isRelayed: isRelayed))
+        }
+    }
+
+    func take(_ report: PartitionMessage.Report, from shard: UInt16?, isRelayed: Bool) {
+        guard let index = links.firstIndex(where: { $0.shard == shard }),
+            links[index].take(report, isRelayed: isRelayed, last: position, now: context.now.bootMilliseconds), !isOver
+        else { return }
+        let confirmed: Version = confirmed
+        log.remove { $0.position <= confirmed }
+        releaseResponses()
+        events.take(report, ofPartition: index)
+        if lacksNewest(report), hasRepaired.insert(links[index].shard).inserted, let newest = keyState.newest {
+            append(ActivityChange(.repair, newest.record))
+        }
+    }
+
+    /// Adds up what the parts have reported.
+    func review() {
+        guard !isOver else { return }
+        share.others = links.reduce(into: AudienceTotals()) { $0.add(totals(of: $1) ?? AudienceTotals()) }
+        if links.contains(where: { totals(of: $0) == nil }) { share.others.isInUse = true }
+        events.review()
+    }
+
+    private var confirmed: Version { links.map(\.position).min() ?? position }
+
+    private func isAwaited(_ link: PartitionLink) -> Bool { !isOver || link.report == nil || !link.isMissing }
+
+    private func totals(of link: PartitionLink) -> AudienceTotals? {
+        link.report.flatMap { [0, keyState.instance].contains($0.instance) ? $0.totals : nil }
+    }
+
+    private func releaseResponses() {
+        let confirmed: Version? = isOver || links.contains { $0.report == nil || $0.isMissing } ? nil : confirmed
+        held.removeAll { response in
+            guard let confirmed, response.position <= confirmed else {
+                return response.deadline <= context.now.bootMilliseconds
+            }
+            context.buffer.respondAfterWrites(keyState.shard, response.origin, response.reply)
+            return true
+        }
+    }
+
+    /// An export reads the parts one after the other, so a partition may have been imported with an older state.
+    private func lacksNewest(_ report: PartitionMessage.Report) -> Bool {
+        guard report.position == position, report.instance == keyState.instance, let newest = keyState.newest,
+            newest.record.event == .update, !newest.isExpired(now: context.now)
+        else { return false }
+        return report.results[EventReference(newest.record)]?.standing == .absent
+    }
+}

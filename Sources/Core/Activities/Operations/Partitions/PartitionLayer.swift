@@ -1,0 +1,101 @@
+package import CarillonActivityTypes
+package import CarillonCards
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
+import Wire
+
+/// Joins the two sides of split activities on this node: the activities and their partitions. It passes them their
+/// messages and rows.
+package final class PartitionLayer {
+    /// Further messages of one turn are dropped, and repeated by their senders.
+    private static let inboxMax: Int = 4_096
+
+    package let activities: SplitActivities
+    private let partitions: PartitionReceiver
+    private var inbox: [PartitionMessage] = []
+
+    private let context: OwnerContext
+    private let keys: KeyStore
+    private let retention: Retention
+
+    package init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention,
+        activities: SplitActivities, publisher: Publisher
+    ) {
+        (self.context, keys, self.retention, self.activities) = (context, events.keys, retention, activities)
+        let inspector = PartInspector(context: context, events: events, cards: cards, retention: retention)
+        partitions = PartitionReceiver(registry: registry, inspector: inspector, publisher: publisher)
+    }
+
+    /// In milliseconds since boot.
+    package var deadline: Int64 {
+        let now: Int64 = context.now.bootMilliseconds
+        return inbox.isEmpty && !keys.splits.hasChanges
+            ? max(now + 1, min(activities.deadline, partitions.deadline)) : now
+    }
+
+    /// The message waits for the end of the turn, when the node knows whether it has a lease.
+    package func receive(_ bytes: [UInt8]) {
+        if inbox.count < Self.inboxMax, let message = PartitionMessage(bytes) { inbox.append(message) }
+    }
+
+    /// Call it before the turn releases events.
+    package func readMessages() {
+        guard !inbox.isEmpty else { return }
+        for message in inbox {
+            if let feed = message.feed { partitions.take(feed, in: message) }
+            if let report = message.report { activities.take(report, in: message) }
+        }
+        inbox = []
+    }
+
+    /// Call it after the turn has released events, and before its rows are written.
+    package func endTurn() {
+        for keyState in retention.takeUnusedParts() where context.mayExchange(in: keyState.shard) {
+            activities.noteUnused(keyState)
+            partitions.noteUnused(keyState)
+        }
+        for keyState in keys.splits.hasChanges ? keys.splits.takeChanged() : [] where keyState.isUsed {
+            if keyState.stem.isOfPartition { partitions.noteChange(of: keyState) } else { activities.review(keyState) }
+        }
+        activities.endTurn()
+        partitions.reportDue()
+    }
+
+    // MARK: Loading and handoff
+
+    /// Call it after the records are loaded, and before the keys are resumed.
+    package func load(_ staged: StagedSplits, partialShards: Set<UInt16>) {
+        for (name, rows) in staged.all {
+            guard let split = rows.split, let keyState = keys.keyState(for: name, in: rows.shard) else { continue }
+            keys.splits.add(keyState, to: split)
+            keyState.noteUse(stored: split.id)
+            guard !keyState.stem.isOfPartition else {
+                partitions.open(keyState, at: rows.progress.position)
+                continue
+            }
+            var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
+            // Phones may show newer states than those that have survived a loss or come from a backup.
+            let limit: Int64 = partialShards.contains(rows.shard) ? .max : context.retiresBefore
+            log.remove { $0.record?.acceptedAtMilliseconds ?? .max < limit }
+            activities.open(keyState, log: log)
+        }
+    }
+
+    /// Makes an empty key a part of a split activity, for an import.
+    package func add(_ keyState: KeyState, to split: AudienceSplit) {
+        keys.splits.add(keyState, to: split)
+        context.buffer.write(split, of: keyState)
+        guard !keyState.stem.isOfPartition else { return partitions.open(keyState, at: .zero) }
+        activities.open(keyState, log: ChangeLog(of: keyState, SplitProgress(), [], context: context))
+    }
+
+    /// Drops a part whose shard has moved. Returns the events that are owed a last receipt.
+    package func unload(_ keyState: KeyState) -> [StoredEvent] {
+        partitions.unload(keyState)
+        return activities.unload(keyState)
+    }
+}

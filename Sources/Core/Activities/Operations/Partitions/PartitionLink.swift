@@ -1,0 +1,53 @@
+import CarillonActivityTypes
+
+/// What an activity knows of one of its partitions, and when it sends to it next. One message is under way at a time.
+/// Times are in milliseconds since boot.
+struct PartitionLink {
+    /// The pause between two messages doubles while the reports stay the same.
+    private static let pauses: ClosedRange<Int64> = 50...4_000
+    private static let retryMilliseconds: Int64 = 200
+    private static let retriesBeforeRelay: Int64 = 3
+
+    let shard: UInt16
+    /// The last change that the partition has confirmed.
+    private(set) var position: Version = .zero
+    private(set) var report: PartitionMessage.Report?
+    private(set) var sendAt: Int64 = .min
+    private(set) var isMissing: Bool
+    private var sentUpTo: Version = .zero
+    private var pause: Int64 = Self.pauses.lowerBound
+    private var unanswered: Int64 = 0
+    private var wasRelayed: Bool = false
+
+    init(shard: UInt16, isNew: Bool) { (self.shard, isMissing) = (shard, isNew) }
+
+    /// Sends at once, or else as soon as the partition has responded.
+    mutating func hurry() {
+        pause = Self.pauses.lowerBound
+        if unanswered == 0 { sendAt = .min }
+    }
+
+    /// Returns whether the message is to go through a third node. Retries take turns between both ways.
+    mutating func noteSent(_ feed: PartitionMessage.Feed, now: Int64) -> Bool {
+        let changesWay: Bool = unanswered >= Self.retriesBeforeRelay && unanswered % 2 == 1
+        unanswered += 1
+        (sentUpTo, sendAt) = (
+            feed.changes.last?.position ?? feed.base, now + Self.retryMilliseconds * min(unanswered, 3)
+        )
+        return (wasRelayed && !feed.changes.isEmpty) != changesWay
+    }
+
+    /// `last` is the activity's latest change. Returns false for a report that is older than an earlier one.
+    mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
+        guard new.position ?? position >= position else { return false }
+        pause = new == report ? min(2 * pause, Self.pauses.upperBound) : Self.pauses.lowerBound
+        (report, position, isMissing) = (new, new.position ?? position, new.position == nil)
+        (unanswered, wasRelayed) = (0, isRelayed)
+        if position < sentUpTo || isMissing {
+            sendAt = now + min(pause, Self.retryMilliseconds)
+        } else {
+            sendAt = position < last ? now : now + pause
+        }
+        return true
+    }
+}

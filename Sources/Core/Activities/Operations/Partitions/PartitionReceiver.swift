@@ -1,0 +1,197 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+import Wire
+
+/// Serves this node's partitions: creates and forgets them, repeats their activities' changes, and reports back.
+final class PartitionReceiver {
+    /// Times are in milliseconds since boot.
+    private struct Partition {
+        var position: Version
+        var questions: [EventReference] = []
+        var isRelayed: Bool = false
+        var heardAt: Int64
+        var reportAt: Int64
+    }
+
+    /// How long news gathers before it is reported unasked.
+    private static let gatherMilliseconds: Int64 = 20
+    /// A partition that hears nothing for this long reports anyway, so that an activity can disown it.
+    private static let silenceMilliseconds: Int64 = 15_000
+    /// After so long a silence, an unused partition is forgotten without its activity.
+    private static let abandonedMilliseconds: Int64 = 600_000
+    private static let forgottenMax: Int = 1_024
+
+    /// In milliseconds since boot.
+    private(set) var deadline: Int64 = .max
+    private var partitions: LargeMap<KeyState, Partition> = LargeMap()
+    /// The last partitions that were forgotten, which a late message must not create again.
+    private var forgotten: [(key: Key, splitID: Int64)] = []
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let inspector: PartInspector
+    private let publisher: Publisher
+
+    init(registry: DeviceRegistry, inspector: PartInspector, publisher: Publisher) {
+        (context, self.registry, self.inspector, self.publisher) = (inspector.context, registry, inspector, publisher)
+    }
+
+    private var now: Int64 { context.now.bootMilliseconds }
+    private var keys: KeyStore { inspector.events.keys }
+
+    func open(_ keyState: KeyState, at position: Version) {
+        let partition = Partition(position: position, heardAt: now, reportAt: now + Self.silenceMilliseconds)
+        partitions.updateValue(partition, forKey: keyState)
+        deadline = min(deadline, partition.reportAt)
+    }
+
+    func unload(_ keyState: KeyState) { partitions.removeValue(forKey: keyState) }
+
+    func take(_ feed: PartitionMessage.Feed, in message: PartitionMessage) {
+        let shard: UInt16 = context.shards.shard(of: message.key)
+        guard context.mayExchange(in: shard), context.appIndex[message.key.app] != nil else { return }
+        if let known = keys.states[message.key], case let id = known.share?.split.id,
+            id != message.splitID || feed.isOver
+        {
+            // One of another split makes way only for a later one.
+            guard id == message.splitID || id ?? .min < message.splitID && feed.split != nil else {
+                return feed.isOver || feed.split == nil ? reportMissing(message) : ()
+            }
+            forget(known)
+        }
+        guard let keyState = keys.states[message.key] ?? create(feed, message), var partition = partitions[keyState]
+        else { return reportMissing(message) }
+        let position: Version = apply(feed, to: keyState, after: max(partition.position, feed.base))
+        if position != partition.position { context.buffer.write(SplitProgress(position: position), of: keyState) }
+        (partition.position, partition.questions) = (position, feed.questions)
+        (partition.isRelayed, partition.heardAt, partition.reportAt) = (message.isRelayed, now, now)
+        partitions.updateValue(partition, forKey: keyState)
+        keyState.share?.others.tokenCount = feed.otherTokenCount
+        keyState.share?.keepResults(of: feed.questions)
+        deadline = now
+    }
+
+    func noteChange(of keyState: KeyState) {
+        let time: Int64 = now + Self.gatherMilliseconds
+        partitions.change(keyState) { $0.reportAt = min($0.reportAt, time) }
+        deadline = min(deadline, time)
+    }
+
+    func noteUnused(_ keyState: KeyState) {
+        if partitions[keyState]?.heardAt ?? now < now - Self.abandonedMilliseconds { forget(keyState) }
+    }
+
+    func reportDue() {
+        guard deadline <= now else { return }
+        deadline = .max
+        for (keyState, partition) in Array(partitions.all) {
+            var next: Int64 = partition.reportAt
+            if next <= now {
+                if context.mayExchange(in: keyState.shard) { report(on: keyState, partition) }
+                next = now + Self.silenceMilliseconds
+                partitions.change(keyState) { $0.reportAt = next }
+            }
+            deadline = min(deadline, next)
+        }
+    }
+
+    private func create(_ feed: PartitionMessage.Feed, _ message: PartitionMessage) -> KeyState? {
+        guard !feed.isOver, let split = feed.split, split.id == message.splitID,
+            !forgotten.contains(where: { $0 == (message.key, split.id) }),
+            let keyState = keys.keyState(for: Array(message.key.nameBytes), in: context.shards.shard(of: message.key))
+        else { return nil }
+        keys.splits.add(keyState, to: split)
+        context.buffer.write(split, of: keyState)
+        inspector.retention.noteUse(keyState)
+        open(keyState, at: .zero)
+        return keyState
+    }
+
+    private func forget(_ keyState: KeyState) {
+        if let id = keyState.share?.split.id { forgotten = forgotten.suffix(Self.forgottenMax) + [(keyState.key, id)] }
+        unload(keyState)
+        context.buffer.deleteSplit(of: keyState)
+        inspector.retention.forget(keyState, unoffered: .superseded)
+    }
+
+    /// Returns the position that the partition has reached.
+    private func apply(_ feed: PartitionMessage.Feed, to keyState: KeyState, after start: Version) -> Version {
+        var position: Version = start
+        for (index, change) in feed.changes.enumerated() where change.position > position {
+            let isReplaced: Bool = feed.changes[(index + 1)...].contains { $0.record?.hasAudience == false }
+            guard apply(change, to: keyState, isReplaced: isReplaced) else { break }
+            position = change.position
+        }
+        keyState.noteToken(of: feed.instance)
+        return position
+    }
+
+    /// Returns false if the change has to wait.
+    private func apply(_ change: ActivityChange, to keyState: KeyState, isReplaced: Bool) -> Bool {
+        let app: UInt16 = keyState.account.app
+        guard var event = change.event(for: keyState.key, app: app, now: context.now.wallMilliseconds) else {
+            // A start that has left here in the meantime cannot be changed any more.
+            _ = try? inspector.cards.schedules.apply(change.schedule(for: keyState.key))
+            return true
+        }
+        let acceptedAt: Int64 = event.acceptedAtMilliseconds ?? 0
+        if change.kind == .repair {
+            guard keyState.newest?.record.acceptedAtMilliseconds ?? .max < acceptedAt,
+                keyState.recent.find(id: event.eventID, instance: event.instance) == nil
+            else { return true }
+        }
+        // This node may have applied an erasure while the start was on its way.
+        if registry.erasures.count > 0, let audience = event.audience {
+            let all: StartTargets = event.targets ?? StartTargets(audience)
+            let kept: [StartTargets.Recipient] = all.recipients.filter {
+                !registry.wasErased(DeviceName(app: app, user: $0.user, device: []), since: acceptedAt)
+            }
+            event.targets = all
+            event.targets?.recipients = kept
+            if kept.count < all.recipients.count {
+                event.audience?.user = []
+                event.audience?.device = []
+            }
+        }
+        return publisher.repeatEvent(event, in: keyState, isReplaced: isReplaced)
+    }
+
+    private func report(on keyState: KeyState, _ partition: Partition) {
+        var report: PartitionMessage.Report = PartitionMessage.Report()
+        (report.position, report.instance) = (partition.position, keyState.newest?.record.instance ?? 0)
+        report.totals = inspector.totals(of: keyState)
+        let results: [EventResult] = inspector.results(of: partition.questions, in: keyState)
+        report.results = Dictionary(zip(partition.questions, results)) { first, _ in first }
+        inspector.events.writer.awaitSettlement(of: keyState)
+        send(
+            PartitionMessage(
+                for: keyState.key, splitID: keyState.share?.split.id ?? 0, isRelayed: partition.isRelayed,
+                report: report))
+    }
+
+    /// A forgotten partition counts as missing once its rows are deleted.
+    private func reportMissing(_ message: PartitionMessage) {
+        guard
+            message.feed?.isOver != true
+                || !inspector.retention.deleter.isDeleting(in: context.shards.shard(of: message.key))
+        else { return }
+        send(
+            PartitionMessage(
+                for: message.key, splitID: message.splitID, isRelayed: message.isRelayed,
+                report: PartitionMessage.Report()))
+    }
+
+    private func send(_ message: PartitionMessage) {
+        let shards: OwnedShards = context.shards
+        context.buffer.afterWrites(
+            shards.shard(of: message.key),
+            .partitionMessage(message.bytes, shard: shards.shard(of: message.key.whole), isRelayed: message.isRelayed))
+    }
+}

@@ -1,0 +1,192 @@
+package import CarillonActivityTypes
+package import CarillonCards
+package import CarillonDevices
+package import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
+import Codes
+import LiveActivity
+package import Wire
+
+/// Splits this node's activities that have become large, and keeps a `PartitionFeed` for each
+/// (Docs/Internals/Starts.md).
+package final class SplitActivities {
+    /// How often a feed that cannot send is looked at again, in milliseconds.
+    private static let waitMilliseconds: Int64 = 100
+
+    /// In milliseconds since boot.
+    private(set) var deadline: Int64 = .max
+    private var feeds: LargeMap<KeyState, PartitionFeed> = LargeMap()
+    private var grown: [KeyState] = []
+
+    private let context: OwnerContext
+    private let planner: SplitPlanner
+    private let inspector: PartInspector
+
+    package init(
+        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardLayer, retention: Retention
+    ) {
+        self.context = context
+        planner = SplitPlanner(context: context, registry: registry, events: events, cards: cards)
+        inspector = PartInspector(context: context, events: events, cards: cards, retention: retention)
+    }
+
+    private var keys: KeyStore { inspector.events.keys }
+
+    // MARK: Requests
+
+    func refusal(toChange keyState: KeyState) -> Fault? { feeds[keyState]?.refusal }
+
+    package func isOver(_ keyState: KeyState) -> Bool { feeds[keyState]?.isOver ?? false }
+
+    func noteAccepted(_ stored: StoredEvent, _ event: PublishInput, by keyState: KeyState) {
+        guard let feed = feeds[keyState] else {
+            if let targets = event.targets, planner.isLarge(targets, app: event.app) { split(keyState) }
+            return
+        }
+        feed.append(
+            ActivityChange(
+                .event, stored.record, targets: event.targets, channelsMax: event.channelsMax,
+                startsMax: event.startsMax))
+        feed.events.watch(stored, at: feed.position)
+        deadline = .min
+    }
+
+    func noteToken(of keyState: KeyState) {
+        guard keyState.tokenCount >= context.settings.partitions.threshold, grown.last !== keyState else { return }
+        grown.append(keyState)
+    }
+
+    /// Responds after the activity's writes and, if it is split, once all partitions have its changes too.
+    func respond(to origin: UInt64, with reply: Reply, for keyState: KeyState) {
+        guard let feed = feeds[keyState] else {
+            return context.buffer.respondAfterWrites(keyState.shard, origin, reply)
+        }
+        feed.respond(to: origin, with: reply)
+    }
+
+    /// Moves or cancels scheduled starts, of any activity.
+    package func serve(_ input: ScheduleInput) {
+        guard let shard = context.writableShard(of: input.key, input.origin) else { return }
+        let feed: PartitionFeed? = keys.states[input.key].flatMap { feeds[$0] }
+        if let fault = feed?.refusal { return context.outbox.refuse(input.origin, fault.code, fault.detail) }
+        do throws(Fault) {
+            let count: Int = try inspector.cards.schedules.apply(input)
+            let reply: Reply = .cards(.changed(devices: count))
+            guard let feed else { return context.buffer.respondAfterWrites(shard, input.origin, reply) }
+            if count > 0 { feed.append(ActivityChange(input)) }
+            feed.respond(to: input.origin, with: reply)
+            deadline = .min
+        } catch {
+            context.outbox.refuseWithoutRetry(input.origin, error)
+        }
+    }
+
+    /// Forgets any key on request. The partitions of a split activity go first.
+    package func forget(_ origin: UInt64, _ key: Key) {
+        guard let feed = keys.states[key].flatMap({ feeds[$0] }) else { return inspector.retention.forget(origin, key) }
+        guard context.writableShard(of: key, origin) != nil else { return }
+        if !feed.isOver { close(feed) }
+        feed.respond(to: origin, with: .unregistered(wasKnown: true, instance: feed.keyState.instance, tokens: 0))
+    }
+
+    /// The sum over all parts; nil unless the activity is split and the event is watched.
+    package func result(of event: EventReference, in keyState: KeyState) -> EventResult? {
+        feeds[keyState]?.events[event]
+    }
+
+    // MARK: Turns
+
+    func take(_ report: PartitionMessage.Report, in message: PartitionMessage) {
+        guard let keyState = keys.states[message.key.whole], context.mayExchange(in: keyState.shard) else { return }
+        guard let feed = feeds[keyState], keyState.share?.split.id == message.splitID else {
+            guard report.position != nil else { return }
+            var end: PartitionMessage.Feed = PartitionMessage.Feed()
+            end.isOver = true
+            let order = PartitionMessage(for: message.key, splitID: message.splitID, feed: end)
+            let shard: UInt16 = context.shards.shard(of: message.key)
+            return context.buffer.afterWrites(
+                keyState.shard, .partitionMessage(order.bytes, shard: shard, isRelayed: message.isRelayed))
+        }
+        feed.take(report, from: message.key.partitionShard, isRelayed: message.isRelayed)
+        keys.splits.noteChange(of: keyState)
+        deadline = min(deadline, feed.deadline)
+    }
+
+    func review(_ keyState: KeyState) {
+        guard let feed = feeds[keyState] else { return }
+        guard feed.isDissolved else { return feed.review() }
+        let responses: [(origin: UInt64, reply: Reply)] = feed.takeResponses()
+        feeds.removeValue(forKey: keyState)
+        context.buffer.deleteSplit(of: keyState)
+        inspector.retention.forget(keyState, unoffered: .superseded, response: responses.last)
+        for (origin, reply) in responses.dropLast() { context.buffer.respondAfterWrites(keyState.shard, origin, reply) }
+    }
+
+    /// Takes an activity that is old enough to be forgotten, unless a partition still needs it.
+    func noteUnused(_ keyState: KeyState) {
+        if let feed = feeds[keyState], !feed.isOver, keyState.share?.others.isInUse == false { close(feed) }
+    }
+
+    func endTurn() {
+        for keyState in grown + inspector.cards.takeGrown() where context.mayExchange(in: keyState.shard) {
+            split(keyState)
+        }
+        grown = []
+        let now: Int64 = context.now.bootMilliseconds
+        guard deadline <= now else { return }
+        deadline = .max
+        for (keyState, feed) in feeds.all {
+            let maySend: Bool = context.mayExchange(in: keyState.shard)
+            if maySend, feed.deadline <= now { feed.sendDue() }
+            deadline = min(deadline, maySend ? feed.deadline : now + Self.waitMilliseconds)
+        }
+    }
+
+    // MARK: Loading and handoff
+
+    func open(_ keyState: KeyState, log: ChangeLog, isNew: Bool = false) {
+        guard let share = keyState.share else { return }
+        let feed = PartitionFeed(of: keyState, share, log: log, isNew: isNew, inspector: inspector)
+        feeds.updateValue(feed, forKey: keyState)
+        deadline = .min
+    }
+
+    /// Call it once the events of a loaded or imported key are resumed.
+    package func resume(_ keyState: KeyState) {
+        if let feed = feeds[keyState] { feed.events.watchEarlierEvents(at: feed.position) }
+    }
+
+    /// Drops the feed of a key whose shard has moved. Returns the events that are owed a last receipt.
+    package func unload(_ keyState: KeyState) -> [StoredEvent] {
+        guard let feed = feeds.removeValue(forKey: keyState) else { return [] }
+        defer { for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) } }
+        return feed.acknowledgedEvents
+    }
+
+    private func split(_ keyState: KeyState) {
+        guard let split = planner.split(of: keyState) else { return }
+        keys.splits.add(keyState, to: split)
+        context.buffer.write(split, of: keyState)
+        inspector.events.monitor.unmarkTokenless(keyState)
+        open(keyState, log: ChangeLog(of: keyState, SplitProgress(), [], context: context), isNew: true)
+        for change in planner.changes(toReach: keyState) { feeds[keyState]?.append(change) }
+        resume(keyState)
+    }
+
+    private func close(_ feed: PartitionFeed) {
+        // Their changes will reach no partition any more.
+        for (origin, _) in feed.takeResponses() { context.outbox.refuseMoved(origin) }
+        feed.events.finish()
+        feed.close()
+        deadline = .min
+    }
+}
+
+extension OwnerContext {
+    /// Whether the parts of split activities in this shard may take and send messages now.
+    func mayExchange(in shard: UInt16) -> Bool {
+        maySend && !buffer.storeIsFailing && shards.releases(shard) && !buffer.isStuck(shard)
+    }
+}

@@ -1,0 +1,87 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Decides whether an activity is split, where its partitions lie, and what they begin with.
+struct SplitPlanner {
+    /// Every partition stores every start, so an activity with many starts for single users stays whole.
+    private static let startsMax: Int = 64
+
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let events: EventLayer
+    let cards: CardLayer
+
+    private var settings: PartitionSettings { context.settings.partitions }
+
+    func isLarge(_ targets: StartTargets, app: UInt16) -> Bool {
+        let followers: Int = targets.topics.reduce(0) { $0 + registry.table.slots(following: $1, app: app).count }
+        return followers + targets.recipients.count >= settings.threshold
+    }
+
+    /// Nil if the activity stays whole. One that is too large already does, because nothing is ever moved.
+    func split(of keyState: KeyState) -> AudienceSplit? {
+        let (devices, starts): (Int, Int) = cards.size(of: keyState)
+        let most: Int = TransferRecord.Split.residentsMax
+        guard context.featureLevel.supports(.partitions), context.shards.membersCount >= settings.ownersMin,
+            context.knowsDevices, keyState.isUsed, keyState.share == nil, !keyState.isChannel,
+            !keyState.stem.isOfPartition, !keyState.hasEnded || keyState.newest?.isDue(now: context.now) == false,
+            max(devices, keyState.subscribers.tokenCount) <= most * 2 / 3, starts <= Self.startsMax
+        else { return nil }
+        let id: Int64 = context.now.wallMilliseconds
+        let shards: [UInt16] = Self.choose(
+            from: context.shardsByOwner(), atLeast: settings.countMin,
+            seed: SipHash.hash(keyState.stem.bytes, seed: (UInt64(truncatingIfNeeded: id), 0)))
+        guard !shards.isEmpty, case let residents = homes(in: keyState), residents.count <= most else { return nil }
+        return AudienceSplit(id: id, shards: shards, residents: residents)
+    }
+
+    /// The events that bring a new partition to where the activity is, in their order.
+    func changes(toReach keyState: KeyState) -> [ActivityChange] {
+        let states: [ActivityChange] = [keyState.protected, keyState.newest].compactMap { event in
+            guard let event, !event.isStart, event.record.instance == keyState.instance else { return nil }
+            var record: EventRecord = event.record
+            // Devices that come later are not notified of it either.
+            if event.isReleased { record.fields.flags.remove(.fallback) }
+            return ActivityChange(.event, record)
+        }
+        return (cards.changes(startsOf: keyState) + states).sorted { $0.record?.born ?? 0 < $1.record?.born ?? 0 }
+    }
+
+    /// Takes equally many shards from each owner.
+    static func choose(from owners: [[UInt16]], atLeast count: Int, seed: UInt64) -> [UInt16] {
+        let most: Int = TransferRecord.Split.partitionsMax
+        let owners: [[UInt16]] = Array(owners.filter { !$0.isEmpty }.prefix(most))
+        guard !owners.isEmpty else { return [] }
+        let each: Int = min((count + owners.count - 1) / owners.count, most / owners.count)
+        return owners.flatMap { (shards: [UInt16]) -> [UInt16] in
+            let first: Int = Int(seed % UInt64(shards.count))
+            let taken: Int = min(each, shards.count)
+            return (0..<taken).map { shards[(first + $0 * shards.count / taken) % shards.count] }
+        }
+    }
+
+    private func homes(in keyState: KeyState) -> Set<UInt32> {
+        var homes: Set<UInt32> = []
+        func add(_ name: DeviceName, token: [UInt8]) {
+            homes.insert(registry.table.home(of: name, token: token, isOfPhone: true))
+            // The device has this home once it has signed out, and while an import lacks the registry.
+            guard name.isNamed || !name.user.isEmpty else { return }
+            homes.insert(AudienceSplit.home(user: name.user[...], device: name.device[...]))
+        }
+        for start in cards.queries.starts(of: keyState) where start.name.isNamed { add(start.name, token: []) }
+        let active = keyState.subscribers.tokensByInstance.joined().map(\.destination)
+        for token in active + events.tokens.quarantine.destinations(of: keyState) {
+            guard let row = events.tokens.active[token]?.row ?? events.tokens.quarantine[token]?.row else { continue }
+            add(row.deviceName(app: token.app), token: token.address)
+        }
+        return homes
+    }
+}

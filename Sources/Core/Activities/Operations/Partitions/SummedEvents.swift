@@ -1,0 +1,152 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+
+/// Adds up the outcomes of a split activity's events over all parts, and gives the receipts.
+///
+/// Nothing here is stored. A new owner asks the partitions again about the events that the activity remembers.
+final class SummedEvents {
+    private final class Entry {
+        let reference: EventReference
+        /// Partitions that lack this change know nothing of the event yet.
+        let position: Version
+        /// Set while the event's receipt is still to be given.
+        var owed: StoredEvent?
+        /// What it means if a partition does not know the event.
+        var ifAbsent: EventResult = EventResult(.idle)
+        var partitions: [EventResult?]
+        var sum: EventResult = EventResult()
+
+        init(_ reference: EventReference, position: Version, partitionCount: Int) {
+            (self.reference, self.position) = (reference, position)
+            partitions = Array(repeating: nil, count: partitionCount)
+        }
+    }
+
+    /// So many settled events are still watched, because a late device can change their status.
+    private static let settledMax: Int = 2 * RecentEvents.countMax
+
+    /// Oldest first.
+    private var entries: [Entry] = []
+
+    private let keyState: KeyState
+    private let inspector: PartInspector
+
+    init(of keyState: KeyState, inspector: PartInspector) { (self.keyState, self.inspector) = (keyState, inspector) }
+
+    private var context: OwnerContext { inspector.context }
+
+    var questions: [EventReference] { entries.map(\.reference) }
+
+    var owedEvents: [StoredEvent] { entries.compactMap(\.owed) }
+
+    subscript(reference: EventReference) -> EventResult? { entries.last { $0.reference == reference }?.sum }
+
+    /// Watches an event that has just become the change at `position`.
+    func watch(_ event: StoredEvent, at position: Version) {
+        let entry: Entry = add(EventReference(event.record), at: position)
+        (entry.owed, entry.ifAbsent) = (event, EventResult(.active, .unknown))
+    }
+
+    /// Watches the events that the activity had before it was split or loaded.
+    func watchEarlierEvents(at position: Version) {
+        let stored: [StoredEvent] =
+            inspector.cards.startEvents(of: keyState, atMost: Self.settledMax) + keyState.unsettled
+        let recent: [EventReference] = keyState.recent.items.map {
+            EventReference(mark: $0.mark, instance: $0.instance)
+        }
+        for reference in recent + stored.map({ EventReference($0.record) }) {
+            add(reference, at: position).owed = stored.last { !$0.isSettled && EventReference($0.record) == reference }
+        }
+    }
+
+    /// Notes that partitions may never get the event, because a newer one has replaced it.
+    func skip(_ reference: EventReference) {
+        entries.last { $0.reference == reference }?.ifAbsent = EventResult(.active, .superseded)
+    }
+
+    func take(_ report: PartitionMessage.Report, ofPartition index: Int) {
+        for entry in entries where report.position ?? .zero >= entry.position {
+            guard let result = report.results[entry.reference] else { continue }
+            // A partition may have forgotten what it has reported before.
+            guard result.standing != .absent || entry.partitions[index]?.outcome.isFinal != true else { continue }
+            let isSame: Bool = result.outcome.isFinal && result.outcome == entry.partitions[index]?.outcome
+            if !isSame || result.tally.offered > 0 { entry.partitions[index] = result }
+        }
+    }
+
+    /// Call it after a report, and after the activity's own events have changed.
+    func review() {
+        for (entry, own) in zip(entries, inspector.results(of: questions, in: keyState)) {
+            let others: [EventResult] = entry.partitions.map { result in
+                result?.standing == .absent ? entry.ifAbsent : result ?? EventResult()
+            }
+            let (former, sum): (EventOutcome, EventResult) = (entry.sum.outcome, EventResult(sumOf: [own] + others))
+            guard !former.isFinal || sum.outcome == .apnsAccepted else { continue }
+            entry.sum = sum
+            if sum.outcome.isFinal, sum.outcome != former { store(sum.outcome, of: entry.reference) }
+            if sum.outcome != former, sum.outcome != .accepted { announce(entry) }
+        }
+        var excess: Int = entries.count { $0.sum.outcome.isFinal } - Self.settledMax
+        entries.removeAll { entry in
+            guard excess > 0, entry.sum.outcome.isFinal else { return false }
+            excess -= 1
+            return true
+        }
+        keyState.share?.keepResults(of: questions)
+    }
+
+    /// Gives the last receipts of an activity that is being forgotten.
+    func finish() {
+        for entry in entries where entry.owed != nil {
+            let isIdle: Bool = entry.sum.standing == .idle
+            entry.sum.outcome = entry.sum.tally.accepted > 0 ? .apnsAccepted : isIdle ? .superseded : .unknown
+            announce(entry)
+        }
+        entries = []
+    }
+
+    private func add(_ reference: EventReference, at position: Version) -> Entry {
+        entries.removeAll { $0.reference == reference }
+        if entries.count == PartitionMessage.questionsMax {
+            let oldest: Int = entries.firstIndex { $0.sum.outcome.isFinal } ?? 0
+            if entries.remove(at: oldest).owed != nil { context.outbox.counters.followingDropped += 1 }
+        }
+        let entry = Entry(reference, position: position, partitionCount: keyState.share?.split.shards.count ?? 0)
+        entries.append(entry)
+        return entry
+    }
+
+    /// Makes the sum the activity's own outcome, which exports and the console show.
+    private func store(_ outcome: EventOutcome, of reference: EventReference) {
+        let events: EventLayer = inspector.events
+        inspector.cards.correctOutcome(ofStart: reference, in: keyState, to: outcome)
+        guard
+            let item = keyState.recent.items.last(where: {
+                $0.mark == reference.mark && $0.instance == reference.instance
+            })
+        else { return }
+        let idle: StoredEvent? = keyState.unsettled.first { $0.sequence == item.sequence }
+        if let idle { events.settler.conclude(idle, of: keyState, outcome) }
+        guard keyState.recent.outcome(ofSequence: item.sequence) != outcome else { return }
+        keyState.correctOutcome(of: item.sequence, outcome)
+        events.writer.touchSettlement(keyState)
+    }
+
+    private func announce(_ entry: Entry) {
+        guard let event = entry.owed else { return }
+        let (outcome, writer): (EventOutcome, KeyWriter) = (entry.sum.outcome, inspector.events.writer)
+        var receipt: Receipt = keyState.receipt(for: event, outcome)
+        (receipt.tally, receipt.isDemoted, receipt.mayHaveArrived) = (entry.sum.tally, entry.sum.isDemoted, true)
+        if event.wantsReceipts { writer.afterWrites(of: keyState, .receipt(receipt)) }
+        guard outcome.isFinal else { return }
+        entry.owed = nil
+        if context.feedback(on: outcome, of: event, keyState) != nil {
+            writer.afterWrites(of: keyState, .notice(.feedback(.eventFailed(receipt))))
+        }
+        if context.settings.traces { context.outbox.emit(.stage(TraceID(event, of: keyState), .settled(outcome))) }
+    }
+}

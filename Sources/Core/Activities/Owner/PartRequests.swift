@@ -1,0 +1,107 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Lets a request about a device of a split activity through only to the part that serves it. Any other is told to
+/// retry, by when its gateway knows better.
+final class PartRequests {
+    /// How long a request waits for a partition that its activity has yet to create, in milliseconds.
+    private static let waitMilliseconds: Int64 = 1_000
+    private static let waitingMax: Int = 4_096
+
+    private var waiting: [(request: OwnerInput, until: Int64)] = []
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let keys: KeyStore
+    private let activities: SplitActivities
+
+    init(context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, activities: SplitActivities) {
+        (self.context, self.registry, self.keys, self.activities) = (context, registry, keys, activities)
+    }
+
+    /// In milliseconds since boot.
+    var deadline: Int64 { waiting.first?.until ?? .max }
+
+    /// Refuses a request whose gateway did not know that the activity is split. Returns whether it did.
+    func refusesUndirected(_ request: OwnerInput) -> Bool {
+        guard !keys.splits.isEmpty, let (origin, key) = request.deviceSubject, keys.states[key]?.share != nil else {
+            return false
+        }
+        context.outbox.refuseMoved(origin)
+        return true
+    }
+
+    /// Whether a request for one part can be served now. If not, it waits or is refused.
+    func admits(_ request: OwnerInput) -> Bool {
+        guard let (origin, key) = request.deviceSubject else { return false }
+        if let keyState = keys.states[key], let share = keyState.share {
+            if !activities.isOver(keyState), homes(in: request).allSatisfy(share.includes) {
+                if !request.isQuestion { keys.splits.noteChange(of: keyState) }
+                return true
+            }
+        } else if key.partitionShard == nil {
+            return true
+        } else if waiting.count < Self.waitingMax {
+            waiting.append((request, context.now.bootMilliseconds + Self.waitMilliseconds))
+            return false
+        }
+        context.outbox.refuseMoved(origin)
+        return false
+    }
+
+    /// The waiting requests whose partitions exist now, in order.
+    func takeReady() -> [OwnerInput] {
+        guard !waiting.isEmpty else { return [] }
+        var ready: [OwnerInput] = []
+        waiting.removeAll { request, until in
+            guard let (origin, key) = request.deviceSubject else { return true }
+            if keys.states[key]?.share != nil, context.maySend {
+                ready.append(request)
+                return true
+            }
+            if until <= context.now.bootMilliseconds { context.outbox.refuseMoved(origin) }
+            return until <= context.now.bootMilliseconds
+        }
+        return ready
+    }
+
+    /// The homes that the part must have. Removals and requests about users go to several parts.
+    private func homes(in request: OwnerInput) -> [UInt32] {
+        func home(_ input: RegisterInput) -> UInt32 {
+            registry.table.home(
+                of: input.deviceName, token: input.destination.address, isOfPhone: input.producer.isOfPhones)
+        }
+        switch request {
+        case .register(let input): return [home(input)]
+        case .registerAll(_, _, let inputs): return inputs.map(home)
+        case .cards(let input) where input.name.isNamed:
+            return [registry.table.home(of: input.name, isOfPhone: input.producer.isOfPhones)]
+        default: return []
+        }
+    }
+}
+
+extension OwnerInput {
+    /// The caller and the activity of a request that concerns the activity's devices.
+    fileprivate var deviceSubject: (origin: UInt64, key: Key)? {
+        switch self {
+        case .register(let input), .unregister(let input, _): (input.origin, input.key)
+        case .registerAll(let origin, let key, _), .showActivity(let origin, let key): (origin, key)
+        case .cards(let input): (input.origin, input.key)
+        default: nil
+        }
+    }
+
+    fileprivate var isQuestion: Bool {
+        if case .cards(let input) = self, case .check = input.operation { return true }
+        if case .showActivity = self { return true }
+        return false
+    }
+}

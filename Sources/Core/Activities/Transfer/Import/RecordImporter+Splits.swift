@@ -1,0 +1,59 @@
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonOperations
+import CarillonRows
+import Codes
+import Wire
+
+/// Imports split activities. Each part comes back as it was exported, because moving devices between parts could
+/// give a token two senders.
+extension RecordImporter {
+    func add(_ line: TransferRecord.Split) throws(Fault) -> Bool {
+        guard context.featureLevel.supports(.partitions) else {
+            throw Fault(.upgradeIncomplete, "nodes of 0.3 cannot store this line; finish the upgrade and import again")
+        }
+        if let known = try find(line.key) {
+            guard known.share?.split.id == line.id else { throw otherSplit(of: line.key) }
+            return false
+        }
+        guard !options.isDryRun else { return true }
+        let split = AudienceSplit(id: line.id, shards: line.shards, residents: Set(line.residents))
+        partitions.add(try findOrCreate(line.key, usedAt: line.id), to: split)
+        return true
+    }
+
+    /// Refuses a line that its key would not serve.
+    func checkPart(of record: TransferRecord) throws(Fault) {
+        guard let key = record.key, !options.isDryRun else { return }
+        let (name, token): (DeviceName?, [UInt8]) = try subject(of: record)
+        guard let share = events.keys.states[key]?.share else {
+            if case .split = record { return }
+            guard key.partitionShard == nil else { throw missing("split", of: key) }
+            return
+        }
+        guard share.part == nil, let name, !share.includes(registry.table.home(of: name, token: token)),
+            !share.includes(AudienceSplit.home(user: name.user[...], device: name.device[...])),
+            !registry.hasSignedOut(name, since: 0)
+        else { return }
+        throw otherSplit(of: key)
+    }
+
+    /// The device of a token, or of a start that has left.
+    private func subject(of record: TransferRecord) throws(Fault) -> (DeviceName?, token: [UInt8]) {
+        switch record {
+        case .token(let line):
+            return (DeviceName(app: try index(ofApp: line.key.app), user: line.user, device: line.device), line.digits)
+        case .start(let line) where line.state != StartState.ended.name:
+            return (DeviceName(app: try index(ofApp: line.key.app), user: line.user, device: line.device), [])
+        default: return (nil, [])
+        }
+    }
+
+    private func otherSplit(of key: Key) -> Fault {
+        let detail: String = "\(key.name) has other partitions here than in the export"
+        return Fault(.badField, detail + "; run `carillon activity forget` and import again", at: "activity")
+    }
+}

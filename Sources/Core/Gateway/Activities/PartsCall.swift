@@ -1,0 +1,73 @@
+import LiveActivity
+import Wire
+
+/// Adds up the responses that the parts of a split activity give to one request.
+///
+/// If any part refuses, so does the whole. Others may have applied their share, which a retry leaves as it is.
+final class PartsCall: Hashable {
+    let request: PendingRequest
+    private let lineNumbers: [[Int]?]
+    private var responses: [GatewayMessage?]
+
+    init(_ request: PendingRequest, lineNumbers: [[Int]?]) {
+        (self.request, self.lineNumbers) = (request, lineNumbers)
+        responses = Array(repeating: nil, count: lineNumbers.count)
+    }
+
+    /// Returns the response once every part has responded or timed out.
+    func take(_ message: GatewayMessage, of index: Int) -> GatewayMessage? {
+        responses[index] = message
+        let all: [GatewayMessage] = responses.compactMap(\.self)
+        guard all.count == responses.count else { return nil }
+        let refusals: [Nack] = all.compactMap { if case .nack(let nack) = $0 { nack } else { nil } }
+        if let refusal = refusals.first(where: { $0.retryMilliseconds == nil }) ?? refusals.first {
+            return .nack(refusal)
+        }
+        switch all[0] {
+        case .activity(var report):
+            for case .activity(let part) in all.dropFirst() where part.key.instance == report.key.instance {
+                report.add(part)
+            }
+            return .activity(report)
+        case .registered:
+            return all.first { if case .registered(let result) = $0 { result.changed } else { false } } ?? all[0]
+        default:
+            return GatewayMessage(devices: sum(of: all.map { $0.devicesDocument ?? .null }), sequence: request.sequence)
+        }
+    }
+
+    private func sum(of documents: [JSONValue]) -> JSONValue {
+        guard lineNumbers[0] != nil else {
+            return ["devices": .integer(documents.reduce(0) { $0 + ($1["devices"]?.integer ?? 0) })]
+        }
+        var result: BulkResult = BulkResult()
+        for (document, numbers) in zip(documents, lineNumbers) {
+            result.add(BulkResult(document), numbers: numbers ?? [])
+        }
+        return result.json
+    }
+
+    static func == (left: PartsCall, right: PartsCall) -> Bool { left === right }
+
+    func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
+}
+
+extension ActivityReport {
+    /// Keeps the quarantined tokens first, and the latest starts.
+    fileprivate mutating func add(_ part: ActivityReport) {
+        let (most, all): (Int, [TokenView]) = (ProducerProtocol.activityEntriesMax, tokens + part.tokens)
+        tokenCount &+= part.tokenCount
+        tokens = Array((all.filter { !$0.quarantine.isEmpty } + all.filter(\.quarantine.isEmpty)).prefix(most))
+        starts = Array((starts + part.starts).sorted { $0.sinceMilliseconds < $1.sinceMilliseconds }.suffix(most))
+        guard let other = part.funnel else { return }
+        var sum: FunnelView = funnel ?? FunnelView()
+        let counts: [WritableKeyPath<FunnelView, Int>] = [
+            \.targeted, \.sent, \.accepted, \.onChannel, \.tokenReported, \.dismissed, \.unknown,
+        ]
+        for count in counts { sum[keyPath: count] += other[keyPath: count] }
+        sum.failed.merge(other.failed, uniquingKeysWith: +)
+        sum.isInProgress = sum.isInProgress || other.isInProgress
+        if sum.channelID.isEmpty { sum.channelID = other.channelID }
+        funnel = sum
+    }
+}

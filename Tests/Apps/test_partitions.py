@@ -1,0 +1,82 @@
+"""A large audience on three real nodes: it is split, survives a crash, and comes back from an export."""
+
+import json
+import sys
+import unittest
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Compatibility"))
+from cluster import APP, BINARY, RELEASES, Cluster, wait_for
+
+BUNDLE: str = "com.example.cricket"
+COUNT: int = 12_000
+MATCH: str = f"{APP}/activities/match"
+ALERT: dict[str, Any] = {"alert": {"title": "Goal", "body": "1:0"}}
+
+
+class PartitionTests(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster: Cluster = self.enterContext(Cluster(BINARY, RELEASES / "0.3", 3))
+        self.cluster.start()
+
+    def control(self, command: str, **fields: Any) -> Any:
+        line = json.dumps({"command": command, **fields}, separators=(",", ":"))
+        return json.loads(self.cluster.run(f"apns-simulator control {line}"))
+
+    def load(self, path: str, lines: list[dict[str, Any]]) -> None:
+        result = self.cluster.call(f"POST {path}", "\n".join(json.dumps(line) for line in lines))
+        self.assertEqual(result["accepted"], len(lines), result)
+
+    def publish(self, event: str, number: int, query: str = "", **fields: Any) -> Any:
+        """Returns the event's final outcome."""
+        aps = {"event": event, "content-state": {"n": number}} | ALERT | fields
+        self.cluster.call(f"POST {MATCH}/events?{query}", {"aps": aps}, f"e{number}")
+        line = f"GET {MATCH}/events/e{number}"
+        wait_for("the outcome", lambda: self.cluster.call(line)["outcome"] not in ("accepted", "deferred"))
+        return self.cluster.call(line)
+
+    def exported_tokens(self, backup: str) -> Counter[int | None]:
+        lines = [json.loads(line) for line in backup.splitlines()]
+        return Counter(line.get("partition") for line in lines if line["type"] == "token")
+
+    def test_a_split_activity_reaches_every_phone(self) -> None:
+        phones = self.control("add-devices", count=COUNT, app=BUNDLE, tokens="start", attributes_type="Match", ios=17)
+        follower = {"device": "d", "os_version": "17.2", "topics": ["red"]}
+        self.load(
+            f"{APP}/devices",
+            [follower | {"user": f"u{n}", "start_token": token} for n, token in enumerate(phones["tokens"])],
+        )
+        started = self.publish("start", 1, "topic=red", **{"attributes-type": "Match", "attributes": {}})
+        self.assertEqual((started["outcome"], started["reached"]), ("apns_accepted", COUNT))
+        self.control("wait", tokens_of=BUNDLE, activities=COUNT, field="n", value=1)
+
+        tokens = self.control("tokens", app=BUNDLE)["tokens"]
+        lines = [{"token": token, "user": f"u{n}", "device": "d"} for n, token in enumerate(tokens)]
+        self.load(f"{MATCH}/tokens", lines)
+        self.assertEqual(self.publish("update", 2)["reached"], COUNT)
+        report = self.cluster.call(f"GET {MATCH}")
+        self.assertEqual((report["token_count"], report["funnel"]["token_reported"]), (COUNT, COUNT))
+
+        backup = self.cluster.run("export")
+        sizes = self.exported_tokens(backup)
+        self.assertEqual((len(sizes), sizes.total()), (12, COUNT))
+        self.assertNotIn(None, sizes)
+        self.cluster.call(f"DELETE {MATCH}/state")
+        self.assertEqual(self.exported_tokens(self.cluster.run("export")), Counter())
+        self.cluster.run("import --resume -", backup)
+        self.assertEqual(self.exported_tokens(self.cluster.run("export")), sizes)
+
+        self.cluster.stop(["n3"], kill=True)
+        wait_for("the failover", self.has_failed_over)
+        self.assertEqual(self.publish("end", 3)["reached"], COUNT)
+        self.control("wait", tokens_of=BUNDLE, activities=COUNT, ended=True)
+
+    def has_failed_over(self) -> bool:
+        with self.cluster.open(f"GET {MATCH}") as response:
+            return response.status == 200
+
+
+if __name__ == "__main__":
+    unittest.main()
