@@ -201,14 +201,11 @@ final class LoneNode {
 
     func split(of key: Key) -> AudienceSplit? { core.owner.split(of: key) }
 
-    /// How many rows the shards of a key and of these partitions have.
+    /// How many rows the shards of a key and of these partitions have, apart from those that outlast any key.
     func rowCount(of key: Key, _ partitions: [UInt16]) -> Int {
-        Set(partitions + [core.owner.shard(of: key)]).reduce(0) { sum, shard in
-            sum
-                + (core.shards?.rows(of: shard).count {
-                    $0.content.value != nil && $0.content.kind != StoredKind.startTimes.rawValue
-                } ?? 0)
-        }
+        let lasting: [UInt8] = [StoredKind.startTimes.rawValue, StoredKind.activityChannel.rawValue]
+        return Set(partitions + [core.owner.shard(of: key)]).flatMap { core.shards?.rows(of: $0) ?? [] }
+            .count { $0.content.value != nil && !lasting.contains($0.content.kind) }
     }
 
     func newestEventID(of key: Key) -> String? {

@@ -32,7 +32,7 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case signOut = 15
     /// A recent erasure of a user. Row key: `RegistryKey`, with a hash in place of the user.
     case erasure = 16
-    /// The layout of a split activity, how far a part has come, or a change that partitions lack. Row key: `SplitRowKey`.
+    /// A split activity's layout, a part's progress, or a change that partitions lack. Row key: `SplitRowKey`.
     case split = 17
 
     // Rows of the node itself, not of a shard.

@@ -84,7 +84,7 @@ import Wire
         try start()
         try cluster.addTokens(0..<40)
         try cluster.publish("end")
-        #expect(cluster.takePushes(.end) == tokens(0..<40))
+        #expect(cluster.takePushes(.end) == tokens(0..<40) + ["id-1", "id-2", "id-3", "id-4"])
         try cluster.publish("start", #","user":"u7""#)
         #expect(cluster.takePushes(.start) == tokens([7], "bb"))
         let report: ActivityReport? = try cluster.report()
