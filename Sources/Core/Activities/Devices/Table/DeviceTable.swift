@@ -52,6 +52,7 @@ package final class DeviceTable {
     private var changed: [Int] = []
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
+    private var endedTopicCount: Int = 0
     private var mutes: MuteIndex = MuteIndex()
     /// The home of the device in each slot (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
@@ -258,6 +259,7 @@ package final class DeviceTable {
         if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
         mutes.update(device, app: app, from: old, to: new)
         if new.formerNames != old.formerNames { homes[device] = key.home(after: new.formerNames) }
+        endedTopicCount += new.endedTopics.count - old.endedTopics.count
         countIfTokenless(device, -1)
         noteFrequency(isOff: new.traits.frequentUpdates == false, key, app: app)
         guard row.hasValue || entries[device].firstToken >= 0 else { return release(device) }
@@ -272,6 +274,7 @@ package final class DeviceTable {
     }
 
     package var hasMutes: Bool { !mutes.isEmpty }
+    package var hasEndedTopics: Bool { endedTopicCount > 0 }
 
     /// Whether the device wants no alerts of an activity with these topics. One topic that it follows unmuted is enough
     /// for alerts.
