@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 /// `CARILLON_STORIES=1..5000` chooses the seeds, and `CARILLON_TRACE=1` prints what happens in a shrunk story.
+/// A quarter of the stories split their activities, or all with `CARILLON_SPLIT=1`.
 @MainActor @Suite(.serialized) struct CardStoryTests {
     /// Further failing stories are counted, but not shrunk.
     private static let shrunkMax = Int(ProcessInfo.processInfo.environment["CARILLON_SHRINK"] ?? "") ?? 3
@@ -29,11 +30,11 @@ import Testing
 
     @Test func knownFaultsStayFixed() async {
         for (name, actions) in Self.regressions {
-            for version in [17, 18] {
+            for (version, threshold) in [(17, nil), (18, nil), (17, 1), (18, 1)] as [(Int, Int?)] {
                 let story = Story(
                     seed: 1, phones: [version], refusesDeadTokens: false, broadcastsDisplace: false,
-                    steps: actions.map { Story.Step(pause: Time.minute, action: $0) })
-                #expect(await StoryRun.play(story).failure == nil, "\(name), iOS \(version)")
+                    steps: actions.map { Story.Step(pause: Time.minute, action: $0) }, splitThreshold: threshold)
+                #expect(await StoryRun.play(story).failure == nil, "\(name), iOS \(version), split \(threshold != nil)")
             }
         }
     }
@@ -44,7 +45,8 @@ import Testing
         let seeds = try #require(bounds.first)...#require(bounds.last)
         var (tally, failures) = (Inspector.Tally(), 0)
         for seed in seeds {
-            let story = StoryWriter.story(seed: seed)
+            var story = StoryWriter.story(seed: seed)
+            if seed % 4 == 3 || environment["CARILLON_SPLIT"] != nil { story.splitThreshold = 1 + Int(seed / 4 % 2) }
             let outcome = await StoryRun.play(story)
             tally.add(outcome.tally)
             guard let failure = outcome.failure else { continue }

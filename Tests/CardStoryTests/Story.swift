@@ -15,12 +15,14 @@ struct Story: CustomStringConvertible {
     /// Whether a stored broadcast takes the place of an offline phone's one stored push.
     var broadcastsDisplace: Bool
     var steps: [Step]
+    /// The number of devices from which an activity is split into partitions; nil for the usual one.
+    var splitThreshold: Int?
 
     var description: String {
         let lines = steps.map { "  after \(Time.text($0.pause)): \($0.action)" }
         let head =
             "seed \(seed), iOS \(phones), refusesDeadTokens \(refusesDeadTokens), "
-            + "broadcastsDisplace \(broadcastsDisplace)"
+            + "broadcastsDisplace \(broadcastsDisplace), splitThreshold \(splitThreshold ?? 0)"
         return ([head] + lines).joined(separator: "\n")
     }
 }

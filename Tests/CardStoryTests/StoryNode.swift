@@ -25,6 +25,7 @@ import Wire
     private(set) var crashCount = 0
     private let timeline: Timeline
     private let shards: Set<UInt16>
+    private let splitThreshold: Int?
     private var running: (core: NodeCore, gateway: Gateway)?
     private var disk: [[UInt8]: StoreWrite] = [:]
     private var waiting: [Int64: (GatewayMessage?) -> Void] = [:]
@@ -34,11 +35,12 @@ import Wire
     private var alarm: Int64 = .max
     private var lastTurnAt: Int64 = 0
 
-    init(_ timeline: Timeline, activities: Set<String>) {
-        self.timeline = timeline
+    init(_ timeline: Timeline, activities: Set<String>, splitThreshold: Int?) {
+        (self.timeline, self.splitThreshold) = (timeline, splitThreshold)
         let keys = activities.compactMap { Key(app: Self.app, kind: .activity, name: $0) }
         let seed: UInt64 = 0x0707_0707_0707_0707
-        shards = Set(keys.map { Wire.shard(of: $0, seed: (seed, seed)) } + [Shard.registry])
+        let spare: [UInt16] = splitThreshold == nil ? [] : [0, 1, 2]
+        shards = Set(keys.map { Wire.shard(of: $0, seed: (seed, seed)) } + spare + [Shard.registry])
     }
 
     private var now: Moment {
@@ -226,6 +228,10 @@ import Wire
         owner.lifecycles[0] = LifecycleOptions(
             staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
             startExpirationSeconds: 1_800)
+        if let splitThreshold {
+            (owner.partitions.threshold, owner.partitions.countMin, owner.partitions.ownersMin) = (splitThreshold, 3, 1)
+            owner.partitions.pollMilliseconds = Self.sleepMax
+        }
         var settings = NodeCoreSettings(core: owner, clusterName: "story", voters: ["n1"])
         settings.coordinator.placedOnly = shards
         return settings

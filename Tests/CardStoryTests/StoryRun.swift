@@ -58,7 +58,7 @@ import CarillonDelivery
     private init(_ story: Story, isTraced: Bool) {
         let timeline = Timeline(seed: story.seed, isTraced: isTraced)
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
-        let node = StoryNode(timeline, activities: Set(names))
+        let node = StoryNode(timeline, activities: Set(names), splitThreshold: story.splitThreshold)
         let backend = StoryBackend(timeline, node)
         let handsets = story.phones.enumerated().map { Handset(timeline, index: $0, version: $1) }
         let holders = handsets.map { Holder(timeline, $0, node, backend) }

@@ -28,12 +28,14 @@ import Wire
 
     @Test func anOutcomeIsFinalOnlyOnceAllPartsAre() {
         func sum(_ outcomes: EventOutcome...) -> EventOutcome {
-            EventResult(sumOf: [EventResult(.idle)] + outcomes.map { EventResult(.active, $0) }).outcome
+            EventResult(sumOf: [EventResult(.absent)] + outcomes.map { EventResult(.active, $0) }).outcome
         }
         #expect(sum() == .accepted && sum(.apnsAccepted, .accepted) == .accepted)
         #expect(sum(.apnsAccepted, .deferred) == .deferred)
         #expect(sum(.superseded, .apnsAccepted, .unknown) == .apnsAccepted)
         #expect(sum(.superseded, .unknown) == .unknown)
+        #expect(sum(.superseded, .expired) == .superseded)
+        #expect(EventResult(sumOf: [EventResult(.idle), EventResult(.active, .superseded)]).outcome == .accepted)
         #expect(sum(.failed(reason: "no-follower"), .failed(reason: "BadTopic")) == .failed(reason: "BadTopic"))
     }
 
@@ -53,7 +55,7 @@ import Wire
     }
 
     @Test func aSilentPartitionIsAlsoAskedThroughAThirdNode() {
-        var link = PartitionLink(shard: 1, isNew: true)
+        var link = PartitionLink(shard: 1, isNew: true, PartitionSettings())
         let relays: [Bool] = (0..<6).map { link.noteSent(PartitionMessage.Feed(), now: $0) }
         #expect(relays == [false, false, false, true, false, true])
     }

@@ -41,7 +41,7 @@ package final class ShardHandoff {
             let dropped: [KeyState] = events.keys.unlistAll(in: number)
             context.unread.letGo(of: number)
             for effect in context.buffer.takeHeldEffects(of: number) {
-                if case .receipt(let held) = effect,
+                if case .receipt(let held) = effect, held.outcome.isFinal,
                     context.shards.isAcknowledged(held.origin, held.firstBatch, in: number)
                 {
                     receipts.add(held, isFollowed: true)

@@ -39,8 +39,7 @@ final class NodeRun {
             settings: settings.membership, clusterName: settings.clusterName, me: description.member(identity),
             seeds: settings.seeds, random: random.next())
         let peers = PeerSender(me, membership, log, outbox)
-        trust = PeerTrust(membership, log)
-        removal = Removal(outbox)
+        (trust, removal) = (PeerTrust(membership, log), Removal(outbox))
         let backup = BackupRestore(owner, isRestored: settings.isRestored, now: now.bootMilliseconds)
         lease = LeaseKeeper(
             settings, me, membership, log, outbox, peers, removal, backup, random: random.next(), now: now)

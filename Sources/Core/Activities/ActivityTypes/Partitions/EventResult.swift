@@ -44,6 +44,9 @@ package struct EventResult: Hashable, Sendable {
         isDemoted = active.contains(where: \.isDemoted)
         if active.allSatisfy(\.outcome.isFinal) {
             outcome = active.max { $0.weight < $1.weight }?.outcome ?? .accepted
+            // An idle part sends the event to its first subscriber, until it has the newer event too.
+            let mayYetArrive: Bool = parts.contains { $0.standing == .idle }
+            if mayYetArrive, outcome == .superseded || outcome == .expired { outcome = .accepted }
         } else if active.contains(where: { $0.outcome == .deferred }) {
             outcome = .deferred
         }

@@ -6,6 +6,8 @@ package struct PartitionSettings: Hashable, Sendable {
     package var countMin: Int = 12
     /// A smaller cluster gains nothing from a split.
     package var ownersMin: Int = 2
+    /// The longest pause between two messages from an activity to a partition.
+    package var pollMilliseconds: Int64 = 4_000
 
     package init() {}
 }

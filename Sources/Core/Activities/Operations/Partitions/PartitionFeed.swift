@@ -35,7 +35,7 @@ final class PartitionFeed {
     init(of keyState: KeyState, _ share: AudienceShare, log: ChangeLog, isNew: Bool, inspector: PartInspector) {
         (self.keyState, self.share, self.log, context) = (keyState, share, log, inspector.context)
         events = SummedEvents(of: keyState, inspector: inspector)
-        links = share.split.shards.map { PartitionLink(shard: $0, isNew: isNew) }
+        links = share.split.shards.map { PartitionLink(shard: $0, isNew: isNew, inspector.context.settings.partitions) }
         share.others.isInUse = true
     }
 
@@ -75,7 +75,7 @@ final class PartitionFeed {
     func close() {
         guard !isOver else { return }
         log.close()
-        links = share.split.shards.map { PartitionLink(shard: $0, isNew: false) }
+        links = share.split.shards.map { PartitionLink(shard: $0, isNew: false, context.settings.partitions) }
     }
 
     func takeResponses() -> [(origin: UInt64, reply: Reply)] {

@@ -75,6 +75,8 @@ package final class PartitionLayer {
             keyState.noteUse(stored: split.id)
             guard !keyState.stem.isOfPartition else {
                 partitions.open(keyState, at: rows.progress.position)
+                // The activity responds with the events that it wants reports on.
+                partitions.noteChange(of: keyState)
                 continue
             }
             var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)

@@ -4,7 +4,7 @@ import CarillonActivityTypes
 /// Times are in milliseconds since boot.
 struct PartitionLink {
     /// The pause between two messages doubles while the reports stay the same.
-    private static let pauses: ClosedRange<Int64> = 50...4_000
+    private static let pauseMin: Int64 = 50
     private static let retryMilliseconds: Int64 = 200
     private static let retriesBeforeRelay: Int64 = 3
 
@@ -14,16 +14,19 @@ struct PartitionLink {
     private(set) var report: PartitionMessage.Report?
     private(set) var sendAt: Int64 = .min
     private(set) var isMissing: Bool
+    private let pauseMax: Int64
     private var sentUpTo: Version = .zero
-    private var pause: Int64 = Self.pauses.lowerBound
+    private var pause: Int64 = Self.pauseMin
     private var unanswered: Int64 = 0
     private var wasRelayed: Bool = false
 
-    init(shard: UInt16, isNew: Bool) { (self.shard, isMissing) = (shard, isNew) }
+    init(shard: UInt16, isNew: Bool, _ settings: PartitionSettings) {
+        (self.shard, isMissing, pauseMax) = (shard, isNew, settings.pollMilliseconds)
+    }
 
     /// Sends at once, or else as soon as the partition has responded.
     mutating func hurry() {
-        pause = Self.pauses.lowerBound
+        pause = Self.pauseMin
         if unanswered == 0 { sendAt = .min }
     }
 
@@ -40,7 +43,7 @@ struct PartitionLink {
     /// `last` is the activity's latest change. Returns false for a report that is older than an earlier one.
     mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
         guard new.position ?? position >= position else { return false }
-        pause = new == report ? min(2 * pause, Self.pauses.upperBound) : Self.pauses.lowerBound
+        pause = new == report ? min(2 * pause, pauseMax) : Self.pauseMin
         (report, position, isMissing) = (new, new.position ?? position, new.position == nil)
         (unanswered, wasRelayed) = (0, isRelayed)
         if position < sentUpTo || isMissing {

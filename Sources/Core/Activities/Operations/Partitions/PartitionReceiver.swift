@@ -22,10 +22,6 @@ final class PartitionReceiver {
 
     /// How long news gathers before it is reported unasked.
     private static let gatherMilliseconds: Int64 = 20
-    /// A partition that hears nothing for this long reports anyway, so that an activity can disown it.
-    private static let silenceMilliseconds: Int64 = 15_000
-    /// After so long a silence, an unused partition is forgotten without its activity.
-    private static let abandonedMilliseconds: Int64 = 600_000
     private static let forgottenMax: Int = 1_024
 
     /// In milliseconds since boot.
@@ -45,9 +41,13 @@ final class PartitionReceiver {
 
     private var now: Int64 { context.now.bootMilliseconds }
     private var keys: KeyStore { inspector.events.keys }
+    /// A partition that hears nothing for this long reports anyway, so that an activity can disown it.
+    private var silenceMilliseconds: Int64 { 4 * context.settings.partitions.pollMilliseconds }
+    /// After so long a silence, an unused partition is forgotten without its activity.
+    private var abandonedMilliseconds: Int64 { 40 * silenceMilliseconds }
 
     func open(_ keyState: KeyState, at position: Version) {
-        let partition = Partition(position: position, heardAt: now, reportAt: now + Self.silenceMilliseconds)
+        let partition = Partition(position: position, heardAt: now, reportAt: now + silenceMilliseconds)
         partitions.updateValue(partition, forKey: keyState)
         deadline = min(deadline, partition.reportAt)
     }
@@ -85,7 +85,7 @@ final class PartitionReceiver {
     }
 
     func noteUnused(_ keyState: KeyState) {
-        if partitions[keyState]?.heardAt ?? now < now - Self.abandonedMilliseconds { forget(keyState) }
+        if partitions[keyState]?.heardAt ?? now < now - abandonedMilliseconds { forget(keyState) }
     }
 
     func reportDue() {
@@ -95,7 +95,7 @@ final class PartitionReceiver {
             var next: Int64 = partition.reportAt
             if next <= now {
                 if context.mayExchange(in: keyState.shard) { report(on: keyState, partition) }
-                next = now + Self.silenceMilliseconds
+                next = now + silenceMilliseconds
                 partitions.change(keyState) { $0.reportAt = next }
             }
             deadline = min(deadline, next)

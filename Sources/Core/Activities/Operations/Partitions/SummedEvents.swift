@@ -16,7 +16,7 @@ final class SummedEvents {
         /// Set while the event's receipt is still to be given.
         var owed: StoredEvent?
         /// What it means if a partition does not know the event.
-        var ifAbsent: EventResult = EventResult(.idle)
+        var ifAbsent: EventResult = EventResult(.absent)
         var partitions: [EventResult?]
         var sum: EventResult = EventResult()
 
@@ -86,6 +86,8 @@ final class SummedEvents {
             }
             let (former, sum): (EventOutcome, EventResult) = (entry.sum.outcome, EventResult(sumOf: [own] + others))
             guard !former.isFinal || sum.outcome == .apnsAccepted else { continue }
+            // The acknowledgement may still wait for a partition, and no receipt may overtake it.
+            if sum.outcome == .deferred, entry.partitions.contains(nil) { continue }
             entry.sum = sum
             if sum.outcome.isFinal, sum.outcome != former { store(sum.outcome, of: entry.reference) }
             if sum.outcome != former, sum.outcome != .accepted { announce(entry) }
