@@ -12,6 +12,8 @@ from cluster import APP, BINARY, RELEASES, Cluster, wait_for
 
 BUNDLE: str = "com.example.cricket"
 COUNT: int = 12_000
+# Each has a channel, which counts as a destination of updates.
+PARTITIONS: int = 12
 MATCH: str = f"{APP}/activities/match"
 ALERT: dict[str, Any] = {"alert": {"title": "Goal", "body": "1:0"}}
 
@@ -55,13 +57,13 @@ class PartitionTests(unittest.TestCase):
         tokens = self.control("tokens", app=BUNDLE)["tokens"]
         lines = [{"token": token, "user": f"u{n}", "device": "d"} for n, token in enumerate(tokens)]
         self.load(f"{MATCH}/tokens", lines)
-        self.assertEqual(self.publish("update", 2)["reached"], COUNT)
+        self.assertEqual(self.publish("update", 2)["reached"], COUNT + PARTITIONS)
         report = self.cluster.call(f"GET {MATCH}")
         self.assertEqual((report["token_count"], report["funnel"]["token_reported"]), (COUNT, COUNT))
 
         backup = self.cluster.run("export")
         sizes = self.exported_tokens(backup)
-        self.assertEqual((len(sizes), sizes.total()), (12, COUNT))
+        self.assertEqual((len(sizes), sizes.total()), (PARTITIONS, COUNT))
         self.assertNotIn(None, sizes)
         self.cluster.call(f"DELETE {MATCH}/state")
         self.assertEqual(self.exported_tokens(self.cluster.run("export")), Counter())
@@ -70,7 +72,7 @@ class PartitionTests(unittest.TestCase):
 
         self.cluster.stop(["n3"], kill=True)
         wait_for("the failover", self.has_failed_over)
-        self.assertEqual(self.publish("end", 3)["reached"], COUNT)
+        self.assertEqual(self.publish("end", 3)["reached"], COUNT + PARTITIONS)
         self.control("wait", tokens_of=BUNDLE, activities=COUNT, ended=True)
 
     def has_failed_over(self) -> bool:
