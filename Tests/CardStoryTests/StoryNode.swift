@@ -230,7 +230,7 @@ import Wire
             startExpirationSeconds: 1_800)
         if let splitThreshold {
             (owner.partitions.threshold, owner.partitions.countMin, owner.partitions.ownersMin) = (splitThreshold, 3, 1)
-            owner.partitions.pollMilliseconds = Self.sleepMax
+            owner.partitions.pollMilliseconds = 4 * Time.hour
         }
         var settings = NodeCoreSettings(core: owner, clusterName: "story", voters: ["n1"])
         settings.coordinator.placedOnly = shards

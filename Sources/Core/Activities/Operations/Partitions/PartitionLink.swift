@@ -5,6 +5,7 @@ import CarillonActivityTypes
 struct PartitionLink {
     /// The pause between two messages grows while the reports stay the same.
     private static let pauseMin: Int64 = 50
+    private static let quickPauseMax: Int64 = 800
     private static let retryMilliseconds: Int64 = 200
     private static let retriesBeforeRelay: Int64 = 3
 
@@ -43,7 +44,7 @@ struct PartitionLink {
     /// `last` is the activity's latest change. Returns false for a report that is older than an earlier one.
     mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
         guard new.position ?? position >= position else { return false }
-        pause = new == report ? min(4 * pause, pauseMax) : Self.pauseMin
+        pause = new != report ? Self.pauseMin : pause < Self.quickPauseMax ? 4 * pause : pauseMax
         (report, position, isMissing) = (new, new.position ?? position, new.position == nil)
         (unanswered, wasRelayed) = (0, isRelayed)
         if position < sentUpTo || isMissing {
