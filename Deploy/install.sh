@@ -10,7 +10,7 @@ toolchain_packages=(binutils g++ libc6-dev libcurl4-openssl-dev libedit2 libncur
 build_packages=(libzmq3-dev libnghttp2-dev libssl-dev libsqlite3-dev libtomlplusplus-dev libjemalloc-dev
     libmicrohttpd-dev zlib1g-dev libcurl4-openssl-dev)
 # what the tests talk to besides: a Python producer and independent HTTP/2 programs
-test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin)
+test_packages=(python3 python3-venv sqlite3 curl nghttp2-client nghttp2-server iproute2 nftables tinyproxy-bin zsh fish)
 # producers and APNs clients of others, for the tests
 python_packages=('pyzmq>=26,<28' 'aioapns>=4,<5' 'h2>=4.1,<5' 'standardwebhooks>=1,<2' 'pyjwt[crypto]>=2.8,<3')
 # what the benchmarks compare with

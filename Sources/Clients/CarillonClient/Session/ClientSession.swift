@@ -202,8 +202,8 @@ final class ClientSession {
         failuresInARow += 1
         let enough = refused ? nodes : max(nodes, Self.failuresMax)
         if failuresInARow >= enough {
-            let why = refused ? "" : "the handshake failed: wrong server key, or not a Carillon node"
-            failAll(Fault(.refusedConnection, why))
+            let causes: String = "wrong server key, over `connections_per_minute`, or not a Carillon node"
+            failAll(Fault(.refusedConnection, refused ? "" : "the handshake failed: " + causes))
             failuresInARow = 0
         }
         if nodes > 1 { effects.append(.changeNode) }
