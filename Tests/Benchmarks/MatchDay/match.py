@@ -45,13 +45,14 @@ class Match:
         self._apns: MockAPNs = apns
         self._record: Record = apns.record
         self._devices: int = devices
+        self._has_kit: bool = bool(phone_listener)
         self._score: int = 0
         self._point_of_second: float = random.random()
         self._on_tokens: range = workload.on_ios_17(devices)
         print(f"\n{devices:,} devices, in {self.nodes.directory}", flush=True)
 
     def register(self) -> float:
-        batches = workload.batches(workload.device, range(self._devices))
+        batches = workload.batches(functools.partial(workload.device, has_kit=self._has_kit), range(self._devices))
         with self._phase(f"register (owner {self.nodes.registry_owner()})"):
             began = time.monotonic()
             self.producer.post_all("devices", batches)

@@ -10,7 +10,8 @@ import workload
 from http_load import post
 from nodes import PHONE_SECRET
 
-CARDS, CHECK, TOKEN = "cards", "check", "token"
+# CARDS is the list of release 0.3, which has no statuses.
+CARDS, LIST, CHECK, TOKEN = "cards", "list", "check", "token"
 ACTIVITY = "match-1"
 
 
@@ -30,8 +31,9 @@ def jwt(number: int) -> str:
 def request(form: str, number: int, closes: bool = False) -> str:
     fields: dict[str, object] = {"user": f"user-{number}", "device": f"phone-{number}"}
     card = {"instance": 1, "generation": 1}
-    if form == CARDS:
-        path, fields = "devices", fields | {"cards": [{"activity": ACTIVITY} | card]}
+    if form in (CARDS, LIST):
+        status = {"status": "running"} if form == LIST else {}
+        path, fields = "devices", fields | {"cards": [{"activity": ACTIVITY} | card | status]}
     elif form == CHECK:
         path, fields = f"activities/{ACTIVITY}/cards/check", fields | card
     else:
@@ -47,7 +49,7 @@ def report_form(port: int) -> str:
     connection.request("POST", f"/v1/apps/football/activities/{ACTIVITY}/cards/check", "{}")
     status = connection.getresponse().status
     connection.close()
-    return {401: CHECK, 404: CARDS}[status]
+    return {401: LIST, 404: CARDS}[status]
 
 
 def after_start(form: str, numbers: Iterable[int], closes: bool = False) -> Iterator[str]:
@@ -56,5 +58,6 @@ def after_start(form: str, numbers: Iterable[int], closes: bool = False) -> Iter
         has_token = workload.is_on_ios_17(number)
         if has_token:
             yield request(TOKEN, number, closes)
-        if form == CARDS or not has_token:
-            yield request(form, number, closes)
+        yield request(form, number, closes)
+        if form == LIST and not has_token:
+            yield request(CHECK, number, closes)

@@ -28,7 +28,7 @@ class ReportCosts:
         with contextlib.ExitStack() as stack:
             match, nginx = self._started_match(stack, count, "plain"), Nginx(stack, self._apns.directory)
             own = phones.report_form(match.nodes.phone_ports[0])
-            for form in dict.fromkeys((own, phones.CARDS, phones.TOKEN)):
+            for form in (own, phones.TOKEN) + ((phones.CHECK,) if own == phones.LIST else ()):
                 numbers = workload.on_ios_17(count) if form == phones.TOKEN else range(count)
                 cost, reference = self._costs(match, nginx, form, numbers, "kept")
                 note = f"{cost / reference:.1f} x nginx ({reference:.0f} us)"
