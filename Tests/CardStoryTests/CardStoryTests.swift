@@ -10,6 +10,10 @@ import Testing
 
     /// Stories that have shown a fault, a minute between their steps.
     static let regressions: [String: [Action]] = [
+        "a guest keeps a card with a token at sign-in": [
+            .phone(0, .signIn("")), .phone(0, .allow), .phone(0, .follow("red")), start("red"),
+            .phone(0, .signIn("bob")), .backend("a1", .update(.quiet)),
+        ],
         "a guest returns after a sign-out": [
             .phone(0, .signIn("")), .phone(0, .follow("red")), start("red"), .phone(0, .signIn("ann")),
             .phone(0, .signIn("")), .phone(0, .follow("red")),

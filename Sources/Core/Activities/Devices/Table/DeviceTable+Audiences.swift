@@ -4,6 +4,8 @@ package import CarillonActivityTypes
 extension DeviceTable {
     /// How many slots a walk may test for each device that it is to return.
     private static let testsPerDevice: Int = 32
+    /// Backends may give all users' phones the same short device ID.
+    private static let uniqueIDBytesMin: Int = 16
 
     /// The next devices of a topic. A device that follows it throughout the walk is never missed. With a `filter` of
     /// homes, the result may be short or empty before the cursor is finished.
@@ -22,13 +24,19 @@ extension DeviceTable {
         return found.compactMap(name(at:))
     }
 
-    /// The home of a device, or of an update token if `name` is empty. A phone may use its new name before the
-    /// registry has it, so with `isOfPhone` an unknown name gets the home of the guest with the same device ID.
+    /// The home of a device, or of an update token if `name` is empty.
+    ///
+    /// A phone that signs in uses its new name before its device tokens have moved there. So a name without any has
+    /// the home of the guest with the same device ID, provided that the ID stands for one phone.
     package func home(of name: DeviceName, token: [UInt8] = [], isOfPhone: Bool = false) -> UInt32 {
         guard name.isNamed || !name.user.isEmpty else { return AudienceSplit.home(token: token) }
-        let known: Int? =
-            slot(of: name) ?? (isOfPhone ? slot(of: DeviceName(app: name.app, user: [], device: name.device)) : nil)
-        return known.map { homes[$0] } ?? AudienceSplit.home(user: name.user[...], device: name.device[...])
+        let own: Int? = slot(of: name)
+        if isOfPhone || name.device.count >= Self.uniqueIDBytesMin, own.map(hasTokens) != true,
+            let guest = slot(of: DeviceName(app: name.app, user: [], device: name.device))
+        {
+            return homes[guest]
+        }
+        return own.map { homes[$0] } ?? AudienceSplit.home(user: name.user[...], device: name.device[...])
     }
 }
 

@@ -273,6 +273,8 @@ package final class DeviceTable {
         countIfTokenless(device, 1)
     }
 
+    func hasTokens(at device: Int) -> Bool { entries[device].firstToken >= 0 }
+
     package var hasMutes: Bool { !mutes.isEmpty }
     package var hasEndedTopics: Bool { endedTopicCount > 0 }
 
