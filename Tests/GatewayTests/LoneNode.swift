@@ -62,6 +62,8 @@ final class LoneNode {
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }
     }
 
+    var wallMilliseconds: Int64 { now.wallMilliseconds }
+
     /// Lets some time pass.
     func turn(milliseconds: Int64 = 50) {
         now.wallMilliseconds += milliseconds

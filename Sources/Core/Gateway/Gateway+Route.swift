@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCluster
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -26,7 +27,7 @@ extension Gateway {
         switch ways {
         case (.nowhere(let fault), _), (_, .nowhere(let fault)):
             refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)
-        case (.here, .here):
+        case (.here, .here) where core.owner.split(of: activity.name) == nil:
             trace(publish, .ownedHere)
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
             let channel = input(publish, inspection, origin, call, app: app)

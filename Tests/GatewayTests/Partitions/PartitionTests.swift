@@ -101,6 +101,37 @@ import Wire
         #expect(cluster.takePushes(.start).count == (isMoved ? 40 : 0))
     }
 
+    @Test func aStartThatIsAboutToLeaveCannotBeCancelled() throws {
+        try cluster.addFollowers(0..<40)
+        try cluster.publish("start", toTopic + #","not_before_ms":1789000030000"#)
+        cluster.wait(milliseconds: 1_789_000_028_000 - cluster.node.wallMilliseconds)
+        #expect(try cluster.ask(#""schedule","activity":"match","action":"cancel""#) == "superseded")
+    }
+
+    @Test func everyScheduledStartGetsItsOutcomeAfterAMove() throws {
+        try cluster.addTokens(100..<125)
+        try cluster.addFollowers(0..<40)
+        for user in 0..<40 { try cluster.publish("start", #","user":"u\#(user)","not_before_ms":1789000100000"#) }
+        cluster.moveAll()
+        cluster.wait(milliseconds: 1_789_000_135_000 - cluster.node.wallMilliseconds)
+        #expect(cluster.takePushes(.start).count == 40)
+        try cluster.ask(#""status","activity":"match","id":"e3""#)
+        #expect("\(cluster.node.lastResponse.map { "\($0)" } ?? "")".contains("apnsAccepted"))
+    }
+
+    @Test func aTokenThatGainsItsUserKeepsOneSender() throws {
+        try start()
+        _ = cluster.takePushes(.start)
+        for number in 0..<8 {
+            let token: String = #""register","activity":"match","token":"\#(SplitCluster.token(number))""#
+            for name in ["", #","device":"d""#, #","user":"u\#(number)","device":"d""#] {
+                try cluster.ask(token + name)
+            }
+        }
+        try cluster.publish("update")
+        #expect(try cluster.takePushes(.update) == tokens(0..<8) && cluster.report()?.tokenCount == 8)
+    }
+
     @Test func oneUsersCardIsEnded() throws {
         try start()
         try cluster.addTokens(0..<40)

@@ -17,12 +17,12 @@ struct RequestDivider {
     let app: UInt16
     let isOfPhone: Bool
 
-    /// At least one. If the activity itself gets a share, that comes first.
+    /// At least one. The share whose response stands for all comes first.
     func shares(of request: ProducerMessage) -> [Share] {
         var parts: [UInt16?] = split.parts
         switch request {
         case .register(let registration):
-            parts = [part(of: name(registration.user, registration.device), token: registration.token.digits)]
+            return shares(of: registration)
         case .unregister(let registration):
             parts = holders(of: name(registration.user, registration.device), token: registration.token.digits)
         case .devices(let devices):
@@ -35,6 +35,20 @@ struct RequestDivider {
         default: break
         }
         return parts.map { Share(part: $0, request: request) }
+    }
+
+    /// A backend may have registered the token with less of its name before, and so in another part.
+    private func shares(of registration: Registration) -> [Share] {
+        let (device, token): (DeviceName, [UInt8]) = (
+            name(registration.user, registration.device), registration.token.digits
+        )
+        let own: UInt16? = part(of: device, token: token)
+        let shorter: [UInt16?] =
+            isOfPhone ? [] : [name("", registration.device), name("", "")].map { part(of: $0, token: token) }
+        return [Share(part: own, request: .register(registration))]
+            + split.parts.filter { $0 != own && shorter.contains($0) }.map {
+                Share(part: $0, request: .unregister(registration))
+            }
     }
 
     private func name(_ user: String, _ device: String) -> DeviceName {

@@ -17,7 +17,7 @@ extension Gateway {
         guard case .session = call.caller, case .update(let lines) = request.action, lines.count == 1,
             !request.keepsOwners, !request.isFromAdmin, core.featureLevel.supports(.cardControl),
             core.owner.maySend,
-            let line = lines[0], let list = Self.list(in: line, app, rights, at: now.wallMilliseconds),
+            let line = lines[0], let list = Self.list(in: line, app, rights, now: now),
             core.owner.isRoutine(list)
         else { return false }
         effects.append(.input(.cardLists([list])))
@@ -49,20 +49,20 @@ extension Gateway {
         else { return }
         let rights: DeviceRights = settings.access.deviceRights(
             user: String(decoding: forward.user, as: UTF8.self), isAdmin: false, app: request.app)
-        let time: Int64 = now.wallMilliseconds - ListRelay.transitMilliseconds
         let lists: [CardList] = (0..<lines.count).compactMap { index in
-            lines[index].flatMap { Self.list(in: $0, app, rights, at: time) }
+            lines[index].flatMap { Self.list(in: $0, app, rights, now: now) }
         }
         effects.append(.input(.cardLists(lists)))
     }
 
     /// Nil unless the line has nothing but a list of cards.
-    private static func list(in bytes: [UInt8], _ app: UInt16, _ rights: DeviceRights, at time: Int64) -> CardList? {
+    private static func list(in bytes: [UInt8], _ app: UInt16, _ rights: DeviceRights, now: Moment) -> CardList? {
         guard let line = try? DeviceLine(bytes), let cards = line.cards, rights.refusal(of: line) == nil,
             line.tokens.isEmpty, line.traits == DeviceTraits(), line.environment == nil, !line.controlsCards,
             line.topics == nil, line.addedTopics.isEmpty, line.removedTopics.isEmpty
         else { return nil }
         return CardList(
-            device: DeviceName(app: app, user: line.user, device: line.device), cards: cards, reportedAt: time)
+            device: DeviceName(app: app, user: line.user, device: line.device), cards: cards,
+            reportedAt: now.wallMilliseconds - ListRelay.transitMilliseconds)
     }
 }

@@ -10,7 +10,7 @@ struct ListRelay {
 
     /// The number of a relayed batch, which the gateway never assigns. It gets no response.
     static let request: UInt64 = .max - 1
-    /// A receiver dates a list this far back, so that it never counts as newer than it is.
+    /// A list is dated this far back, so that it never counts as newer than it is.
     static let transitMilliseconds: Int64 = 1_000
     private static let gatherMilliseconds: Int64 = 200
 

@@ -116,7 +116,7 @@ package final class CardLayer {
         guard context.knowsDevices, context.settings.cardPolicies[list.device.app] != nil, list.isPlain,
             let profile = registry.table.profileWithoutTopics(of: list.device)
         else { return false }
-        return profile.cards.allSatisfy(\.isCurrent) && profile.cardsReportedAt > 0
+        return profile.cards.allSatisfy { $0.isCurrent && $0.generation > 0 } && profile.cardsReportedAt > 0
     }
 
     /// Takes a routine list, which every node gets and none stores.

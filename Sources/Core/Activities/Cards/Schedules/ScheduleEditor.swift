@@ -48,9 +48,12 @@ package final class ScheduleEditor {
 
     // MARK: Moving and cancelling
 
-    /// Returns how many starts it has changed.
-    package func apply(_ input: ScheduleInput) throws(Fault) -> Int {
+    /// Returns how many starts it has changed. It refuses those that are due within `margin` milliseconds.
+    package func apply(_ input: ScheduleInput, margin: Int64 = 0) throws(Fault) -> Int {
         let requests: [StartRequest] = try find(input)
+        guard requests.allSatisfy({ $0.dueAt > now + margin }) else {
+            throw Fault(.superseded, "the start is about to leave; publish an update or an end instead")
+        }
         switch input.operation {
         case .move(let time):
             for request in requests { try checkMove(of: request, to: time) }

@@ -12,6 +12,9 @@ package final class AudienceShare {
     /// Whether the key is among `SplitTable.takeChanged`.
     var hasChanged: Bool = false
 
+    /// The activity's starts that have settled here, which its feed may not be watching yet.
+    private var settledStarts: [StoredEvent] = []
+
     init(_ split: AudienceSplit, part: UInt16?) { (self.split, self.part) = (split, part) }
 
     /// Whether this is an activity that has left all devices to its partitions.
@@ -20,6 +23,13 @@ package final class AudienceShare {
     package func includes(_ home: UInt32) -> Bool { split.includes(home, in: part) }
 
     func record(_ result: EventResult, of event: EventReference) { results[event] = result }
+
+    func noteSettled(_ event: StoredEvent) { if part == nil, event.isStart { settledStarts.append(event) } }
+
+    package func takeSettledStarts() -> [StoredEvent] {
+        defer { settledStarts = [] }
+        return settledStarts
+    }
 
     package func keepResults(of events: [EventReference]) {
         guard results.count > events.count else { return }

@@ -35,6 +35,7 @@ package final class SplitTable {
         var result: EventResult = EventResult(.active, outcome, event.tally)
         result.isDemoted = event.isDemoted
         keyState.share?.record(result, of: EventReference(event.record))
+        keyState.share?.noteSettled(event)
         noteChange(of: keyState)
     }
 

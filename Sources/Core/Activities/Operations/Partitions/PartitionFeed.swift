@@ -51,7 +51,7 @@ final class PartitionFeed {
     /// Why the activity takes no change now.
     var refusal: Fault? {
         if isOver { return Fault(.shardMoves, "the activity is being forgotten") }
-        return log.isFull ? Fault(.overloaded, "a partition of the activity is not responding") : nil
+        return log.isFull ? Fault(.overloaded, "too many changes are waiting for the activity's partitions") : nil
     }
 
     /// The events that still need a receipt, and whose producers have their acknowledgement.
@@ -121,6 +121,10 @@ final class PartitionFeed {
         guard !isOver else { return }
         share.others = links.reduce(into: AudienceTotals()) { $0.add(totals(of: $1) ?? AudienceTotals()) }
         if links.contains(where: { totals(of: $0) == nil }) { share.others.isInUse = true }
+        for start in share.takeSettledStarts() where events[EventReference(start.record)] == nil {
+            events.watch(start, at: position)
+            for index in links.indices { links[index].hurry() }
+        }
         events.review()
     }
 

@@ -14,6 +14,8 @@ package import Wire
 package final class SplitActivities {
     /// How often a feed that cannot send is looked at again, in milliseconds.
     private static let waitMilliseconds: Int64 = 100
+    /// A partition whose clock is ahead, or that is failing over, could send a start before it hears of a later change.
+    private static let marginMilliseconds: Int64 = 5_000
 
     /// In milliseconds since boot.
     private(set) var deadline: Int64 = .max
@@ -72,7 +74,8 @@ package final class SplitActivities {
         let feed: PartitionFeed? = keys.states[input.key].flatMap { feeds[$0] }
         if let fault = feed?.refusal { return context.outbox.refuse(input.origin, fault.code, fault.detail) }
         do throws(Fault) {
-            let count: Int = try inspector.cards.schedules.apply(input)
+            let count: Int = try inspector.cards.schedules.apply(
+                input, margin: feed == nil ? 0 : Self.marginMilliseconds)
             let reply: Reply = .cards(.changed(devices: count))
             guard let feed else { return context.buffer.respondAfterWrites(shard, input.origin, reply) }
             if count > 0 { feed.append(ActivityChange(input)) }
@@ -116,7 +119,10 @@ package final class SplitActivities {
 
     func review(_ keyState: KeyState) {
         guard let feed = feeds[keyState] else { return }
-        guard feed.isDissolved else { return feed.review() }
+        guard feed.isDissolved else {
+            feed.review()
+            return deadline = min(deadline, feed.deadline)
+        }
         let responses: [(origin: UInt64, reply: Reply)] = feed.takeResponses()
         feeds.removeValue(forKey: keyState)
         context.buffer.deleteSplit(of: keyState)

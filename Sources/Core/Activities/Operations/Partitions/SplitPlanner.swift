@@ -33,7 +33,7 @@ struct SplitPlanner {
         guard context.featureLevel.supports(.partitions), context.shards.membersCount >= settings.ownersMin,
             context.knowsDevices, keyState.isUsed, keyState.share == nil, !keyState.isChannel,
             !keyState.stem.isOfPartition, !keyState.hasEnded || keyState.newest?.isDue(now: context.now) == false,
-            max(devices, keyState.subscribers.tokenCount) <= most * 2 / 3, starts <= Self.startsMax
+            max(devices, keyState.subscribers.tokenCount) <= most / 2, starts <= Self.startsMax
         else { return nil }
         let id: Int64 = context.now.wallMilliseconds
         let shards: [UInt16] = Self.choose(
