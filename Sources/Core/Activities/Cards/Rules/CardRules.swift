@@ -45,7 +45,9 @@ struct CardRules {
     // MARK: A phone without a card
 
     private func begin(_ wanted: Wanted, _ sent: Sent, _ seen: Seen, _ now: Int64) -> CardDecision {
-        if sent.state == .signedOut, wanted.startToken == nil { return .wait(.signedOut) }
+        // A new owner's registry may lag, and still have the token from before the sign-out.
+        let hasReturned: Bool = wanted.startToken.map { $0.registeredAtMilliseconds >= sent.card?.sentAt ?? 0 } ?? false
+        if sent.state == .signedOut, !hasReturned { return .wait(.signedOut) }
         guard wanted.audience == .member else { return .wait(wanted.audience.reason) }
         if wanted.phase == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
         let returns: Bool = sent.fate != .unchanged
