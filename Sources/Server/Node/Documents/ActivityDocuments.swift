@@ -224,8 +224,10 @@ struct ActivityDocuments {
         devices.write(diagnosis, &json)
         if let fault = diagnosis.tokenFaults.keys.max() { json.member("quarantine", fault) }
         if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
+        // The channels of a split activity belong to its partitions.
         if starts["channel", default: 0] > 0,
-            core.owner.inspector.view(of: row.key, now: now)?.activity.funnel?.channelID != nil
+            let funnel = core.owner.inspector.view(of: row.key, now: now)?.activity.funnel,
+            funnel.channelID != nil || !funnel.topics.isEmpty && core.owner.split(of: row.key) != nil
         {
             json.member("has_automatic_channel", true)
         }
