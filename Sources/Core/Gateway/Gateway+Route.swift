@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonCluster
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonOwner
 import CarillonPrimitives
 import Codes
 import LiveActivity
@@ -26,7 +27,7 @@ extension Gateway {
         switch ways {
         case (.nowhere(let fault), _), (_, .nowhere(let fault)):
             refuseOrAskAnother(OutgoingRequest(publish, inspection, core), call, fault, core, now: now)
-        case (.here, .here):
+        case (.here, .here) where core.owner.split(of: activity.name) == nil:
             trace(publish, .ownedHere)
             let origin = rememberOwn(publish.sequence, .publish, call, receipts: publish.receipts, now: now)
             let channel = input(publish, inspection, origin, call, app: app)
@@ -130,6 +131,7 @@ extension Gateway {
         guard let app = request.appBytes.map({ appIndex($0) }) ?? 0 else {
             return refuse(pending(request.sequence, .get, call), Fault(.unknownApp))
         }
+        guard let request = directToParts(request, app, call, core, now: now) else { return }
         switch request {
         case .get(let get):
             direct(request, .get, call, core.route(get.target.name, now: now), core, now: now) { origin in
@@ -273,7 +275,10 @@ extension Gateway {
         _ core: NodeCore, now: Moment, _ input: (UInt64) -> NodeInput
     ) {
         switch inOrder(way, of: request.dependsOnOrder ? shard(of: request, core) : nil, call) {
-        case .here: effects.append(.input(input(rememberOwn(request.sequence, kind, call, now: now))))
+        case .here:
+            var own: NodeInput = input(rememberOwn(request.sequence, kind, call, now: now))
+            if call.part != nil, case .request(let inner) = own { own = .request(.forPart(inner)) }
+            effects.append(.input(own))
         case .node(let member):
             let outgoing = OutgoingRequest(request, kind, shard: shard(of: request, core))
             handOn(outgoing, call, to: member, core, now: now)
@@ -317,7 +322,7 @@ extension Gateway {
         case .session(let serial): (serial, nil)
         case .peer(let call): (0, call)
         case .joint(let joint, _): joints.caller(of: joint).map { home(of: $0) } ?? (0, nil)
-        case .newChannel, .movedEvent, .listing: (0, nil)
+        case .newChannel, .movedEvent, .listing, .part: (0, nil)
         }
     }
 
