@@ -31,6 +31,6 @@ package struct PhoneLoad: Sendable {
         let spread: Int64 = max(Self.spreadMilliseconds.lowerBound, retriesEnd - now)
         return HTTPResponse(
             refusing: .overloaded, "Too many requests of phones are waiting",
-            retryMilliseconds: Self.retryMillisecondsMin + Int64.random(in: 0...spread, using: &random))
+            retryMilliseconds: Self.retryMillisecondsMin + Int64(random.next(upperBound: UInt64(spread + 1))))
     }
 }

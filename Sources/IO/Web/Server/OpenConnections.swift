@@ -1,4 +1,4 @@
-import CLinux
+internal import CLinux
 import Loops
 
 /// The connections of one listener, by descriptor. At a limit it evicts one, whichever thread serves it. The library

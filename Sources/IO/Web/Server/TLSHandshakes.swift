@@ -1,5 +1,5 @@
-import CLinux
-import CMicroHTTP
+internal import CLinux
+internal import CMicroHTTP
 import Loops
 
 /// Suspends new TLS connections while they wait for their client.
