@@ -56,7 +56,8 @@ final class Person {
         if all.isDisjoint(with: muted) { return false }
         let own = all.intersection(audiences)
         if own.isEmpty || all != match.audiences(dueBy: time) { return nil }
-        return own.isSubset(of: muted) ? true : own.isDisjoint(with: muted) && own.contains(where: \.isTopic) ? false : nil
+        return own.isSubset(of: muted)
+            ? true : own.isDisjoint(with: muted) && own.contains(where: \.isTopic) ? false : nil
     }
 
     // MARK: Reports

@@ -145,14 +145,18 @@ import Foundation
         holder.handset.version >= 18 && match.starts.contains(where: \.audience.isTopic)
     }
 
-    private func post(_ match: Match, _ path: String, _ body: String, mayConflict: Bool = false, then: ((HTTPResponse) -> Void)? = nil) {
+    private func post(
+        _ match: Match, _ path: String, _ body: String, mayConflict: Bool = false, then: ((HTTPResponse) -> Void)? = nil
+    ) {
         match.changedAt = timeline.now
         let request = HTTPRequest(
             method: "POST", target: "/v1/apps/\(StoryNode.app)/activities/\(match.name)/\(path)",
             header: ["idempotency-key": "e\(lastEvent)"], body: Array(body.utf8))
         node.serve(request) { [timeline] response in
             timeline.trace("\(match.name)/\(path) \(body) -> \(response.status) \(response.text)")
-            if response.status >= 300, response.status != 409 || !mayConflict { timeline.fail("\(match.name)/\(path) is refused: \(response.text)") }
+            if response.status >= 300, response.status != 409 || !mayConflict {
+                timeline.fail("\(match.name)/\(path) is refused: \(response.text)")
+            }
             then?(response)
         }
     }
