@@ -94,6 +94,7 @@ extension EndToEnd {
             }
             let admin = try trial.client(admin: true)
             _ = try await trial.createChannel("match/7", admin)
+            #expect(eventually(within: 5000) { !trial.log.lines("command").isEmpty })
             let created = trial.log.lines("command").first
             #expect(created?["who"]?.string == "ops" && created?["what"]?.string == "channel create")
             #expect(created?["about"]?.string == "cricket/channel/match/7" && created?["result"]?.string == "ok")

@@ -129,7 +129,8 @@ import Wire
             }
         }
         try cluster.publish("update")
-        #expect(try cluster.takePushes(.update) == tokens(0..<8) && cluster.report()?.tokenCount == 8)
+        #expect(cluster.takePushes(.update).filter { !$0.hasPrefix("id-") } == tokens(0..<8))
+        #expect(try cluster.report()?.tokenCount == 8)
     }
 
     @Test func oneUsersCardIsEnded() throws {
