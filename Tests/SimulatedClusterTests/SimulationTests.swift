@@ -55,6 +55,13 @@ import Testing
         #expect(report.partitionOffers > 20)
     }
 
+    /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
+    @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
+        var options = SimulationOptions()
+        (options.nodes, options.plan) = (5, .erasure)
+        #expect(Simulation.run(seed: 179_855_697_312_671, options: options).violations.isEmpty)
+    }
+
     /// A node stands still for 682 ms, and its clock is set back by a second before its core looks.
     @Test func aPauseThatNoClockShowsIsExcused() {
         var options = options(nodes: 3, chaos: 60_000)

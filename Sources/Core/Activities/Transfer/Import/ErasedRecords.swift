@@ -82,7 +82,7 @@ struct ErasedRecords {
                 (time, hasStart) = (audience.event.acceptedAt, true)
             case .start(let start):
                 started.insert(start.device)
-                (users, time) = ([start.user], start.since)
+                (users, time) = ([start.user], importer.erasableTime(of: start))
             default: return false
             }
             guard users.allSatisfy({ isErased($0, since: time, key) }) else { return false }

@@ -39,6 +39,14 @@ extension RecordImporter {
         return true
     }
 
+    /// The time that decides whether an erasure covers `start`. A record's own time also advances by itself, for
+    /// example at a failover, so it counts only if the device is registered.
+    func erasableTime(of start: TransferRecord.Start) -> Int64 {
+        guard let app = context.appIndex[start.key.app] else { return start.since }
+        let device: DeviceName = DeviceName(app: app, user: start.user, device: start.device)
+        return registry.table.slot(of: device) == nil ? 0 : start.since
+    }
+
     func add(_ start: TransferRecord.Start) throws(Fault) -> Bool {
         let state: StartState = try Self.states.named(start.state, by: \.name, field: "state")
         if start.card?.control != nil { try requireCardControl() }
@@ -50,7 +58,7 @@ extension RecordImporter {
         let device = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
         guard start.instance == cards.queries.starts(of: keyState).instance,
             cards.queries.starts(of: keyState).start(on: device) == nil,
-            !registry.wasErased(device, since: start.since)
+            !registry.wasErased(device, since: erasableTime(of: start))
         else { return false }
         guard !options.isDryRun else { return true }
         guard try cards.importer.add(start, as: state, to: keyState) else { throw missing("audience", of: start.key) }
