@@ -29,6 +29,8 @@ struct CardChecks {
         guard activity.course == .continues, phone.keeps(activity) else { return nil }
         let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
         guard let newest = cards.max(by: { $0.generation < $1.generation }) else {
+            // Repeats are limited, so a connection that keeps losing them can use them up.
+            if phone.lostStartCount > 1 { return nil }
             // A start that may have arrived is repeated only for an app that lists its cards.
             return phone.missed.contains(activity.index) || phone.hasKit && activity.includes(phone)
                 ? "is not started again, though the app lacks it" : nil

@@ -44,6 +44,8 @@ final class StoryPhone {
     let ordinaryToken: String
     private(set) var cards: [Card] = []
     private(set) var missed: Set<Int> = []
+    /// Starts that a sick connection to APNs has lost.
+    var lostStartCount: Int = 0
     private(set) var registeredAt: Int64?
     /// When the cluster confirmed the request that the role is about.
     private(set) var actedAt: Int64?
