@@ -27,6 +27,11 @@ import Testing
             .phone(0, .signIn("")), .phone(0, .allow), .phone(0, .follow("red")), start("red"),
             .phone(0, .unfollow("red", endingCards: true)), .phone(0, .signIn("ann")), .phone(0, .follow("red")),
         ],
+        "a scheduled start does not keep the card of an ended topic": [
+            .phone(0, .signIn("bob")), .phone(0, .allow), .phone(0, .follow("red")), .phone(0, .follow("blue")),
+            start("red"), .backend("a1", .start(.topic("blue"), inMinutes: 100, fallback: false)),
+            .phone(0, .unfollow("red", endingCards: true)),
+        ],
         "a start from before the sign-in follows a newer one": [
             .backend("a1", .start(.user("ann"), inMinutes: 0, fallback: false))
         ] + Array(repeating: .phone(0, .terminate), count: 15) + [

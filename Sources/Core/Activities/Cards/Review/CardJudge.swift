@@ -63,6 +63,10 @@ final class CardJudge {
         let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
         var wanted: Wanted = request.map(wanted) ?? Wanted(phase: .paused, isClosed: true)
         if request == nil { wanted.audience = place == nil ? .never : departure(of: name, sent, from: plan) }
+        // A start that is not due yet does not keep the card of an ended topic.
+        if wanted.phase == .scheduled, sent.state.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
+            wanted.audience = .dropped
+        }
         if plan.hasEnded(now: context.now) { wanted.phase = .ended }
         var facts: CardFacts = facts(of: name, wanted, sent, request, in: plan)
         facts.seen.missingSince = place.flatMap { plan.missingSince[$0] }
