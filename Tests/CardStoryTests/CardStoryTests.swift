@@ -32,6 +32,11 @@ import Testing
             start("red"), .backend("a1", .start(.topic("blue"), inMinutes: 100, fallback: false)),
             .phone(0, .unfollow("red", endingCards: true)),
         ],
+        "a reinstall does not repeat a fallback's alert": [
+            .phone(0, .switchActivities(on: false, opensAfterwards: true)), .phone(0, .signIn("bob")),
+            .backend("a1", .start(.user("bob"), inMinutes: 0, fallback: true)),
+            .phone(0, .reinstall(user: "bob", keepsTokens: true)),
+        ],
         "a start from before the sign-in follows a newer one": [
             .backend("a1", .start(.user("ann"), inMinutes: 0, fallback: false))
         ] + Array(repeating: .phone(0, .terminate), count: 15) + [

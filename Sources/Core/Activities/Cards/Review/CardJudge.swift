@@ -88,7 +88,7 @@ final class CardJudge {
         let table: DeviceTable = registry.table
         let device: StartCandidate? = table.candidate(
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
-        var (wanted, seen): (Wanted, Seen) = (common, Seen())
+        var (wanted, sent, seen): (Wanted, Sent, Seen) = (common, sent, Seen())
         (wanted.activitiesEnabled, wanted.startToken) = (device?.activitiesEnabled, device?.token)
         if wanted.mayTryToken, let token = device?.token, token.fault != nil {
             wanted.mayTryToken = registry.isWorthATrial(token)
@@ -97,6 +97,10 @@ final class CardJudge {
         if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
+            // A reinstalled app has a new name, but its phone has heard the fallback.
+            if wanted.hasFallback, sent.isVacant, hadFallback(as: profile.formerNames, in: plan) {
+                sent.status.marks.insert(.hadFallback)
+            }
         }
         if device != nil, !plan.routineLists.isEmpty,
             let entry = plan.ledger.place(of: name).flatMap({ plan.routineLists[$0] }),
@@ -122,6 +126,12 @@ final class CardJudge {
 
     func isMuted(_ name: DeviceName, in plan: StartPlan) -> Bool {
         registry.table.isMuted((name.user[...], name.device[...]), app: name.app, topics: plan.topics)
+    }
+
+    private func hadFallback(as names: [StartTargets.Recipient], in plan: StartPlan) -> Bool {
+        StartTargets(recipients: names).names(app: plan.ledger.app).compactMap(plan.ledger.place).contains {
+            plan.ledger.status(at: $0).marks.contains(.hadFallback)
+        }
     }
 
     /// The standing of a device that has a record, and that no known start includes.
