@@ -37,6 +37,11 @@ import Testing
             .backend("a1", .start(.user("bob"), inMinutes: 0, fallback: true)),
             .phone(0, .reinstall(user: "bob", keepsTokens: true)),
         ],
+        "a guest's reinstall does not undo the end of a user's card": [
+            .phone(0, .signIn("bob")), .phone(0, .allow), .phone(0, .follow("red")), start("red"),
+            .backend("a1", .endCard(user: "bob")), .phone(0, .signIn("")), .phone(0, .follow("red")),
+            .phone(0, .reinstall(user: "bob", keepsTokens: true)),
+        ],
         "a start from before the sign-in follows a newer one": [
             .backend("a1", .start(.user("ann"), inMinutes: 0, fallback: false))
         ] + Array(repeating: .phone(0, .terminate), count: 15) + [

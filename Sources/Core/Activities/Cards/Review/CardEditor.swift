@@ -93,6 +93,8 @@ final class CardEditor {
         let keepsCard: Bool =
             former.card == nil
             || plan.ledger.device(at: place).device == facts.name.device && own < former.card?.generation ?? .max
+        // A producer's end for the user also covers the user's new installations.
+        if !keepsCard, facts.wanted.isRevoked, facts.sent.card == nil { return nil }
         if former.state == .sending || former.state.mayHaveCard {
             if former.state != .channel, former.card == nil { former.status.state = .joined }
             if former.state == .sending { former.status.state = .unknown }
