@@ -64,6 +64,11 @@ import Testing
         }
     }
 
+    /// APNs delivers the former user's start just after the server has heard of the guest.
+    @Test func aStartThatOutlivesASignOutIsRemoved() async {
+        #expect(await StoryRun.play(StoryWriter.story(seed: 103_988)).failure == nil)
+    }
+
     @Test func everyPhoneShowsTheRightCards() async throws {
         let environment = ProcessInfo.processInfo.environment
         let bounds = (environment["CARILLON_STORIES"] ?? "1..100").split(separator: "..").compactMap { UInt64($0) }

@@ -15,6 +15,8 @@ import Foundation
         var guestChoices: [Report]?
         /// Whether the server has refused statuses in the list of cards, as 0.3 does.
         var omitsStatuses: Bool?
+        /// When the server learned of the last sign-out.
+        var signOutAcceptedAt: Date?
         /// The identifier of the phone that `device` names.
         var owner: String?
         /// The follows and mutes that are in force, oldest first, to repeat under a new device ID.

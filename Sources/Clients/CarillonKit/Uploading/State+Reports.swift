@@ -3,6 +3,8 @@ import Foundation
 /// Derives the outbox from what is known about the phone.
 extension Store.State {
     private static let freshTokenTime: TimeInterval = 20
+    /// How long after a sign-out APNs may still deliver a start for the former user.
+    private static let storedStartTime: TimeInterval = 24 * 3_600
 
     /// The IDs of the reports that can be sent and of the cards that still need their first token.
     var awaited: Set<String> {
@@ -32,13 +34,14 @@ extension Store.State {
     func cardList(now: Date) -> Report { .cards(cards.listed(now: now), withStatuses: omitsStatuses != true) }
 
     /// Asks the server about each running card. Only the app can end one that has no update token. A token that
-    /// was registered just now has had the same answer by push.
+    /// was registered just now has had the same answer by push, unless its start may have been the former user's.
     mutating func queueChecks(in environment: PushEnvironment, now: Date) {
         guard user != nil, omitsStatuses != true else { return }
+        let mayBeStray: Bool = now.timeIntervalSince(signOutAcceptedAt ?? .distantPast) < Self.storedStartTime
         for entry in cards.entries where entry.status == .running && entry.card.isKnownToServer {
             let registeredAt: Date? = Report.activity(entry, in: environment).flatMap(outbox.acceptanceTime)
-            guard abs(now.timeIntervalSince(registeredAt ?? .distantPast)) > Self.freshTokenTime else { continue }
-            outbox.put(.check(entry))
+            let isFresh: Bool = abs(now.timeIntervalSince(registeredAt ?? .distantPast)) <= Self.freshTokenTime
+            if mayBeStray || !isFresh { outbox.put(.check(entry)) }
         }
     }
 
@@ -70,7 +73,7 @@ extension Store.State {
             outbox.put(.topic(topic, isFollowed: false))
         }
         guard !response.isPermanentFailure else { return }
-        isSignedOut = false
+        if isSignedOut { (isSignedOut, signOutAcceptedAt) = (false, now) }
         if report.body.startToken != nil { guestChoices = nil }
         if report == cardList(now: now) { cards.noteListAccepted(now: now) }
     }
