@@ -5,11 +5,12 @@ import http.client
 import json
 import random
 import re
+import signal
 import struct
 import sys
 import time
 import unittest
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -79,7 +80,7 @@ class BackupNodes(Cluster):
         self.load("activities/waiting/tokens", [token | {"device": str(n)} for n, token in enumerate(tokens)])
 
     @contextlib.contextmanager
-    def session(self) -> Iterator[zmq.Socket]:
+    def session(self) -> Iterator[Callable[[list[bytes]], list[bytes]]]:
         keys = self.directory / "data/keys"
         with zmq.Context() as context, context.socket(zmq.DEALER) as socket:
             socket.linger, socket.rcvtimeo = 0, 60_000
@@ -88,9 +89,13 @@ class BackupNodes(Cluster):
             )
             socket.curve_serverkey = zmq.auth.load_certificate(next(keys.rglob("n1.key")))[0]
             socket.connect("tcp://{}:{}".format(*self.address("n1", "PRODUCERS")))
-            socket.send_multipart([b"CRL1", b'{"command":"hello","seq":0}'])
-            socket.recv_multipart()
-            yield socket
+
+            def send(frames: list[bytes]) -> list[bytes]:
+                socket.send_multipart(frames)
+                return socket.recv_multipart()
+
+            send([b"CRL1", b'{"command":"hello","seq":0}'])
+            yield send
 
     def post_frames(self, frames: list[bytes]) -> list[bytes]:
         body = struct.pack(">H", len(frames)) + b"".join(struct.pack(">I", len(frame)) + frame for frame in frames)
@@ -102,6 +107,27 @@ class BackupNodes(Cluster):
             answer.append(rest[4:end])
             rest = rest[end:]
         return answer
+
+    def exchange(self, send: Callable[[list[bytes]], list[bytes]], frames: list[bytes]) -> list[bytes]:
+        """Follows the protocol when a busy machine has paused the node: waits as told, or greets again."""
+        for _ in range(20):
+            response = send(frames)
+            header = json.loads(response[1])
+            if header.get("slug") == "hello-required":
+                send([b"CRL1", b'{"command":"hello","seq":0}'])
+            elif "retry_ms" in header:
+                time.sleep(header["retry_ms"] / 1000)
+            else:
+                break
+        return response
+
+    @contextlib.contextmanager
+    def paused(self, name: str) -> Iterator[None]:
+        self._processes[name].send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self._processes[name].send_signal(signal.SIGCONT)
 
     def start_with_faulty_disks(self) -> None:
         self.set_clock(int(time.time()))
@@ -139,13 +165,18 @@ class OneNodeTests(unittest.TestCase):
     def test_requests_of_every_length_get_the_same_response_over_both(self) -> None:
         """The lengths are part of the HTTP body, and so is every byte that text would treat specially."""
         rng = random.Random(45)
-        with self.nodes.session() as socket:
+        with self.nodes.session() as send:
             for length in [*range(1, 1100), *rng.sample(range(1100, 65_000), 100), 0xBBEF, 0xFEFF]:
                 header = {"command": "devices", "seq": 1, "app": "cricket", "action": "update"}
                 line = json.dumps({"device": "d", name(rng, 20): 1}, ensure_ascii=False).encode()
                 frames = [b"CRL1", json.dumps(header).encode(), line.ljust(length) if length % 2 else b"\xff" * length]
-                socket.send_multipart(frames)
-                self.assertEqual(self.nodes.post_frames(frames)[2:], socket.recv_multipart()[2:], length)
+                if length == 500:
+                    with self.nodes.paused("n1"):
+                        time.sleep(2.2)
+                over_http = self.nodes.exchange(self.nodes.post_frames, frames)
+                over_zeromq = self.nodes.exchange(send, frames)
+                self.assertEqual(len(over_http), 3, (length, over_http))
+                self.assertEqual(over_http[2:], over_zeromq[2:], (length, over_zeromq[1]))
 
     def test_prefer_may_come_in_several_lines(self) -> None:
         body = json.dumps(update()).encode()

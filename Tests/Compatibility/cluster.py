@@ -123,10 +123,16 @@ class Cluster(contextlib.ExitStack):
 
     def call(self, line: str, body: Any = None, key: str = "") -> Any:
         """The JSON response to a request that must succeed."""
-        with self.open(line, body, key) as response:
-            if response.status >= 300:
-                raise AssertionError(f"{line}: {response.status} {response.read().decode()}")
-            return json.load(response)
+        for _ in range(5):
+            with self.open(line, body, key) as response:
+                status, text = response.status, response.read().decode()
+            # A node that a busy machine has paused refuses changes for half a second.
+            if status != 503 or "The node was paused" not in text:
+                break
+            time.sleep(0.5)
+        if status >= 300:
+            raise AssertionError(f"{line}: {status} {text}")
+        return json.loads(text)
 
     def address(self, name: str, listener: str) -> tuple[str, int]:
         return "127.0.0.1", int(self._variables[f"CARILLON_NODE_{name.upper()}_{listener}"].rsplit(":", 1)[1])

@@ -42,11 +42,10 @@ class LargestRequestTests(unittest.TestCase):
         def ping() -> float:
             """Goes on for a second after the response, because some requests leave work behind."""
             longest, until = 0.0, float("inf")
-            with self.nodes.session() as socket:
+            with self.nodes.session() as send:
                 while time.monotonic() < until:
                     sent = time.monotonic()
-                    socket.send_multipart([b"CRL1", b'{"command":"ping","seq":1}'])
-                    socket.recv_multipart()
+                    send([b"CRL1", b'{"command":"ping","seq":1}'])
                     longest = max(longest, time.monotonic() - sent)
                     if done.wait(0.002):
                         until = min(until, time.monotonic() + 1)
