@@ -31,6 +31,14 @@ import Testing
         #expect(tickets.count == 5_003 && tickets.first == 3 && tickets.last == 2)
     }
 
+    @Test func thePartitionsOfOneEventDoNotHoldUpOtherKeys() {
+        var backlog = OfferBacklog()
+        for partition: UInt64 in 1...10 { backlog.add(item(partition), (0..<5_000).map(token)) }
+        #expect(!backlog.isFull)
+        for _ in 0..<2 { backlog.add(item(1), (0..<5_000).map(token)) }
+        #expect(backlog.isFull)
+    }
+
     @Test func itsAlertsGoAheadOfItsPlainUpdatesWithoutStarvingThem() {
         var ready = ReadyLanes()
         for slot: Int32 in 0..<200 { ready.append(slot, at: ReadyLanes.Place(isBulk: true, isUrgent: slot >= 100)) }

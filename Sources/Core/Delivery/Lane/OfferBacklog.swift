@@ -2,15 +2,17 @@
 /// so it queues apart, and the offers of other keys pass it.
 package struct OfferBacklog: Sendable {
     private static let smallAudienceMax: Int = 4_096
-    /// With more large audiences waiting, events had better conflate in the core.
+    /// With more large offers of one key waiting, events had better conflate in the core. The limit is for each key,
+    /// because one event of a split activity comes from several partitions at once.
     private static let largeCountMax: Int = 2
 
     private var fast: OfferQueue = OfferQueue()
     private var slow: OfferQueue = OfferQueue()
-    /// How many large audiences `slow` has taken since it was last empty.
-    private var largeCount: Int = 0
     /// Later offers of these keys, and to tokens that were recalled from them, must stay behind what is in `slow`.
-    private var slowTickets: Set<UInt64> = []
+    /// Each has the number of its large offers since `slow` was last empty.
+    private var slowTickets: [UInt64: Int] = [:]
+    /// The highest of those numbers.
+    private var largeCount: Int = 0
     private var recalled: Set<Destination> = []
 
     package init() {}
@@ -24,11 +26,11 @@ package struct OfferBacklog: Sendable {
         let isLarge: Bool = destinations.count > Self.smallAudienceMax
         guard
             isLarge
-                || !slow.isEmpty && (slowTickets.contains(item.ticket) || !recalled.isDisjoint(with: destinations))
+                || !slow.isEmpty && (slowTickets[item.ticket] != nil || !recalled.isDisjoint(with: destinations))
         else { return fast.add(item, destinations) }
-        if isLarge { largeCount += 1 }
+        let count: Int = slowTickets[item.ticket, default: 0] + (isLarge ? 1 : 0)
+        (slowTickets[item.ticket], largeCount) = (count, max(largeCount, count))
         if item.isRecall { recalled.formUnion(destinations) }
-        slowTickets.insert(item.ticket)
         slow.add(item, destinations)
     }
 
@@ -49,5 +51,5 @@ package struct OfferBacklog: Sendable {
         resetIfDrained()
     }
 
-    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowTickets, recalled) = (0, [], []) } }
+    private mutating func resetIfDrained() { if slow.isEmpty { (largeCount, slowTickets, recalled) = (0, [:], []) } }
 }

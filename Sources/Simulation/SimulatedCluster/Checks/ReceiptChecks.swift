@@ -49,6 +49,8 @@ struct ReceiptChecks: Sendable {
     private var outcomes: [EventMark: Outcome] = [:]
     /// Events that their first owner has let go of unsettled, so that a later one gives their outcome.
     var moved: [EventMark: Move] = [:]
+    /// Events whose activity may have had a partition change its owner since they were acknowledged.
+    private var outlivedParts: Set<EventMark> = []
     /// What APNs has accepted.
     private var taken: Set<EventMark> = []
     /// What APNs has accepted as a push of any owner, since the event was last accepted as new.
@@ -116,6 +118,9 @@ struct ReceiptChecks: Sendable {
         owners[mark] = Owner(node: node, run: run, epoch: epoch)
         if isForwarded { forwarded.insert(mark) }
     }
+
+    /// A shard has a new owner in a world that splits audiences. That owner may say `unknown` for its partitions.
+    mutating func partsMoved() { outlivedParts.formUnion(owners.keys.filter { outcomes[$0] == nil }) }
 
     /// A retry was accepted as a new event because its name had been forgotten. Its outcome says nothing about what
     /// became of the first attempt.
@@ -193,7 +198,7 @@ struct ReceiptChecks: Sendable {
         case .superseded: newest > mark && !pushed.contains(mark)
         case .expired: mayHaveExpired && !pushed.contains(mark)
         case .failed: !hasRead200 && Self.ownReasons.union(refusals[mark.producer] ?? []).contains(report.reason)
-        case .unknown: !isWitness || sent.contains(mark)
+        case .unknown: !isWitness || sent.contains(mark) || outlivedParts.contains(mark)
         case .accepted, .deferred: true
         }
     }

@@ -175,6 +175,7 @@ extension World {
         case .clockOff(_, let offset) where abs(offset) > CoordinatorSettings().clockOffMaxMilliseconds:
             scheme.clockRefusedAt = time
         case .failoverCompleted(let shards, _):
+            if splitThreshold != nil { checks.receipts.partsMoved() }
             hash.mix(shards)
             nemesis.takeOver(node.index, at: time)
             if isAimed, dice.chance(perMille: 150) { strike(node.index, within: 600) }

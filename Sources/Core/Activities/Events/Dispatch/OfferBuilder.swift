@@ -87,7 +87,9 @@ final class OfferBuilder {
             timestamp: event.record.timestampSeconds,
             storedSeconds: context.settings.storedSeconds)
         let expiration = item.expirationSeconds
-        item.isHuge = subscribers.count >= Self.hugeAudienceMin
+        item.isHuge =
+            subscribers.count > Self.smallAudienceMax
+            && subscribers.count + keyState.otherTokenCount(of: event.record.instance) >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if context.settings.traces { item.traceMark = traceRelease(event, of: keyState) }
         for (treatment, destinations) in groups {
