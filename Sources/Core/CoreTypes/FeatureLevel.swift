@@ -30,6 +30,8 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
 extension FeatureLevel {
     /// Something that an older member would refuse, drop or misread.
     package enum Feature: Sendable {
+        /// FCM tokens, and the subscribers that their starts register.
+        case android
         /// Starts with topics, several recipients or localized alerts, and the rows of start requests.
         case audiences
         /// The records of cards, and their renewal.
@@ -58,7 +60,7 @@ extension FeatureLevel {
             case .audiences, .cards, .channelAdoption, .deviceProfiles, .forwardedReload, .lifecycleFields,
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
-            case .cardControl, .partitions: .release04
+            case .android, .cardControl, .partitions: .release04
             }
         }
     }

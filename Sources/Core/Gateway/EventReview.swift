@@ -1,3 +1,4 @@
+import CarillonDelivery
 import Codes
 import LiveActivity
 import Wire
@@ -116,7 +117,7 @@ struct EventReview {
     }
 
     /// The warnings for the acknowledgement. `servesChannel` is given an APNs channel ID.
-    func warnings(servesChannel: ([UInt8]) -> Bool) -> [WireFinding] {
+    func warnings(reachesAndroid: Bool = false, servesChannel: ([UInt8]) -> Bool) -> [WireFinding] {
         var warnings: [WireFinding] = []
         if !isStart, let field = audienceField { warnings.append(WireFinding(warning: .audienceIgnored, at: field)) }
         if isStart, report.followsChannel,
@@ -125,12 +126,21 @@ struct EventReview {
         {
             warnings.append(WireFinding(warning: .inputPushChannelUnknown, at: "aps.input-push-channel"))
         }
+        if reachesAndroid, !fitsFCM { warnings.append(WireFinding(warning: .tooLargeForFCM, at: "aps.content-state")) }
         var findings = report.findings
         if let second { findings += second.findings.filter { !report.findings.contains($0) } }
         for finding in findings where finding.severity == .warning && warnings.count < ProducerProtocol.findingsMax {
             warnings.append(WireFinding(finding, in: publish.payload))
         }
         return warnings
+    }
+
+    /// An event for a channel alone does not go to Android.
+    private var fitsFCM: Bool {
+        let target: Target? = publish.target.name.kind == .activity ? publish.target : publish.activity
+        guard let target, let event = report.event else { return true }
+        return FCMMessage.fits(
+            localized?.payload ?? publish.payload, activity: Array(target.name.ownNameBytes), event: event)
     }
 
     /// The first field that is set and does not apply to this update or end.

@@ -16,6 +16,8 @@ package struct GatewaySettings: Sendable {
     package var apps: [String]
     /// The apps that can send to a second APNs environment.
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
+    /// The apps that also send to Android.
+    package var androidApps: Set<UInt16> = []
     /// Who may use which app and name.
     package var access: AccessControl
     /// The limits of each caller, by name.

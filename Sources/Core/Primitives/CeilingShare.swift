@@ -1,4 +1,4 @@
-/// A node's part of an app's `cluster_per_second`.
+/// A node's part of an app's `cluster_per_second`, or of its Firebase project's quota.
 package struct CeilingShare: Hashable, Sendable {
     /// The index of the app.
     package let app: UInt16
@@ -7,7 +7,14 @@ package struct CeilingShare: Hashable, Sendable {
     /// The part that this node may use, from 0 to 1.
     package let fraction: Double
 
-    package init(app: UInt16, clusterPerSecond: Double, fraction: Double) {
+    package let provider: PushProvider
+    /// Among how many nodes the ceiling is divided.
+    package let members: Int
+
+    package init(
+        app: UInt16, clusterPerSecond: Double, fraction: Double, provider: PushProvider = .apns, members: Int = 1
+    ) {
+        (self.provider, self.members) = (provider, members)
         (self.app, self.clusterPerSecond, self.fraction) = (app, clusterPerSecond, fraction)
     }
 

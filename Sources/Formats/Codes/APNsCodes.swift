@@ -109,12 +109,29 @@ extension Code {
         "If this repeats, check the reason, the network path to APNs and Apple's system status.",
         retryable: true, exit: .temporary)
 
+    /// The service account's file is missing, or is something else.
+    public static let fcmKeyInvalid: Code = Code(
+        "CRL-A125", "fcm-key-invalid", "The Firebase service account cannot be used.",
+        "Set fcm_key_file to the JSON key from Firebase (Project settings, Service accounts).", exit: .config)
+    /// Google is unreachable, or refuses the service account or the project.
+    public static let fcmUnavailable: Code = Code(
+        "CRL-A126", "fcm-unavailable", "Cannot send to FCM.", "Run carillon doctor. The node keeps retrying.",
+        retryable: true, exit: .unavailable)
+    /// FCM accepts requests again.
+    public static let fcmReachable: Code = Code(
+        "CRL-A127", "fcm-reachable", "FCM is reachable again.", "No action is needed.")
+
+    /// A warning: others than the owner may read the service account's key.
+    public static let fcmKeyExposed: Code = Code(
+        "CRL-A128", "fcm-key-exposed", "Other users of this machine can read the Firebase service account's key.",
+        "Run chmod 600 on the file, or chmod 440 if root owns it and the process is in its group.", exit: .config)
+
     /// Area A: what the APNs client may say.
     static let apnsCodes: [Code] = [
         providerKeyMissing, providerKeyNotPEM, providerKeyNotP256, providerKeyExposed, providerKeyNotWritten,
         providerTokenNotSigned, clockSkew, clockAgrees, providerTokenRefused, apnsUnreachable, apnsGoAway,
         apnsTimeout, apnsRefused, apnsBusy, apnsAnswerLost, apnsAnswerUnreadable, apnsManagementFull, apnsStopped,
         apnsSettingsInvalid, wrongEnvironment, apnsReachable, badChannelID,
-        apnsConnectionsLimited, apnsConnectionReplaced,
+        apnsConnectionsLimited, apnsConnectionReplaced, fcmKeyInvalid, fcmUnavailable, fcmReachable, fcmKeyExposed,
     ]
 }

@@ -207,7 +207,8 @@ extension Code {
     public static let budgetShort = condition(
         134, "budget-short",
         "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
-        "Publish less often, or raise the rates in [budget.app] if APNs allows it.")
+        "Publish less often, or raise the rates in [budget.app] if APNs allows it. For Android, ask Google for a higher "
+            + "quota and set fcm_per_minute.")
     /// APNs did not serve the requests on this connection, but served others.
     public static let connectionReplaced = condition(
         135, "connection-replaced", "A degraded APNs connection was replaced in the last 5 minutes.",
@@ -225,6 +226,11 @@ extension Code {
         176, "other-environment-failing", "Pushes to tokens of an app's other APNs environment are failing.",
         "If the key is valid in one environment only, set other_environment_key_id and other_environment_key_file in "
             + "[app.NAME]. Otherwise check the connection to that environment's host.", isWarning: true)
+
+    /// iOS devices are not affected.
+    public static let fcmFailing: Code = condition(
+        177, "fcm-failing", "A node cannot send to an app's Android devices.",
+        "Run carillon doctor, which checks the service account, the project and the connection to FCM.")
 
     /// The refusals are doubted, because thousands of people do not delete an app within a minute.
     public static let tokensDied = condition(
@@ -470,7 +476,7 @@ extension Code {
         appUnserved, appMissing, eventsWithheld,
         shardsLost, copiesMissing, copiesFew, zoneShared,
         statesLate, destinationsLate, apnsCutOff, apnsServesNothing, budgetShort, connectionReplaced, tokensRefused,
-        tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent, otherEnvironmentFailing,
+        tokensDied, eventsRefused, eventRefused, statesMissed, startsSilent, otherEnvironmentFailing, fcmFailing,
         channelsMissing, channelsReplaced, channelsUnmanaged,
         directoryGone, databaseDamaged, diskFailing,
         clockWrong, descriptorsRunOut, descriptorsShort, keysUnreadable, diskFilling,

@@ -156,6 +156,12 @@ extension Code {
         "The activity ended shortly before this start, which has begun a new instance and shows a new card.",
         "If the start was only late, end the activity again. Set `instance` so that late starts are refused.")
 
+    /// A warning: the event fits into an APNs push, but not into an FCM message.
+    public static let tooLargeForFCM: Code = Code(
+        "CRL-P139", "too-large-for-fcm",
+        "Android devices will not get this event, because it exceeds FCM's 4,096 bytes. iOS devices will.",
+        "Shorten the state or the alert.")
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -163,5 +169,6 @@ extension Code {
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
+        tooLargeForFCM,
     ]
 }

@@ -23,9 +23,12 @@ public final class APNsService: Sendable {
     private var contexts: [AppContext] { known.withLock { $0 } }
     private let reporter: Reporter
     private let loops: [SendLoop]
+    private var allLoops: [SendLoop] { loops + fcm.runningLoops }
     private let fence: SendFence
     /// What the apps may send.
     package let budget: LockedSendBudget
+    /// Takes the offers for Android devices.
+    package let fcm: FCMService
     private let management: ManagementLoop
     private let resolver: Resolver
     private let phase = Lock(Phase.fresh)
@@ -52,6 +55,7 @@ public final class APNsService: Sendable {
         let budget = LockedSendBudget(perApp: settings.appBudget)
         self.budget = budget
         loops = (0..<settings.loops).map { SendLoop(number: $0, settings: settings, fence: fence, budget: budget) }
+        fcm = try FCMService(settings, fence: fence, resolver: resolver, onNotice: onNotice)
         management = ManagementLoop(contexts: contexts, settings: settings, resolver: resolver)
     }
 
@@ -64,6 +68,7 @@ public final class APNsService: Sendable {
         }
         guard first else { return }
         management.start()
+        fcm.start(onReports: onReports)
         for loop in loops {
             loop.start(contexts: contexts, settings: settings, resolver: resolver, onReports: onReports)
         }
@@ -72,20 +77,19 @@ public final class APNsService: Sendable {
     /// Takes a batch in, and returns what did not fit because a loop's mailbox is full or the service is stopping:
     /// offer it again later. One destination always goes to the same loop, in the order of the offers.
     public func offer(_ batch: [LaneOffer]) -> [LaneOffer] {
-        if loops.count == 1 { return loops[0].offers.post(batch) ? [] : batch }
-        var shares = [[LaneOffer]](repeating: [], count: loops.count)
-        for offer in batch { shares[loop(of: offer.destination)].append(offer) }
-        var rest: [LaneOffer] = []
-        for (index, share) in shares.enumerated() where !loops[index].offers.post(share) { rest += share }
-        return rest
+        guard batch.contains(where: { $0.destination.provider == .fcm }) else { return loops.offer(batch) }
+        return loops.offer(batch.filter { $0.destination.provider == .apns })
+            + fcm.offer(batch.filter { $0.destination.provider == .fcm })
     }
 
     /// The most offers that wait for one sending loop.
-    package var longestQueue: Int { loops.reduce(0) { max($0, $1.offers.count) } }
+    package var longestQueue: Int { allLoops.reduce(0) { max($0, $1.offers.count) } }
 
     /// Apps and their provider keys that were read anew and can be used.
     public struct Keys: Sendable {
         fileprivate let contexts: [AppContext]
+        /// Nil leaves the service accounts as they are.
+        package var fcm: FCMService.Keys?
     }
 
     /// Reads the provider keys again, for the apps that the service has, in their order, and for new apps behind them;
@@ -103,6 +107,7 @@ public final class APNsService: Sendable {
     /// Serves these apps with these keys from now on. Connections on which an app has sent with another key or bundle
     /// ID are replaced. Call it after `start`.
     public func use(_ keys: Keys) {
+        if let accounts = keys.fcm { fcm.use(accounts) }
         known.withLock { (all: inout [AppContext]) in
             for (context, read) in zip(all, keys.contexts) {
                 context.use(read.tokens, bundleID: read.bundleID)
@@ -111,7 +116,7 @@ public final class APNsService: Sendable {
             let added = Array(keys.contexts.dropFirst(all.count))
             all += added
             management.add(added)
-            for loop in loops { loop.newApps.withLock { $0 += added } }
+            for loop in loops { loop.newApps.withLock { $0 += added as [any SendingApp] } }
         }
         for loop in loops { loop.thread.wakeup.signal() }
     }
@@ -120,8 +125,9 @@ public final class APNsService: Sendable {
     /// are closed so that those cannot arrive late.
     public func lease(_ lease: SendingLease) {
         budget.withBudget { $0.use(lease, now: Clock.bootMilliseconds()) }
+        fcm.budget.withBudget { $0.use(lease, now: Clock.bootMilliseconds()) }
         fence.set(lease)
-        for loop in loops { loop.thread.wakeup.signal() }
+        for loop in allLoops { loop.thread.wakeup.signal() }
     }
 
     /// Drops all earlier offers with these tickets without reports; requests in flight may still arrive. Returns false
@@ -129,16 +135,10 @@ public final class APNsService: Sendable {
     public func withdraw(tickets: [UInt64]) -> Bool {
         guard !tickets.isEmpty else { return true }
         var isTaken = true
-        for loop in loops {
+        for loop in allLoops {
             isTaken = loop.commands.post(.withdraw(tickets: tickets, position: loop.offers.posted)) && isTaken
         }
         return isTaken
-    }
-
-    /// Chooses a loop by FNV-1a of the address. The hash is stable across restarts, so that logs stay comparable.
-    private func loop(of destination: Destination) -> Int {
-        let hash = destination.withAddress { FNV1a.hash($0, from: FNV1a.offsetBasis ^ UInt64(destination.app)) }
-        return Int((hash >> 32) % UInt64(loops.count))
     }
 
     /// Carries out a channel operation of an app and returns what came of it, within connection and request time-out
@@ -159,7 +159,7 @@ public final class APNsService: Sendable {
     }
 
     /// Requests under way on all loops, at most a tenth of a second ago.
-    public var inFlight: Int { loops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
+    public var inFlight: Int { allLoops.reduce(0) { $0 + $1.metrics.withLock(\.inFlight) } }
 
     /// Whether APNs is reachable, combined over all loops by `Reach.merged(with:)`.
     public var reach: Reach { loops.reduce(.idle) { $0.merged(with: $1.reach.withLock { $0 }) } }
@@ -167,12 +167,12 @@ public final class APNsService: Sendable {
     /// Whether the sending and management threads are responsive, regardless of APNs. `now` is the time since boot.
     public func loopsTurn(nowMilliseconds now: Int64) -> Bool {
         management.heartbeat.isHeard(nowMilliseconds: now)
-            && loops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
+            && allLoops.allSatisfy { $0.heartbeat.isHeard(nowMilliseconds: now) }
     }
 
     /// A sample of the recent responses to requests with these tickets.
     public func responses(tickets: Set<UInt64>) -> [TracedResponse] {
-        loops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
+        allLoops.flatMap { loop in loop.responses.withLock { $0.filter { tickets.contains($0.subject.ticket) } } }
     }
 
     /// What was done so far.
@@ -180,10 +180,12 @@ public final class APNsService: Sendable {
         let snapshots = loops.map { loop in loop.metrics.withLock { $0 } }
         var statistics = APNsStatistics()
         statistics.clockSkewSeconds = reporter.skewSeconds
-        statistics.loops = zip(loops, snapshots).map { loop, metrics in
-            APNsStatistics.Loop(
+        statistics.loops = allLoops.map { loop in
+            let metrics: LoopMetrics = loop.metrics.withLock { $0 }
+            return APNsStatistics.Loop(
                 offersWaiting: loop.offers.count, lanes: metrics.lanes, counters: metrics.counters)
         }
+        statistics.android = fcm.statistics()
         let boot = Clock.bootMilliseconds()
         statistics.apps = contexts.map { context in
             Self.sum(snapshots.flatMap(\.apps).filter { $0.index == context.index }, context, boot)
@@ -195,68 +197,11 @@ public final class APNsService: Sendable {
     }
 
     private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, _ boot: Int64) -> APNsStatistics.App {
-        var app = APNsStatistics.App()
-        var metrics = AppMetrics()
-        for part in parts {
-            metrics.merge(part.metrics)
-            app.connections += part.connections
-            app.connects += part.pool.connects
-            app.failedConnects += part.pool.failedConnects
-            app.goAways += part.pool.goAways
-            if let watch = part.otherEnvironment {
-                if let failure = watch.failure, boot - failure.at < otherFailureMilliseconds {
-                    app.otherEnvironmentFailure = part.connectFault?.description ?? failure.reason
-                }
-                continue
-            }
-            if part.connections.isEmpty { app.connectFault = app.connectFault ?? part.connectFault }
-            if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
-                app.lastReplaced = last
-            }
-            if let problem = part.problem, problem.isRecent(bootMilliseconds: boot),
-                problem.milliseconds > app.problem?.milliseconds ?? .min
-            {
-                app.problem = APNsStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
-            }
-        }
-        app.refusals = refusals(parts, boot)
+        var app: APNsStatistics.App = APNsStatistics.App(sumOf: parts, boot)
         app.management = context.management.problem(bootMilliseconds: boot)
         app.managementReplaced = context.management.replacements
-        app.replaced = Sickness.allCases.map { sickness in
-            (sickness.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(sickness.rawValue)] })
-        }
-        app.requests = metrics.requests
-        app.accepted = metrics.accepted
-        app.refused = metrics.refusals
-        app.unprocessed = metrics.unprocessed
-        app.responsesLost = metrics.responsesLost
-        app.timeouts = metrics.timeouts
-        app.heldBack = metrics.heldBack
-        app.latencyNanosecondsP50 = metrics.latency.percentile(0.5)
-        app.latencyNanosecondsP99 = metrics.latency.percentile(0.99)
-        app.latencyNanosecondCounts = metrics.latency.counts
-        let token = context.tokens.metrics(bootMilliseconds: boot)
-        app.tokenAgeMilliseconds = token.ageMilliseconds
-        app.tokensSigned = token.signings
+        (app.tokenAgeMilliseconds, app.tokensSigned) = context.tokens.metrics(bootMilliseconds: boot)
         return app
-    }
-
-    /// How long a failure in the other environment is reported if nothing more is sent there.
-    private static let otherFailureMilliseconds: Int64 = 300_000
-
-    /// Older refusals are no longer reported. This exceeds a lane's longest back-off of 15 minutes.
-    private static let refusalMilliseconds: Int64 = 1_000_000
-
-    /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
-    private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> APNsStatistics.Refusals? {
-        let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
-            let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }
-            guard let streak = record.streak,
-                let time = record.refusedMilliseconds(now: boot, within: refusalMilliseconds)
-            else { return nil }
-            return APNsStatistics.Refusals(milliseconds: time, reason: streak.reason, isWide: streak.isWide)
-        }
-        return found.max { ($0.isWide ? 1 : 0, $0.milliseconds) < ($1.isWide ? 1 : 0, $1.milliseconds) }
     }
 
     /// Ends the service: offers are refused, requests under way may finish within `deadlineMilliseconds`, what still
@@ -269,8 +214,9 @@ public final class APNsService: Sendable {
         }
         guard wasRunning else { return }
         let deadline = Clock.bootMilliseconds() + max(0, deadlineMilliseconds)
-        for loop in loops { loop.stop(deadlineMilliseconds: deadline) }
-        for loop in loops { loop.wait() }
+        let running: [SendLoop] = loops + fcm.stop()
+        for loop in running { loop.stop(deadlineMilliseconds: deadline) }
+        for loop in running { loop.wait() }
         management.stop()
         resolver.stop()
     }

@@ -251,7 +251,7 @@ actor CoreLoop {
             mesh.use(settings)
             notices.use(settings)
             dispatcher.use(settings, keys)
-            core.use(settings.ceilings)
+            core.use(settings.ceilings + dispatcher.fcm.ceilings)
             core.useApps(of: OwnerSettings(settings), now: Moment.now())
             // The next turn carries out what the core wants.
             handle.thread.wakeup.signal()

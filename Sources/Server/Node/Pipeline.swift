@@ -32,6 +32,7 @@ extension CoreLoop {
         gateway.watch(core, now: now)
         for (request, peer) in readiness.check(core, now: now) { mesh.send(.forward(request), to: peer, now: now) }
         core.measureDemand(in: dispatcher.budget, now: now)
+        core.measureDemand(in: dispatcher.fcm.budget, now: now)
         core.endTurn(now: now)  // timers and leases; Admit: budgets release keys; the turn's batch is closed
         carryOut(now: now)  // Replicate, Dispatch, Settle: what the core wants done
         mesh.maintain(&gateway, now: now)

@@ -40,6 +40,7 @@ final class DeviceEditor {
     /// Returns whether the device is new, and whether its tokens have changed.
     func apply(_ update: DeviceUpdate, by caller: Caller) throws(Fault) -> (isNew: Bool, changesTokens: Bool) {
         try update.validate(appCount: context.settings.apps.count)
+        if update.tokens.first?.destination.provider == .fcm { try checkAndroid(update.name.app) }
         let update: DeviceUpdate =
             context.featureLevel.supports(.cardControl) ? update : try update.withoutCardControl()
         let own: DeviceRecord = DeviceRecord(of: update.name, in: table)
@@ -243,6 +244,17 @@ final class DeviceEditor {
             throw Fault(.badField, "the user has the maximum of \(most) devices; unregister one", at: "device")
         }
         return table.name(at: oldest.slot)
+    }
+
+    private func checkAndroid(_ app: UInt16) throws(Fault) {
+        guard context.settings.androidApps.contains(app) else {
+            let detail: String =
+                "the app does not send to Android; set fcm_key_file in [app.\(context.settings.apps[Int(app)])]"
+            throw Fault(.badField, detail, at: "fcm_token")
+        }
+        guard context.featureLevel.supports(.android) else {
+            throw Fault(.upgradeIncomplete, "Android devices need every node to be upgraded", at: "fcm_token")
+        }
     }
 
     private func checkSize(of profile: DeviceProfile, tokens: Int) throws(Fault) {

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
 import CarillonRows
 package import Codes
 import Wire
@@ -43,6 +44,10 @@ extension DeviceUpdate {
             throw Fault(.badField, "a device can have at most \(DeviceTable.tokensPerDeviceMax) tokens", at: "token")
         }
         for token in tokens {
+            guard
+                token.destination.provider == .apns
+                    || tokens.count == 1 && token.destination.kind == .startToken && token.attributesType.isEmpty
+            else { throw Fault(.badField, "an Android device has one FCM token and no other", at: "fcm_token") }
             let kind = token.destination.kind
             guard token.destination.app == name.app,
                 kind == .startToken || kind == .ordinaryToken && token.attributesType.isEmpty
@@ -52,10 +57,13 @@ extension DeviceUpdate {
         }
     }
 
-    /// The device's tokens after the update. A token replaces the one of its kind and type.
+    /// The device's tokens after the update. A token replaces the one of its kind and type, and all of the other
+    /// platform.
     func tokens(replacing held: [DeviceToken]) -> [Token] {
         // A type's own token would be preferred to a new one for all types.
         let replacesAll = tokens.contains { $0.destination.kind == .startToken && $0.attributesType.isEmpty }
+        let provider: PushProvider? = tokens.first?.destination.provider
+        let held: [DeviceToken] = held.filter { $0.destination.provider == provider ?? $0.destination.provider }
         var result: [Token] = held.filter { !replacesAll || $0.destination.kind != .startToken }.map {
             Token($0.destination, attributesType: $0.attributesType)
         }

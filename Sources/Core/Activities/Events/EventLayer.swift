@@ -11,6 +11,8 @@ package final class EventLayer {
     package let tokens: UpdateTokens
     package let idleEnds: IdleEnds = IdleEnds()
     package let mutes: MuteFilter
+    package let envelopes: CardEnvelopes = CardEnvelopes()
+    package let reminders: StateReminders
     package let signOutEnds: SignOutEnds
     package let monitor: DeliveryMonitor
     package let scheduler: SendScheduler
@@ -28,13 +30,15 @@ package final class EventLayer {
         writer = keys.writer
         tokens = UpdateTokens(context: context, registry: registry)
         mutes = MuteFilter(registry: registry)
-        signOutEnds = SignOutEnds(context: context)
+        signOutEnds = SignOutEnds(context: context, envelopes: envelopes)
+        reminders = StateReminders(context: context, envelopes: envelopes)
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)
         settler = Settler(context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers: OfferBuilder = OfferBuilder(
-            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes)
+            context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
+            reminders: reminders)
         dispatcher = Dispatcher(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler, offers: offers)
         rejections = TokenRejections(context: context, keys: keys, registry: registry, tokens: tokens, settler: settler)

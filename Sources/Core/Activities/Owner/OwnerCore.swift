@@ -141,6 +141,7 @@ package final class OwnerCore {
                 switch report.offer.subject {
                 case .event: if let ofDevice = events.reports.settle(report) { cards.settle(ofDevice) }
                 case .dismissal: events.signOutEnds.settle(report)
+                case .reminder: break
                 }
             }
         case .tick: break
@@ -212,7 +213,9 @@ package final class OwnerCore {
         let mayRelease: Bool = releaser.mayRelease
         let next: Int64 = min(
             mayRelease
-                ? min(events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now)) : .max,
+                ? min(
+                    events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now),
+                    events.reminders.deadline) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
             cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline,
             context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))

@@ -58,6 +58,7 @@ package final class OwnerContext {
         }
         settings.apps = new.apps
         settings.cardPolicies = new.cardPolicies
+        settings.androidApps = new.androidApps
         settings.startsPerProducerMax = new.startsPerProducerMax
         settings.lifecycles = new.lifecycles
         settings.appChecksums = new.appChecksums

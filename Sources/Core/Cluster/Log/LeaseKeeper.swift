@@ -80,7 +80,8 @@ final class LeaseKeeper {
 
     func measureDemand(in budget: some SendBudgetAccess, now: Int64) {
         guard nextDeadline <= now, !client.shares.ceilings.isEmpty else { return }
-        client.shares.demand = budget.withBudget { $0.measureDemand(now: now) }
+        let (provider, demand) = budget.withBudget { ($0.provider, $0.measureDemand(now: now)) }
+        client.shares.demand[provider] = demand
     }
 
     private func countMembers() {

@@ -1,15 +1,16 @@
 package import CarillonPrimitives
 import Wire
 
-/// The `cluster_per_second` of one app.
+/// The `cluster_per_second` of one app, or the quota of a Firebase project under the index of its first app.
 package struct Ceiling: Hashable, Sendable {
     let app: UInt16
     let name: String
     let perSecond: Double
+    let provider: PushProvider
 
     /// Makes a ceiling; `perSecond` is above 0.
-    package init(app: UInt16, name: String, perSecond: Double) {
-        (self.app, self.name, self.perSecond) = (app, name, perSecond)
+    package init(app: UInt16, name: String, perSecond: Double, provider: PushProvider = .apns) {
+        (self.app, self.name, self.perSecond, self.provider) = (app, name, perSecond, provider)
     }
 }
 
@@ -23,7 +24,7 @@ package struct HeldShares {
     /// How many members the cluster has.
     package var members: Int = 1 { didSet { update() } }
     /// The requests per second that this node could use, by app index.
-    package var demand: [Double] = []
+    package var demand: ByProvider<[Double]> = ByProvider { _ in [] }
     /// What this node may send while it holds its lease.
     package private(set) var current: [CeilingShare] = []
 
@@ -34,7 +35,7 @@ package struct HeldShares {
     func request(holdsLease: Bool) -> BudgetDemand {
         guard !ceilings.isEmpty else { return BudgetDemand() }
         let wanted = ceilings.map { ceiling in
-            let rate = Int(ceiling.app) < demand.count ? demand[Int(ceiling.app)] : 0
+            let rate: Double = demand[ceiling.provider].dropFirst(Int(ceiling.app)).first ?? 0
             let parts = min(1, rate / ceiling.perSecond) * Double(BudgetShare.whole)
             return BudgetShare(app: ceiling.name, parts: UInt32(parts))
         }
@@ -61,7 +62,9 @@ package struct HeldShares {
         let guaranteed = (Int(BudgetShare.whole) - ShareLedger.pool) / max(1, members)
         current = ceilings.map { ceiling in
             let fraction = Double(guaranteed + parts(of: ceiling)) / Double(BudgetShare.whole)
-            return CeilingShare(app: ceiling.app, clusterPerSecond: ceiling.perSecond, fraction: fraction)
+            return CeilingShare(
+                app: ceiling.app, clusterPerSecond: ceiling.perSecond, fraction: fraction, provider: ceiling.provider,
+                members: members)
         }
     }
 }

@@ -20,6 +20,7 @@ struct AppBudget: Sendable {
     private var leaseEnd: Int64 = .min
     private var throttled: TokenBucket?
     private var throttle: Throttle
+    private var pausedUntil: Int64 = .min
     private var claims: BudgetClaims = BudgetClaims()
     private var recent: (since: Int64, sent: Int, perSecond: Double)
 
@@ -33,6 +34,10 @@ struct AppBudget: Sendable {
     /// Charges as many of the claimed requests as may leave now.
     mutating func take(_ claim: BudgetClaims.Claim, now: Int64) -> Grant {
         advance(now)
+        guard now >= pausedUntil else {
+            _ = claims.serve(claim, available: 0, now: now)
+            return Grant(count: 0, retryAt: min(pausedUntil, now + Self.retryMilliseconds.upperBound))
+        }
         let available = Int(min(node.tokens, cluster?.tokens ?? .max, throttled?.tokens ?? .max))
         let count = claims.serve(claim, available: available, now: now)
         node.take(count)
@@ -54,6 +59,9 @@ struct AppBudget: Sendable {
         noteSent(-count)
         claims.remove(claimant)
     }
+
+    /// The provider has said that the whole quota is used up.
+    mutating func pause(until time: Int64) { pausedUntil = max(pausedUntil, time) }
 
     mutating func noteThrottled(_ destination: Destination, now: Int64) {
         advance(now)

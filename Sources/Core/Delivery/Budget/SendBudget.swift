@@ -1,20 +1,29 @@
-import CarillonPrimitives
+package import CarillonPrimitives
 
 /// The rate limits of a node's apps. Every request is charged here as it leaves, whatever caused it.
 ///
 /// All sending threads of a node use one budget, through a `SendBudgetAccess`. Times are milliseconds since boot.
 package struct SendBudget: Sendable {
+    package let provider: PushProvider
+    /// The apps that draw on another's budget, because they share its Firebase project.
+    package var payers: [UInt16: UInt16] = [:]
+    /// Among how many nodes the ceilings are divided.
+    private(set) var members: Int = 1
     private let settings: AdmissionSettings
     private var apps: [AppBudget] = []
 
     /// Makes full budgets without cluster ceilings.
-    package init(_ settings: AdmissionSettings) { self.settings = settings }
+    package init(_ settings: AdmissionSettings, provider: PushProvider = .apns) {
+        (self.settings, self.provider) = (settings, provider)
+    }
 
     /// Applies the shares that came with a lease. An app without a share has no cluster ceiling.
     package mutating func use(_ lease: SendingLease, now: Int64) {
-        for share in lease.shares { _ = index(of: share.app, now) }
+        let shares: [CeilingShare] = lease.shares.filter { $0.provider == provider }
+        members = shares.first?.members ?? members
+        for share in shares { _ = index(of: share.app, now) }
         for app in apps.indices {
-            apps[app].use(lease.shares.first { $0.app == app }, until: lease.untilBootMilliseconds, now: now)
+            apps[app].use(shares.first { $0.app == app }, until: lease.untilBootMilliseconds, now: now)
         }
     }
 
@@ -32,6 +41,7 @@ package struct SendBudget: Sendable {
     }
 
     private mutating func index(of app: UInt16, _ now: Int64) -> Int {
+        let app: UInt16 = payers.isEmpty ? app : payers[app] ?? app
         while apps.count <= Int(app) { apps.append(AppBudget(settings.app(UInt16(apps.count)), now: now)) }
         return Int(app)
     }
@@ -48,7 +58,9 @@ package final class UnlockedSendBudget: SendBudgetAccess {
     private var budget: SendBudget
 
     /// Makes full budgets.
-    package init(_ settings: AdmissionSettings) { budget = SendBudget(settings) }
+    package init(_ settings: AdmissionSettings, provider: PushProvider = .apns) {
+        budget = SendBudget(settings, provider: provider)
+    }
 
     /// Runs `body` with the budget.
     package func withBudget<Result: Sendable>(_ body: (inout SendBudget) -> Result) -> Result { body(&budget) }

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// Where a lane leads: one channel or one token of one app. Values compare by their bytes.
 public struct Destination: Hashable, Sendable {
     /// Which request the lane makes.
@@ -25,7 +27,7 @@ public struct Destination: Hashable, Sendable {
     private let after: UInt16
     /// Index of the app in the node's configuration; chooses credentials, hosts and pool.
     public let app: UInt16
-    /// The kind in the low four bits and the environment above them. A second byte would enlarge every token.
+    /// The kind in the low four bits, then the environment and the provider. A second byte would enlarge every token.
     @usableFromInline var tag: UInt8
 
     /// The kind of request.
@@ -40,8 +42,16 @@ public struct Destination: Hashable, Sendable {
 
     /// Nil for the app's own. It selects the host, and is not part of the token's identity.
     package var environment: Environment? {
-        get { Environment(rawValue: tag >> 4) }
-        set { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 }
+        get { Environment(rawValue: tag >> 4 & 3) }
+        set { if provider == .apns { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 } }
+    }
+
+    /// FCM's addresses begin with `@`. A device's is of kind `startToken`, and that of one of its cards of kind `token`.
+    package var provider: PushProvider { tag & 0x80 == 0 ? .apns : .fcm }
+
+    /// The kind of a token in listings and webhooks.
+    package var kindName: String {
+        provider == .fcm ? "fcm" : kind == .startToken ? "start" : kind == .ordinaryToken ? "ordinary" : "update"
     }
 
     /// The same token in another environment.
@@ -58,7 +68,7 @@ public struct Destination: Hashable, Sendable {
 
     /// Makes a destination whose address stays where it is, within 64 KiB of both ends of `storage`.
     public init(kind: Kind, app: UInt16, address: Range<Int>, in storage: [UInt8]) {
-        tag = kind.rawValue
+        tag = kind.rawValue | (!address.isEmpty && storage[address.lowerBound] == UInt8(ascii: "@") ? 0x80 : 0)
         self.app = app
         self.storage = storage
         (before, after) = (UInt16(address.lowerBound), UInt16(storage.count - address.upperBound))

@@ -70,9 +70,11 @@ final class Lane {
         case serverError
         /// APNs refused the credentials or topic. Ends like `serverError`, but trials are less frequent.
         case refusal
+        /// The device has had as many messages as it may. An urgent item ends the rest, to use the reserve.
+        case paced
 
         /// Whether another lane of the outlet that gets through ends it.
-        var isShared: Bool { self != .replay && self != .asked && self != .silence }
+        var isShared: Bool { self != .replay && self != .asked && self != .silence && self != .paced }
         /// Whether something newer ends it.
         var yieldsToNews: Bool { self == .replay || self == .losses || self == .unclear }
         /// Whether trials must be infrequent, because repeating refused requests looks like an attack to APNs.
@@ -183,7 +185,8 @@ final class Lane {
 
     /// Whether the current item is a start or an ordinary notification. Neither is resent if it may have arrived.
     var isSentOnce: Bool {
-        destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
+        guard !destination.provider.deduplicates else { return false }
+        return destination.kind == .startToken || destination.kind == .ordinaryToken || current?.item.event == .start
     }
 
     var hasWork: Bool { current != nil || hasWaiting }
@@ -192,6 +195,8 @@ final class Lane {
     var isBulk: Bool { (waiting ?? current?.shared)?.item.isBulk == true }
     /// Whether it has an end or an important update to send.
     var isUrgent: Bool { waiting?.isUrgent == true || current?.shared.isUrgent == true }
+    /// Whether it has anything but a plain update to send.
+    var mayUseReserve: Bool { waiting?.mayUseReserve == true || current?.shared.mayUseReserve == true }
 
     // MARK: Offering
 
@@ -256,6 +261,8 @@ final class Lane {
         // If the item may have arrived, `unknown` is more informative than `expired`.
         if held.item.isExpired(now) { return held.mayHaveArrived ? .unknown : .expired }
         if let waiting, let outcome = held.outcome(before: waiting.item) { return outcome }
+        // An old timestamp does no harm there, so its age only ends the retries.
+        if destination.provider.deduplicates { return held.item.isStale(now, timestampAgeMax) ? .expired : nil }
         // An ordinary notification has no timestamp that its device would look at.
         return destination.kind != .ordinaryToken && held.item.isStale(now, timestampAgeMax) ? .stale : nil
     }
@@ -264,7 +271,7 @@ final class Lane {
         hasWaitedItsTurn = false
         current?.sends += 1
         var item = current?.item
-        if current?.mayHaveArrived == true { item?.quiet = true }
+        if current?.mayHaveArrived == true, !destination.provider.deduplicates { item?.quiet = true }
         if current?.inheritsPriority == true { item?.priority = 10 }
         return item
     }
@@ -296,6 +303,7 @@ final class SharedItem: Sendable {
 
     /// The start of a large audience is not urgent, or its lanes would hold up the goals of running activities.
     var isUrgent: Bool { item.event == .end || item.important && !(item.event == .start && item.isBulk) }
+    var mayUseReserve: Bool { item.event != .update || item.important || item.layout.hasAlert && !item.quiet }
 }
 
 extension Lane.Current {

@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// The knobs of a lane table.
 public struct LaneSettings: Hashable, Sendable {
     /// Most lanes in memory; beyond it idle ones go first, then offers come back as `overloaded`. 1 to 2^24 - 1.
@@ -32,6 +34,8 @@ public struct LaneSettings: Hashable, Sendable {
     public var newsWaitMilliseconds: Int64
     /// Whether tokens that APNs has not accepted yet use separate outlets (`Outlet.Trust`).
     public var provesTokens = false
+    /// Where all lanes of the table lead.
+    package var provider: PushProvider = .apns
 
     /// The defaults. All back-off numbers are our choice; Apple publishes none but the 15 minutes.
     public init(lanesMax: Int = 200_000) {

@@ -55,6 +55,9 @@ public final class LaneTable {
     private let trust: TokenTrust
     private var otherEnvironments: [UInt16: Destination.Environment] = [:]
 
+    /// Nil unless the provider limits each device.
+    let pacer: DevicePacer?
+
     private static let slotBits: UInt64 = 24
     private static let slotsKept = 16_384
 
@@ -65,6 +68,7 @@ public final class LaneTable {
         self.settings = settings
         random = SplitMix64(seed: seed)
         trust = TokenTrust(isUsed: settings.provesTokens)
+        pacer = settings.provider == .fcm ? DevicePacer() : nil
     }
 
     /// Returns what is to be done, in order, and forgets it.
@@ -138,6 +142,13 @@ public final class LaneTable {
                 enqueue(lane, again: false)
                 continue
             }
+            let device: Int? = pacer == nil || !lane.hasWork ? nil : DevicePacer.device(of: lane.destination)
+            if let device, let wait = pacer?.wait(for: device, isUrgent: lane.mayUseReserve, now: now.bootMilliseconds),
+                wait > 0
+            {
+                sleep(lane, milliseconds: wait, .paced, now)
+                continue
+            }
             let item = lane.choose(
                 now: now, timestampAgeMaxMilliseconds: settings.timestampAgeMaxMilliseconds, into: &reports)
             flush()
@@ -146,6 +157,7 @@ public final class LaneTable {
                 continue
             }
             left -= 1
+            if let device { pacer?.charge(device, now: now.bootMilliseconds) }
             effects.append(.send(depart(lane), lane.destination, item))
         }
     }
@@ -423,7 +435,7 @@ public final class LaneTable {
         case .idle:
             idle.remove(lane)
             enqueue(lane, again: lane.hasWaitedItsTurn)
-        case .resting(let rest) where rest.yieldsToNews:
+        case .resting(let rest) where rest.yieldsToNews || rest == .paced && lane.mayUseReserve:
             endRest(lane)
             enqueue(lane, again: false)
         case .resting(.serverError):

@@ -6,6 +6,8 @@ public struct Offer: Sendable, Hashable {
         case event
         /// The end that removes one card after a sign-out or a renewal. It belongs to no event.
         case dismissal
+        /// A copy of the newest state for the provider to store. Nothing waits for its report.
+        case reminder
     }
 
     /// Identifies the event within its name. Unlike the version, it stays when the event gets a fresh stamp.

@@ -37,6 +37,9 @@ public struct PushItem: Sendable, Hashable {
     /// The positions of the timestamp and the alert in the payload.
     public var layout: PayloadLayout
 
+    /// What an FCM message says about its card; nil for APNs.
+    package var envelope: CardEnvelope?
+
     /// Whether this is no message, but takes back the ticket's offers up to `offer.number`. A lane does not begin or
     /// repeat their requests, and reports nothing on the recall itself.
     public private(set) var isRecall = false

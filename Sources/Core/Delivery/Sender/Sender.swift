@@ -14,8 +14,6 @@ public final class Sender {
     public static let usualTimeoutMilliseconds: Int64 = 10_000
     /// Lanes whose rest is over need not be woken to the millisecond.
     private static let laneTickMilliseconds: Int64 = 10
-    /// The verdict for 200, computed once because nearly all answers are 200.
-    private static let accepted = ResponseClassifier.classify(.device, APNsResponse(status: 200))
 
     /// How many consecutive requests of a large batch use the same connection, which saves system calls.
     private static let runLength: Int = 128
@@ -31,7 +29,7 @@ public final class Sender {
     private var loopNumber: Int = 0
     private var flights = FlightTable()
     private var batches: BatchSizer = BatchSizer()
-    private var bodies: BodyCache = BodyCache()
+    private var dialect: Dialect
     /// Connections that are being closed because they stopped answering.
     private var silenced: Set<LinkID> = []
     /// By app, for those whose large requests may be getting lost.
@@ -46,6 +44,7 @@ public final class Sender {
     public init(lanes settings: LaneSettings, timeoutMilliseconds: Int64, seed: UInt64) {
         random = SplitMix64(seed: seed)
         lanes = LaneTable(settings: settings, seed: random.next())
+        dialect = Dialect(settings.provider)
         self.timeoutMilliseconds = timeoutMilliseconds
     }
 
@@ -164,6 +163,7 @@ public final class Sender {
 
     /// Wakes lanes and pools whose time has come, and cancels requests whose time is over.
     public func tick(now: Moment) {
+        lanes.pacer?.sweep(now: now.bootMilliseconds)
         if lanes.nextDeadline ?? .max <= now.bootMilliseconds {
             lanes.tick(now: now)
             laneTickedAt = now.bootMilliseconds
@@ -194,6 +194,7 @@ public final class Sender {
     /// the index of each route for which lanes wait, and returns nil if the route has no provider token to send with.
     public func dispatch(now: Moment, prepare: (Int) -> Departure?) {
         let batchSize: Int = batches.nextSize(offers: lanes.counters.offered, hugeOffers: lanes.hugeOffers)
+        if lanes.pacer != nil, let budget { lanes.pacer?.nodes = budget.withBudget { $0.members } }
         for (index, route) in routes.enumerated() {
             route.budgetRetryAt = nil
             defer { if route.trust == .otherEnvironment { watchBacklog(of: route, now) } }
@@ -267,9 +268,8 @@ public final class Sender {
         _ send: SendID, _ destination: Destination, _ item: PushItem, _ link: LinkID?, _ departure: Departure,
         _ now: Moment
     ) {
-        guard let body = bodies.body(of: item) else {
-            let response = APNsResponse(status: 400, reason: Reason(ResponseClassifier.layoutMismatch))
-            return lanes.answered(send, ResponseClassifier.classify(.device, response), now: now)
+        guard let body = dialect.body(of: item, to: destination, now: now) else {
+            return lanes.answered(send, dialect.verdictWithoutBody, now: now)
         }
         guard let link else { return lanes.failed(send, .unprocessed, now: now) }
         routes[link.route].pool.requestStarted(link.connection, now: now)
@@ -293,15 +293,15 @@ public final class Sender {
             sizeLimits[route.app] = limit.arrived(flight.bytes)
             if sizeLimits[route.app] == nil { effects.append(.sizesArrive(route: flight.link.route)) }
         }
-        let verdict = response.status == 200 ? Self.accepted : ResponseClassifier.classify(flight.operation, response)
+        let verdict = dialect.verdict(on: response, to: flight.operation)
         if verdict.isAccepted { route.acceptedAt = now.bootMilliseconds }
         if route.trust == .otherEnvironment {
             route.watch?.note(verdict, now: now.bootMilliseconds)
-        } else if response.status == 429, response.reason?.text != "TooManyProviderTokenUpdates",
-            let subject = flight.subject
-        {
+        } else if response.status == 429, let subject = flight.subject {
             let boot = now.bootMilliseconds
-            budget?.withBudget { $0[route.app, boot].noteThrottled(subject.destination, now: boot) }
+            budget?.withBudget {
+                Dialect.slowDown(&$0[route.app, boot], after: response, to: subject.destination, boot)
+            }
         }
         route.pool.requestFinished(flight.link.connection, .answered(verdict), now: now)
         lanes.answered(flight.send, verdict, now: now)

@@ -62,7 +62,7 @@ extension ActivityReport {
         guard let other = part.funnel else { return }
         var sum: FunnelView = funnel ?? FunnelView()
         let counts: [WritableKeyPath<FunnelView, Int>] = [
-            \.targeted, \.sent, \.accepted, \.onChannel, \.tokenReported, \.dismissed, \.unknown,
+            \.targeted, \.sent, \.accepted, \.onChannel, \.onAndroid, \.tokenReported, \.dismissed, \.unknown,
         ]
         for count in counts { sum[keyPath: count] += other[keyPath: count] }
         sum.failed.merge(other.failed, uniquingKeysWith: +)

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
 import Codes
 import LiveActivity
 import Wire
@@ -138,8 +139,8 @@ final class DeviceCall {
         func text(_ bytes: [UInt8]) -> JSONValue { .string(String(decoding: bytes, as: UTF8.self)) }
         let tokens: [JSONValue] = device.tokens.map { token in
             [
-                "kind": .string(token.destination.kind == .startToken ? "start" : "ordinary"),
-                "token": .string(PushToken(token.destination.address)?.description ?? "…"),
+                "kind": .string(token.destination.kindName),
+                "token": .string(PushToken.abbreviation(ofAddress: token.destination.address)),
                 "attributes_type": text(token.attributesType),
                 "registered_at_ms": .integer(token.registeredAtMilliseconds),
                 "quarantine": .string(token.fault?.name ?? ""),
@@ -152,6 +153,10 @@ final class DeviceCall {
         let topics: [JSONValue] = device.topics.filter(rights.covers).map(text)
         let lists: [JSONValue.Member] = [.init("topics", .array(topics)), .init("tokens", .array(tokens))]
         let muted: [JSONValue] = device.mutedTopics.filter(rights.covers).map(text)
-        return .object(name + device.traits.listed(around: lists) + [.init("muted_topics", .array(muted))])
+        return .object(
+            name + device.traits.listed(around: lists) + [
+                .init("muted_topics", .array(muted)),
+                .init("platform", .string(device.tokens.first?.destination.provider.platform ?? "")),
+            ])
     }
 }

@@ -36,6 +36,9 @@ extension Gateway {
         guard case .update(let lines) = request.action else { return nil }
         for index in 0..<lines.count {
             guard let bytes = lines[index], let line = try? DeviceLine(bytes) else { continue }
+            if line.isAndroid {
+                return Fault(.upgradeIncomplete, "Android devices need every node to be newer than 0.3")
+            }
             if line.controlsCards {
                 return Fault(.upgradeIncomplete, "Muting and `end_topics` need every node to be newer than 0.3")
             }

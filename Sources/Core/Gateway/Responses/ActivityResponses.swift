@@ -30,7 +30,7 @@ extension TokenView {
             case .ordinaryToken: .ordinary
             }
         self.init(
-            kind: kind, token: PushToken(token.destination.address)?.description ?? "…",
+            kind: kind, token: PushToken.abbreviation(ofAddress: token.destination.address),
             attributesType: String(decoding: token.attributesType, as: UTF8.self),
             user: String(decoding: token.name.user, as: UTF8.self),
             device: String(decoding: token.name.device, as: UTF8.self),

@@ -4,6 +4,7 @@ import Codes
 package struct DeviceLine: Hashable, Sendable {
     package struct Token: Hashable, Sendable {
         package var isStart: Bool
+        /// For an Android device, `FCMToken.address`. It starts all types.
         package var digits: [UInt8]
         package var attributesType: [UInt8] = []
     }
@@ -12,7 +13,7 @@ package struct DeviceLine: Hashable, Sendable {
         ["user", "device"] + DeviceTraits.fields.map(\.name.description) + otherNames
     private static let otherNames: [String] = [
         "topics", "add_topics", "remove_topics", "start_token", "attributes_type", "ordinary_token", "tokens", "cards",
-        "topic_prefixes", "environment", "end_topics", "mute_topics", "unmute_topics",
+        "topic_prefixes", "environment", "end_topics", "mute_topics", "unmute_topics", "fcm_token",
     ]
 
     package private(set) var user: [UInt8] = []
@@ -33,6 +34,8 @@ package struct DeviceLine: Hashable, Sendable {
     /// Whether it has `muted` or a list for muting or ending, even an empty one. Nodes of 0.3 refuse those.
     package private(set) var controlsCards: Bool = false
 
+    package private(set) var isAndroid: Bool = false
+
     package init(_ line: [UInt8]) throws(WireFault) {
         var start = Token(isStart: true, digits: [])
         try LineField.each(in: line) { field throws(WireFault) in
@@ -46,6 +49,9 @@ package struct DeviceLine: Hashable, Sendable {
             case "start_token": start.digits = try field.token()
             case "attributes_type": start.attributesType = try field.text(0...ProducerProtocol.attributesTypeBytesMax)
             case "ordinary_token": tokens.append(Token(isStart: false, digits: try field.token()))
+            case "fcm_token":
+                tokens.append(try Self.fcmToken(field))
+                isAndroid = true
             case "environment": environment = try field.environment()
             case "add_topics": addedTopics = try field.list(Self.topic)
             case "remove_topics": removedTopics = try field.list(Self.topic)
@@ -60,6 +66,9 @@ package struct DeviceLine: Hashable, Sendable {
         guard !device.isEmpty else { throw WireFault(.badField, "`device` is required", field: "device") }
         if traits.muted != nil { controlsCards = true }
         if !start.digits.isEmpty { tokens.append(start) }
+        guard !isAndroid || tokens.count == 1 else {
+            throw WireFault(.badField, "a device has either `fcm_token` or APNs tokens", field: "fcm_token")
+        }
         if tokens.isEmpty, let fault = ignored.first { throw fault }
     }
 
@@ -80,6 +89,11 @@ package struct DeviceLine: Hashable, Sendable {
             if ignored.count < DeviceTraits.fields.count { ignored.append(error) }
             return true
         }
+    }
+
+    private static func fcmToken(_ field: LineField) throws(WireFault) -> Token {
+        guard let token = FCMToken(bytes: try field.text(0...Int.max)) else { throw field.fault(FCMToken.rule) }
+        return Token(isStart: true, digits: token.address)
     }
 
     private static func topic(_ field: LineField) throws(WireFault) -> [UInt8] {

@@ -4,7 +4,7 @@ package import LiveActivity
 public struct DeviceList: Hashable, Sendable {
     /// A push-to-start or ordinary token.
     public struct Token: Hashable, Sendable {
-        /// `start` or `ordinary`.
+        /// `start`, `ordinary` or `fcm`.
         public let kind: String
         /// The first and last digits.
         public let token: String
@@ -24,6 +24,8 @@ public struct DeviceList: Hashable, Sendable {
         public let user: String
         /// Your ID for the device.
         public let device: String
+        /// `ios` or `android`; empty while the device has no token.
+        public let platform: String
         package let traits: DeviceTraits
         /// The topics that the device follows and the caller may see.
         public let topics: [String]
@@ -52,7 +54,8 @@ public struct DeviceList: Hashable, Sendable {
                     environment: TokenEnvironment(word: $0.word("environment")))
             }
             return Entry(
-                user: entry.word("user"), device: entry.word("device"), traits: DeviceTraits(listed: entry),
+                user: entry.word("user"), device: entry.word("device"), platform: entry.word("platform"),
+                traits: DeviceTraits(listed: entry),
                 topics: (entry["topics"]?.array ?? []).compactMap(\.string),
                 mutedTopics: (entry["muted_topics"]?.array ?? []).compactMap(\.string), tokens: tokens)
         }

@@ -23,6 +23,8 @@ public struct DeviceRegistration: Hashable, Sendable {
     public var attributesType: String
     /// The token for ordinary notifications.
     public var ordinaryToken: PushToken?
+    /// Makes it an Android device, and replaces all its other tokens.
+    public var fcmToken: FCMToken?
     /// The APNs environment of the tokens given here or, without any, of those that the device has.
     public var environment: TokenEnvironment?
 
@@ -53,6 +55,7 @@ public struct DeviceRegistration: Hashable, Sendable {
         if let startToken { json.string("start_token", startToken.digits) }
         json.text("attributes_type", attributesType)
         if let ordinaryToken { json.string("ordinary_token", ordinaryToken.digits) }
+        if let fcmToken { json.string("fcm_token", fcmToken.bytes) }
         json.text("environment", environment?.rawValue ?? "")
         json.finish()
         return json.bytes

@@ -5,12 +5,14 @@ package import LiveActivity
 public struct FunnelView: Hashable, Sendable {
     /// Devices of the audience that have been processed so far.
     public var targeted: Int = 0
-    /// Starts handed to APNs.
+    /// Starts handed to APNs or FCM.
     public var sent: Int = 0
-    /// Starts that APNs accepted.
+    /// Starts that APNs or FCM accepted.
     public var accepted: Int = 0
     /// Accepted starts that subscribe to a channel. These devices report no token.
     public var onChannel: Int = 0
+    /// Accepted starts of Android devices. These report no token either.
+    public var onAndroid: Int = 0
     /// Devices whose update token was registered.
     public var tokenReported: Int = 0
     /// Devices for which the app reported a dismissal.
@@ -35,6 +37,7 @@ public struct FunnelView: Hashable, Sendable {
         sent = count(json["sent"])
         accepted = count(json["accepted"])
         onChannel = count(json["on_channel"])
+        onAndroid = count(json["on_android"])
         tokenReported = count(json["token_reported"])
         dismissed = count(json["dismissed"])
         unknown = count(json["unknown"])
@@ -54,16 +57,19 @@ public struct FunnelView: Hashable, Sendable {
             "on_channel": .count(onChannel), "token_reported": .count(tokenReported), "dismissed": .count(dismissed),
             "unknown": .count(unknown), "failed": .object(reasons), "in_progress": .bool(isInProgress),
             "topics": .array(topics.map(JSONValue.string)), "channel_id": .string(channelID),
+            "on_android": .count(onAndroid),
         ]
     }
 
     /// The labelled counts in the order in which they are shown.
     package var steps: [(label: String, count: Int)] {
         let fixed: [(label: String, count: Int)] = [
-            ("targeted", targeted), ("sent", sent), ("accepted by APNs", accepted), ("on a channel", onChannel),
+            ("targeted", targeted), ("sent", sent), ("accepted by APNs", accepted - onAndroid),
+            ("accepted by FCM", onAndroid), ("on a channel", onChannel),
             ("token reported", tokenReported), ("dismissed", dismissed), ("unknown", unknown),
         ]
-        return fixed + failures.map { (label: "failed: \($0.key)", count: $0.value) }
+        return fixed.filter { onAndroid > 0 || $0.label != "accepted by FCM" }
+            + failures.map { (label: "failed: \($0.key)", count: $0.value) }
     }
 
     /// The most frequent reason first.

@@ -107,7 +107,21 @@ struct LineCoder {
         value = present
     }
 
-    mutating func token(_ digits: inout [UInt8]) {
+    /// An Android address is written as `fcm_token`. That of a card also has `fcm_card`, the part after the slash.
+    mutating func token(_ address: inout [UInt8], isOfCard: Bool) {
+        var token: [UInt8] = FCMToken(address: address)?.bytes ?? []
+        text("fcm_token", &token, 0...FCMToken.sizes.upperBound)
+        guard !token.isEmpty else { return hexToken(&address) }
+        var card: [UInt8] = Array(address.dropFirst(token.count + 2))
+        if isOfCard { text("fcm_card", &card, 24...24) }
+        guard isReading else { return }
+        let valid: FCMToken? = FCMToken(bytes: token)
+        require(valid != nil, "fcm_token", FCMToken.rule)
+        require(!isOfCard || PushToken(card)?.digits == card, "fcm_card", "must have 24 hexadecimal digits")
+        address = (valid?.address ?? []) + (isOfCard ? [UInt8(ascii: "/")] + card : [])
+    }
+
+    private mutating func hexToken(_ digits: inout [UInt8]) {
         text("token", &digits, 2...ProducerProtocol.tokenDigitsMax)
         guard isReading else { return }
         // Without branches, because the digits are random.

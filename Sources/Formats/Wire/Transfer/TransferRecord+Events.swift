@@ -155,9 +155,9 @@ extension TransferRecord {
 
     /// The start of one instance on one device.
     package struct Start: LineCoded, Hashable, Sendable {
-        /// The names of the bits of `marks`, lowest first.
-        private static let markNames: [StaticString] = [
-            "sent", "accepted", "token_reported", "on_channel", "had_fallback", "by_topic",
+        private static let markNames: [(bit: UInt8, name: StaticString)] = [
+            (0, "sent"), (1, "accepted"), (2, "token_reported"), (3, "on_channel"), (4, "had_fallback"),
+            (5, "by_topic"), (7, "on_android"),
         ]
 
         package var key: Key = LineCoder.blankKey
@@ -181,7 +181,7 @@ extension TransferRecord {
             coder.text("state", &state, 1...32)
             coder.text("reason", &reason)
             coder.time("since_ms", &since)
-            for (bit, name) in Self.markNames.enumerated() {
+            for (bit, name) in Self.markNames {
                 var isSet: Bool = marks >> bit & 1 == 1
                 coder.flag(name, &isSet)
                 if isSet { marks |= 1 << bit }

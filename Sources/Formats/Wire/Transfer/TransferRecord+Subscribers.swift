@@ -63,7 +63,7 @@ extension TransferRecord {
         mutating func code(_ coder: inout LineCoder) {
             coder.key(&key, .activity)
             coder.integer("instance", &instance, 1...UInt32.max)
-            coder.token(&digits)
+            coder.token(&digits, isOfCard: true)
             coder.environment(&environment)
             coder.text("user", &user)
             coder.text("device", &device)
@@ -134,7 +134,7 @@ extension TransferRecord {
             coder.text("kind", &kind, 1...32)
             isStart = kind == "start"
             coder.require(isStart || kind == "ordinary", "kind", "must be start or ordinary")
-            coder.token(&digits)
+            coder.token(&digits, isOfCard: false)
             coder.environment(&environment)
             coder.text("attributes_type", &attributesType)
             coder.time("registered_at_ms", &registeredAt)

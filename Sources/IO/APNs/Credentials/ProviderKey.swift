@@ -94,7 +94,7 @@ private func notWritten(_ path: String) -> Fault {
     Fault(.providerKeyNotWritten, String(cString: strerror(crl_errno())), at: path)
 }
 
-private func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {
+func readPrivateKey(_ pem: UnsafeRawBufferPointer) -> OpaquePointer? {
     guard let bio = BIO_new_mem_buf(pem.baseAddress, Int32(pem.count)) else { return nil }
     defer {
         BIO_free(bio)

@@ -25,47 +25,14 @@ public struct APNsProbe {
 
     /// Looks up the addresses of a host, or of its proxy.
     public func resolve(_ endpoint: APNsEndpoint) throws(Fault) -> [SocketAddress] {
-        // The system resolver has no timeout, so it runs on a thread that can be left behind.
-        let result = Lock<Result<[SocketAddress], Fault>>(
-            .failure(Fault(.resolveFailed, "no DNS response within \(timeoutMilliseconds) ms", at: endpoint.host)))
-        let done = Wakeup()
-        let resolver = Resolver()
-        defer { resolver.stop() }
-        let isAsked = resolver.resolve(endpoint) { found in
-            result.withLock { $0 = found }
-            done.signal()
-        }
-        guard isAsked else { throw Fault(.resolveFailed, "cannot start the resolver thread", at: endpoint.host) }
-        _ = done.wait(milliseconds: timeoutMilliseconds)
-        return try result.withLock { $0 }.mapError(endpoint.attributed).get()
+        try BlockingConnection.resolve(endpoint, timeoutMilliseconds: timeoutMilliseconds)
     }
 
     /// Opens an HTTP/2 connection to the first address that completes the TLS handshake.
     public func connect(_ endpoint: APNsEndpoint, addresses: [SocketAddress]) throws(Fault) -> ProbeConnection {
-        let poller = Poller()
-        let opening = Opening(tag: 0, endpoint: endpoint, memory: AddressMemory(), poller: poller) {
-            [context] address throws(Fault) in
-            var options = ClientOptions()
-            options.tunnel = endpoint.tunnel
-            options.maxSegmentBytes = Opening.segmentBytes
-            return try ClientConnection(
-                context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)
-        }
-        defer { opening.end() }
-        opening.resolved(addresses, .now())
-        let deadline = Clock.bootMilliseconds() + timeoutMilliseconds
-        while Clock.bootMilliseconds() < deadline {
-            if let fault = opening.advance(.now(), mayOpenBeside: true) { throw fault }
-            let wait = min(opening.nextDeadline ?? deadline, deadline) - Clock.bootMilliseconds()
-            var ready: [Poller.Readiness] = []
-            poller.wait(milliseconds: Int32(clamping: max(wait, 0))) { ready.append($0) }
-            for readiness in ready {
-                guard let winner = opening.ready(readiness, .now()) else { continue }
-                return ProbeConnection(
-                    winner, poller: poller, app: context.app, token: token, timeoutMilliseconds: timeoutMilliseconds)
-            }
-        }
-        if endpoint.proxy != nil { throw opening.timeOut(.now()) }
-        throw Fault(.connectFailed, "no TLS connection within \(timeoutMilliseconds) ms", at: endpoint.authority)
+        let connection: BlockingConnection = try BlockingConnection.connect(
+            endpoint, addresses: addresses, tls: context.tls, serverName: context.serverName(endpoint),
+            timeoutMilliseconds: timeoutMilliseconds)
+        return ProbeConnection(connection, app: context.app, token: token)
     }
 }

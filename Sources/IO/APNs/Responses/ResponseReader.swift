@@ -15,7 +15,7 @@ enum ResponseReader {
     }
 
     /// `retry-after` as a number of seconds, at most a day; the form with a date is not honoured.
-    private static func seconds(_ text: ArraySlice<UInt8>) -> Int64? {
+    static func seconds(_ text: ArraySlice<UInt8>) -> Int64? {
         guard (1...9).contains(text.count) else { return nil }
         var value: Int64 = 0
         for byte in text {

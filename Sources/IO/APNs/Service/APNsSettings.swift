@@ -121,6 +121,8 @@ public struct APNsSettings: Sendable, Hashable {
     public var apps: [APNsApp]
     /// By index into `apps`: how to reach the app's tokens of the other environment.
     package var otherEnvironments: [Int: APNsApp] = [:]
+    /// By index into `apps`: how to reach the app's Android devices.
+    package var android: [Int: FCMApp] = [:]
     /// Threads for sending. 1 to 64.
     public var loops: Int = 1
     /// How long an answer may take before the stream is cancelled, in milliseconds. 100 to 600,000.

@@ -115,6 +115,8 @@ public struct APNsStatistics: Sendable {
 
     /// The apps in the order of the settings.
     public var apps: [App] = []
+    /// The apps that send to FCM, by index.
+    package var android: [UInt16: FCMStatistics] = [:]
     /// The loops.
     public var loops: [Loop] = []
     /// Seconds that our clock is behind APNs, as last reported; 0 when it agrees.

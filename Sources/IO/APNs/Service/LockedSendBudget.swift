@@ -1,4 +1,5 @@
 package import CarillonDelivery
+import CarillonPrimitives
 internal import Loops
 
 /// The budget that all sending loops of a node draw on. A loop takes the lock once for a batch of requests.
@@ -7,10 +8,10 @@ internal import Loops
 package final class LockedSendBudget: SendBudgetAccess, Sendable {
     private let budget: Lock<SendBudget>
 
-    init(perApp: Budget) {
+    init(perApp: Budget, provider: PushProvider = .apns) {
         var settings = AdmissionSettings()
         settings.appDefault = perApp
-        budget = Lock(SendBudget(settings))
+        budget = Lock(SendBudget(settings, provider: provider))
     }
 
     /// Runs `body` under the lock.

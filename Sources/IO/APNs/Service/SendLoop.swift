@@ -1,5 +1,6 @@
 internal import CarillonDelivery
 internal import CarillonHTTP2
+import CarillonPrimitives
 internal import Codes
 internal import Loops
 
@@ -17,12 +18,13 @@ final class SendLoop: Sendable {
     private static let commandsMax = 65_536
 
     let number: Int
+    let provider: PushProvider
     let thread: LoopThread
     let heartbeat: Heartbeat
     let offers: Mailbox<LaneOffer>
     let commands: Mailbox<Command>
     /// Apps that were added since the worker looked last, in the order of their numbers.
-    let newApps = Lock<[AppContext]>([])
+    let newApps = Lock<[any SendingApp]>([])
     let metrics = Lock(LoopMetrics())
     let responses: Lock<Ring<TracedResponse>> = Lock(Ring(capacity: 8_192))
     /// Whether this loop's connections reach APNs.
@@ -34,17 +36,17 @@ final class SendLoop: Sendable {
     let stopDeadlineMilliseconds = Lock<Int64?>(nil)
 
     init(number: Int, settings: APNsSettings, fence: SendFence, budget: LockedSendBudget) {
-        self.number = number
+        (self.number, provider) = (number, budget.withBudget { $0.provider })
         self.fence = fence
         self.budget = budget
-        thread = LoopThread(name: "apns-\(number)")
+        thread = LoopThread(name: "\(provider)-\(number)")
         heartbeat = Heartbeat(thread.wakeup)
         offers = Mailbox(capacity: settings.offersMax, wakeup: thread.wakeup)
         commands = Mailbox(capacity: Self.commandsMax, wakeup: thread.wakeup)
     }
 
     func start(
-        contexts: [AppContext], settings: APNsSettings, resolver: Resolver,
+        contexts: [any SendingApp], settings: APNsSettings, resolver: Resolver,
         onReports: @escaping @Sendable ([LaneReport]) -> Void
     ) {
         thread.start { [self] in

@@ -7,12 +7,12 @@ internal import Loops
 /// Carries out the sender's effects on connections, and handles the connections' events.
 extension SendWorker {
     /// Gives the sender an app's routes, and makes an origin for each.
-    func addOrigins(_ context: AppContext) {
-        let app = context.app
+    func addOrigins(_ app: any SendingApp) {
+        let limits: (connections: Int, streams: Int, churn: Budget) = app.limits
         var pool = PoolSettings()
-        let share = app.connections / settings.loops + (loop.number < app.connections % settings.loops ? 1 : 0)
+        let share = limits.connections / settings.loops + (loop.number < limits.connections % settings.loops ? 1 : 0)
         pool.connectionsMax = max(1, share)
-        pool.streamsMax = app.streamsPerConnection
+        pool.streamsMax = limits.streams
         pool.connectTimeoutMilliseconds = settings.connectTimeoutMilliseconds
         pool.connectPatienceMilliseconds = settings.connectPatienceMilliseconds
         pool.pingAfterIdleMilliseconds = settings.pingAfterIdleMilliseconds
@@ -22,15 +22,8 @@ extension SendWorker {
         // A longer wait before a PING means that slower answers are expected, so scale lateness with it.
         pool.lateAfterMilliseconds = settings.pingAfterSilenceMilliseconds * 2 / 3
         pool.drainTimeoutMilliseconds = settings.requestTimeoutMilliseconds + 5000
-        pool.churn = Budget(
-            capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
-        let added = sender.addApp(
-            context.index, pool: pool, broadcastsApart: app.broadcastEndpoint != app.send, now: now)
-        origins += sender.routes[added].map { Origin(context: context, route: $0) }
-        guard let other = context.other else { return }
-        let route: Route = sender.addOtherEnvironment(
-            other.app.environment == .sandbox ? .sandbox : .production, app: context.index, pool: pool, now: now)
-        origins.append(Origin(context: other, route: route))
+        pool.churn = limits.churn
+        origins += app.addRoutes(to: sender, pool: pool, now: now)
     }
 
     func carryOut(_ effect: SenderEffect) {
@@ -49,7 +42,7 @@ extension SendWorker {
         case .tell(let route, let report): say(report, origins[route])
         case .sizesLost(let id, let finding): noteSizesLost(id, finding)
         case .sizesArrive(let route):
-            origins[route].context.reporter.clear(.size, saying: nil, app: origins[route].context.index)
+            origins[route].host.reporter.clear(.size, saying: nil, app: origins[route].host.app)
         }
     }
 
@@ -61,17 +54,17 @@ extension SendWorker {
         let reason = sickness.text + (response.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = APNsStatistics.Replacement(
             connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
-        let context = origins[index].context
-        let detail = "connection \(id.rawValue) for \(context.app.bundleID): \(reason)"
-        context.reporter.tell(
-            .warning, Fault(.apnsConnectionReplaced, detail, at: origins[index].endpoint.authority), app: context.index)
+        let host = origins[index].host
+        let detail = "connection \(id.rawValue) for \(origins[index].client.subject): \(reason)"
+        host.reporter.tell(
+            .warning, Fault(.apnsConnectionReplaced, detail, at: origins[index].endpoint.authority), app: host.app)
     }
 
     private func say(_ report: PoolReport, _ origin: Origin) {
-        let (reporter, app) = (origin.context.reporter, origin.context.index)
+        let (reporter, app) = (origin.host.reporter, origin.host.app)
         switch report {
         case .credentialsRefused(let reason, _):
-            reporter.raise(.token, .error, origin.context.refusal(.providerTokenRefused, reason), app: app)
+            reporter.raise(.token, .error, origin.client.refusal(reason), app: app)
         case .credentialsAccepted:
             reporter.clear(.token, saying: Fault(.apnsReachable, "the provider token is accepted again"), app: app)
         case .churnLimited:
@@ -165,9 +158,9 @@ extension SendWorker {
             // Without SETTINGS there is no limit, but until the first answer there is one stream anyway.
             origins[at].pool.opened(link.id.connection, limit: nil, now: now)
             guard !origins[at].route.isDoubtful else { return }
-            let context = origins[at].context
-            context.reporter.clear(
-                .connection, saying: Fault(.apnsReachable, at: origins[at].endpoint.authority), app: context.index)
+            let host = origins[at].host
+            host.reporter.clear(
+                .connection, saying: Fault(.apnsReachable, at: origins[at].endpoint.authority), app: host.app)
         case .peerLimit(let limit):
             origins[at].pool.peerLimit(link.id.connection, limit, now: now)
         case .pong: origins[at].pool.pong(link.id.connection, now: now)
@@ -180,8 +173,8 @@ extension SendWorker {
         let reason = ResponseBody.reason(in: debugData).reason.map { Reason($0) }
         if code != .noError || reason != nil, !origins[at].route.isDoubtful {
             let fault = Fault(.apnsGoAway, reason?.text ?? code.description, at: origins[at].endpoint.authority)
-            let context = origins[at].context
-            context.reporter.raise(.connection, .warning, fault, app: context.index)
+            let host = origins[at].host
+            host.reporter.raise(.connection, .warning, fault, app: host.app)
         }
         origins[at].pool.goAway(link.id.connection, reason: reason, calm: code == .enhanceYourCalm, now: now)
     }

@@ -13,8 +13,8 @@ struct PendingLink {
 extension SendWorker {
     func connect(_ id: LinkID) {
         lastTag += 1
-        let (tag, context, endpoint) = (lastTag, origins[id.route].context, origins[id.route].endpoint)
-        if let fault = context.setupFault {
+        let (tag, host, endpoint) = (lastTag, origins[id.route].host, origins[id.route].endpoint)
+        if let fault = host.setupFault {
             say(fault, origins[id.route])
             return sender.closed(id, .transient, now: now)
         }
@@ -23,11 +23,11 @@ extension SendWorker {
             address throws(Fault) in
             var options = ClientOptions()
             options.tunnel = endpoint.tunnel
-            options.maxOpenStreams = context.app.streamsPerConnection
+            options.maxOpenStreams = host.streamsMax
             options.maxResponseBytes = 64 << 10
             options.maxSegmentBytes = isStuck ? Opening.leastSegmentBytes : Opening.segmentBytes
             return try ClientConnection(
-                context: context.tls, serverName: context.serverName(endpoint), address: address, options: options)
+                context: host.tls, serverName: host.serverName, address: address, options: options)
         }
         let commands = loop.commands
         guard resolver.resolve(endpoint, { commands.post(.resolved(opening: tag, $0)) }) else {
@@ -64,7 +64,7 @@ extension SendWorker {
         origin.connectFault = fault
         isUnpublished = true
         guard !origin.route.isDoubtful else { return }
-        origin.context.reporter.raise(.connection, .warning, fault, app: origin.context.index)
+        origin.host.reporter.raise(.connection, .warning, fault, app: origin.host.app)
     }
 
     func readOpening(_ readiness: Poller.Readiness) {

@@ -10,7 +10,7 @@ extension SendWorker {
     func dispatch() {
         sender.dispatch(now: now) { route in
             guard origins[route].prepare(now) else { return nil }
-            return Departure(tokenGeneration: origins[route].requests.generation, nanoseconds: nanoseconds)
+            return Departure(tokenGeneration: origins[route].client.generation, nanoseconds: nanoseconds)
         }
         settle()
     }
@@ -18,10 +18,7 @@ extension SendWorker {
     func submit(_ request: PushRequest) {
         let origin = origins[request.link.route]
         guard let link = origin.link(request.link.connection),
-            origin.requests.submit(
-                request.item, to: request.destination,
-                identifier: identifiers.halves(of: request.item, to: request.destination), body: request.body,
-                on: link.connection, tag: request.id.rawValue)
+            origin.client.submit(request, identifiers, on: link.connection)
         else {
             sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: now)
             origin.metrics.unprocessed += 1
@@ -41,7 +38,7 @@ extension SendWorker {
     }
 
     func answered(_ response: ClientResponse, _ origin: Origin) {
-        let reply = response.status == 200 ? APNsResponse(status: 200) : ResponseReader.read(response)
+        let reply = response.status == 200 ? APNsResponse(status: 200) : origin.client.read(response, now)
         trace(response, reply)
         guard let (verdict, departure) = sender.answered(FlightID(rawValue: response.tag), reply, now: now) else {
             return
@@ -51,7 +48,7 @@ extension SendWorker {
             verdict, tokenGeneration: departure.tokenGeneration, nanoseconds: nanoseconds - departure.nanoseconds, now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {
             lastDateNanoseconds = nanoseconds
-            origin.context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
+            origin.host.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
         }
     }
 
@@ -83,8 +80,8 @@ extension SendWorker {
             + "the network drops large packets (MTU)"
         origin.lastReplaced = APNsStatistics.Replacement(
             connection: id.connection.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
-        origin.context.reporter.raise(
+        origin.host.reporter.raise(
             .size, .warning, Fault(.apnsConnectionReplaced, reason, at: origin.endpoint.authority),
-            app: origin.context.index)
+            app: origin.host.app)
     }
 }

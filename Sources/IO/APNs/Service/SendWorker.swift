@@ -25,7 +25,9 @@ final class SendWorker {
     let sender: Sender
     /// One for each route of the sender, in their order.
     var origins: [Origin] = []
-    private var appCount: Int
+    private var apps: [any SendingApp]
+    /// By app index.
+    private var isServed: [Bool] = []
     var links: [UInt64: Link] = [:]
     /// Connections that are not ready yet, by their tags.
     var openings: [UInt64: PendingLink] = [:]
@@ -54,17 +56,18 @@ final class SendWorker {
     private var reach = Reach.idle
     private var stopDeadline: Int64?
 
-    init(_ loop: SendLoop, contexts: [AppContext], settings: APNsSettings, resolver: Resolver) {
+    init(_ loop: SendLoop, contexts: [any SendingApp], settings: APNsSettings, resolver: Resolver) {
         self.loop = loop
         self.settings = settings
         self.resolver = resolver
         var laneSettings = LaneSettings(lanesMax: settings.lanesMax)
         laneSettings.provesTokens = settings.provesTokens
+        if loop.provider == .fcm { laneSettings = .fcm(lanesMax: settings.lanesMax) }
         sender = Sender(
             lanes: laneSettings, timeoutMilliseconds: settings.requestTimeoutMilliseconds,
             seed: identifiers.nextHalves().0)
         sender.charge(to: loop.budget, loop: loop.number)
-        appCount = contexts.count
+        apps = contexts
         for context in contexts { addOrigins(context) }
         poller.add(loop.thread.wakeup.descriptor, tag: Self.wakeupTag)
     }
@@ -166,13 +169,17 @@ final class SendWorker {
     private func placeOffers() {
         // An app is added before anything is offered for it, so this order finds the app of every offer.
         takeNewApps()
+        if !offers.isEmpty { noteServedApps() }
         turnCount += offers.count
         withdrawals.run(upTo: offersTaken + UInt64(offers.count), on: sender.lanes, now: now)
         for offer in offers {
             defer { offersTaken += 1 }
-            guard Int(offer.destination.app) < appCount else {
-                refusals.append(
-                    LaneReport(offer.item, to: offer.destination, .failed(status: 0, reason: "unknown app")))
+            guard
+                Int(offer.destination.app) < isServed.count && isServed[Int(offer.destination.app)]
+                    || offer.item.isRecall
+            else {
+                let reason: String = loop.provider == .fcm ? FCMClassifier.notConfigured : "unknown app"
+                refusals.append(LaneReport(offer.item, to: offer.destination, .failed(status: 0, reason: reason)))
                 continue
             }
             if withdrawals.covers(ticket: offer.item.ticket, at: offersTaken) {
@@ -184,14 +191,21 @@ final class SendWorker {
         offers.removeAll(keepingCapacity: true)
     }
 
+    private func noteServedApps() {
+        for app in apps {
+            while isServed.count <= app.index { isServed.append(false) }
+            isServed[Int(app.index)] = app.isConfigured
+        }
+    }
+
     private func takeNewApps() {
-        let added = loop.newApps.withLock { (apps: inout [AppContext]) -> [AppContext] in
+        let added = loop.newApps.withLock { (apps: inout [any SendingApp]) -> [any SendingApp] in
             defer { apps = [] }
             return apps
         }
         guard !added.isEmpty else { return }
         for context in added { addOrigins(context) }
-        appCount += added.count
+        apps += added
         isUnpublished = true
     }
 
@@ -243,14 +257,7 @@ final class SendWorker {
 
     /// Tells token sources and the reporter of successes once per turn instead of once per answer.
     private func confirmTokens() {
-        for origin in origins where origin.believedGeneration > 0 {
-            origin.context.tokens.accepted(generation: origin.believedGeneration)
-            origin.believedGeneration = 0
-        }
-        for origin in origins where origin.hasAccepted {
-            origin.context.reporter.served(app: origin.context.index)
-            origin.hasAccepted = false
-        }
+        for origin in origins { origin.client.endTurn() }
     }
 
     private func watchReach() {
@@ -286,7 +293,7 @@ final class SendWorker {
     // MARK: Metrics
 
     private func record(of origin: Origin, broadcast: Bool) -> RefusalRecord {
-        let outlet = Outlet(app: origin.context.index, broadcast: broadcast)
+        let outlet = Outlet(app: origin.host.app, broadcast: broadcast)
         return origin.route.outlets.contains(outlet)
             ? sender.lanes.record(of: outlet) ?? RefusalRecord() : RefusalRecord()
     }
@@ -300,7 +307,7 @@ final class SendWorker {
         metrics.inFlight = sender.inFlight
         metrics.apps = origins.map { origin in
             LoopMetrics.App(
-                index: origin.context.index, metrics: origin.metrics, pool: origin.pool.counters,
+                index: origin.host.app, metrics: origin.metrics, pool: origin.pool.counters,
                 connections: origin.links.filter(\.isOpen).map {
                     APNsStatistics.Connection(
                         streamsInUse: $0.connection.openStreams,

@@ -13,6 +13,8 @@ enum AppCredentials {
                 .settingMissing, "key 'key_file' is missing in [\(section)], and \(variable) is not set", at: section)
         }
         readOtherKey(&app, &reader)
+        app.fcmKey = reader.secret("\(section).fcm_key")
+        if app.fcmKey != nil { app.fcmKeyFile = "" }
         var mistake: String?
         if let suffix = app.bundleID.lowercased().firstRange(of: ".push-type.") {
             let bundleID: Substring = app.bundleID[..<suffix.lowerBound]

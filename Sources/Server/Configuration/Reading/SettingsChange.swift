@@ -24,6 +24,7 @@ public struct SettingsChange: Sendable, Hashable {
             (read.environment, read.bundleID) = (app.environment, app.bundleID)
             (read.teamID, read.keyID, read.keyFile) = (app.teamID, app.keyID, app.keyFile)
             (read.otherKeyID, read.otherKeyFile) = (app.otherKeyID, app.otherKeyFile)
+            (read.fcmKeyFile, read.fcmKey) = (app.fcmKeyFile, app.fcmKey)
             return read
         }
         // An app's position is its number in every part of the node, so new apps go to the end.

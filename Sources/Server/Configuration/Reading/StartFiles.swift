@@ -47,7 +47,7 @@ public struct StartFiles: Sendable {
             }
             let paths: [(String, String)] = [
                 ("key_file", app.keyFile), ("other_environment_key_file", app.otherKeyFile),
-                ("schema_file", app.schemaFile),
+                ("fcm_key_file", app.fcmKeyFile), ("schema_file", app.schemaFile),
             ]
             for (key, path) in paths where !path.isEmpty {
                 found.append(File(key: "app.\(app.name).\(key)", paths: [path], hash: File.hash([path])))

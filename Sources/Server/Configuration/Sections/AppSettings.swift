@@ -30,6 +30,12 @@ public struct AppSettings: Sendable, Hashable {
     package var otherKeyID: String = ""
     package var otherKeyFile: String = ""
     package var otherKey: Secret?
+    /// The Firebase service account's file and variable; empty if the app does not send to Android.
+    package var fcmKeyFile: String = ""
+    package var fcmKey: Secret?
+    package var sendsToAndroid: Bool { fcmKey != nil || !fcmKeyFile.isEmpty }
+    /// The quota of its Firebase project.
+    package var fcmPerMinute: Int = 600_000
     /// The schema of its types; empty: events are not compared with types.
     public var schemaFile = ""
     /// Which type an event is of: `*`, `NAME` or `PREFIX=NAME`; the first that fits.
@@ -49,7 +55,9 @@ public struct AppSettings: Sendable, Hashable {
     /// A string attribute that also gets the card's identity; empty: none.
     package var cardAttribute: String = ""
     /// Whether `identifyCards` is set or implied.
-    package var tracksCards: Bool { identifyCards || renewAfterMilliseconds > 0 || !cardAttribute.isEmpty }
+    package var tracksCards: Bool {
+        identifyCards || renewAfterMilliseconds > 0 || !cardAttribute.isEmpty || sendsToAndroid
+    }
     /// The age in milliseconds at which a card is renewed; 0: never.
     public var renewAfterMilliseconds: Int = 0
     /// Whether every channel of the app at APNs is this cluster's.
@@ -96,6 +104,16 @@ extension AppSettings: NamedSection {
         .path(
             "other_environment_key_file", \.otherKeyFile,
             "Path of that key, unless CARILLON_APP_NAME_OTHER_ENVIRONMENT_KEY holds the key itself.", optional: true),
+        .path(
+            "fcm_key_file", \.fcmKeyFile,
+            """
+            Path of the Firebase service account's JSON key, which turns on Android (Docs/Android.md) and implies \
+            identify_cards. CARILLON_APP_NAME_FCM_KEY can hold the JSON or its base64 instead. The simulator creates \
+            service-account.json beside its APNs key.
+            """, optional: true),
+        .integer(
+            "fcm_per_minute", \.fcmPerMinute, 60...1_000_000_000,
+            "The Firebase project's quota of messages per minute. All nodes and apps together stay below it."),
         .path(
             "schema_file", \.schemaFile,
             """

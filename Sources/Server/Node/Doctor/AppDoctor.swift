@@ -36,6 +36,7 @@ package struct AppDoctor {
             let found = doctor.results.filter { $0.check == check }
             return found.isEmpty ? [Diagnosis(check, .skipped, "An earlier check failed")] : found
         }
+        ordered += AndroidDoctor.examine(app, in: settings, timeoutMilliseconds: timeoutMilliseconds)
         for index in ordered.indices { ordered[index].app = app.name }
         return ordered
     }

@@ -5,7 +5,7 @@ package import LiveActivity
 package struct Diagnosis: Sendable {
     /// What was checked. Raw values appear in the command's JSON.
     package enum Check: String, Sendable {
-        case configuration, keys, dns, tls, credentials, clock, broadcast, push, cluster
+        case configuration, keys, dns, tls, credentials, clock, broadcast, push, android, cluster
     }
 
     /// How the check ended. Raw values appear in the command's JSON.

@@ -312,14 +312,8 @@ struct ActivityDocuments {
     }
 
     private func write(_ token: ActivityToken, _ json: inout JSONWriter) {
-        let kind =
-            switch token.destination.kind {
-            case .token, .channel: "update"
-            case .startToken: "start"
-            case .ordinaryToken: "ordinary"
-            }
-        json.member("kind", kind)
-        json.member("token", PushToken(token.destination.address)?.description ?? "…")
+        json.member("kind", token.destination.kindName)
+        json.member("token", PushToken.abbreviation(ofAddress: token.destination.address))
         json.member("attributes_type", String(decoding: token.attributesType, as: UTF8.self))
         json.members(of: token.name)
         json.member("registered_at_ms", token.registeredAtMilliseconds)

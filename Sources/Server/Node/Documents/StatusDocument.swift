@@ -124,6 +124,10 @@ struct StatusDocument {
             json.member("environment", app.environment)
             writeProblem(of: app.apns, &json)
         }
+        Metrics.writeAndroid(
+            settings.apps.enumerated().compactMap { index, app in
+                readings.apns.android[UInt16(index)].map { (app.name, $0) }
+            }, &json)
     }
 
     private func writeBudgets(_ readings: Readings, _ json: inout JSONWriter, now: Moment) {

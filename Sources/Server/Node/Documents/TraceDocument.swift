@@ -83,7 +83,8 @@ struct TraceDocument {
     private static func text(_ response: TracedResponse) -> String {
         let destination = response.subject.destination
         let target: String =
-            destination.kind == .channel ? "the channel" : "token \(PushToken(destination.address)?.description ?? "…")"
+            destination.kind == .channel
+            ? "the channel" : "token \(PushToken.abbreviation(ofAddress: destination.address))"
         return "APNs returned \(response.status)\(response.reason.isEmpty ? "" : " " + response.reason) for \(target)"
     }
 }

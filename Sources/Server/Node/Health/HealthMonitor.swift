@@ -173,12 +173,16 @@ final class HealthMonitor {
         let channels = core.channelProblems(now: now)
         let keys = core.owner.status.keyCount
         let silent = core.owner.counters.startsByType.silent(now: now)
-        let sending = apns.statistics().apps
-        let exhausted = sending.indices.filter { sending[$0].budget.waiting > 0 }
+        let statistics: APNsStatistics = apns.statistics()
+        let sending = statistics.apps
+        let exhausted = sending.indices.filter {
+            sending[$0].budget.waiting > 0 || statistics.android[UInt16($0)]?.sending.budget.waiting ?? 0 > 0
+        }
         core.owner.noteBudgetExhausted(apps: Set(exhausted.map { UInt16($0) }))
         return zip(settings.apps, sending).enumerated().map { index, app in
             var fact = NodeFacts.AppFact(name: app.0.name, keys: keys)
             fact.otherEnvironmentFailure = app.1.otherEnvironmentFailure
+            fact.androidFailure = statistics.android[UInt16(index)]?.failure
             if let problem = app.1.problem { fact.failing = (problem.milliseconds, problem.reason) }
             (fact.connectFault, fact.isConnected) = (app.1.connectFault, !app.1.connections.isEmpty)
             if let last = app.1.lastReplaced, now.wallMilliseconds - last.atMilliseconds < Self.replacedMilliseconds {
@@ -203,6 +207,9 @@ final class HealthMonitor {
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.keyCount, late.channels, late.waiting)
             if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.keyCount }
+            if let quota = statistics.android[UInt16(index)]?.sending.budget, quota.waiting > 0 {
+                fact.waiting = late.keyCount
+            }
             (fact.lateDestinations, fact.tokens) = (late.destinations, core.owner.status.tokenCount)
             fact.delay = late.delay
             fact.first = (late.example.name, late.milliseconds, late.reason)

@@ -35,6 +35,8 @@ struct NodeFacts {
         var connectFault: Fault?
         /// Why pushes to the app's other environment fail.
         var otherEnvironmentFailure: String?
+        /// Why nothing can be sent to the app's Android devices.
+        var androidFailure: String?
         /// Whether a connection to APNs is open.
         var isConnected: Bool = false
         /// A connection that was replaced lately: its number, and why.

@@ -22,6 +22,12 @@ extension NodeHealth {
         }
     }
 
+    static let android: Rule = Rule(.fcmFailing) { facts in
+        facts.apps.compactMap { app in
+            app.androidFailure.map { (app.name, "\(facts.name) cannot send to FCM for \(app.name): \($0)") }
+        }
+    }
+
     /// For how long and why all requests of an app have failed; nil if that is not yet worth reporting.
     static func outage(of app: NodeFacts.AppFact) -> (milliseconds: Int64, reason: String)? {
         guard var failing = app.failing else { return nil }

@@ -215,7 +215,7 @@ struct NodeHealth {
             }
         },
         cutOff,
-        otherEnvironment,
+        otherEnvironment, android,
         Rule(.apnsServesNothing) { facts in
             sending(facts).compactMap { app in
                 guard let failing = outage(of: app) else { return nil }

@@ -89,6 +89,7 @@ package final class CarillonNode: Sendable {
         let transport = try ProducerTransport(settings, node, log: log)
         var coreSettings = NodeCoreSettings(settings, node)
         coreSettings.isRestored = isRestored
+        coreSettings.ceilings += apns.fcm.ceilings
         let description = NodeDescription(node, producers: transport.endpoint, speaks: settings.cluster.meshProtocol)
         let core = try transport.closingOnFault { () throws(Fault) in
             try recover(store, coreSettings, description, log: log)

@@ -76,6 +76,9 @@ struct ConfigurationReader: Sendable {
         }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
         let read: APNsSettings = APNsSettings(change.settings)
-        return try apns.readKeys(read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
+        var keys: APNsService.Keys = try apns.readKeys(
+            read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
+        keys.fcm = try FCMService.Keys(read.android)
+        return keys
     }
 }

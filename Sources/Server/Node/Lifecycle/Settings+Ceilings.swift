@@ -1,5 +1,7 @@
+internal import CarillonAPNs
 internal import CarillonConfiguration
 internal import CarillonCoordination
+import CarillonPrimitives
 
 extension Settings {
     /// The apps that have a cluster ceiling.
@@ -8,5 +10,12 @@ extension Settings {
             let rate = clusterPerSecond(of: app)
             return rate > 0 ? Ceiling(app: UInt16(index), name: app.name, perSecond: rate) : nil
         }
+    }
+}
+
+extension FCMService {
+    /// The name of an app has no colon.
+    var ceilings: [Ceiling] {
+        quotas.map { Ceiling(app: $0.app, name: "fcm:" + $0.project, perSecond: $0.perSecond, provider: .fcm) }
     }
 }

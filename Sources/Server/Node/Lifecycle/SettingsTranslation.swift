@@ -33,6 +33,7 @@ extension OwnerSettings {
                 renewAfterMilliseconds: Int64(app.renewAfterMilliseconds),
                 attribute: app.cardAttribute.isEmpty ? nil : app.cardAttribute)
         }
+        androidApps = Set(settings.apps.indices.filter { settings.apps[$0].sendsToAndroid }.map { UInt16($0) })
         activityKeepMilliseconds = Int64(settings.storage.activityKeepMilliseconds)
         for (index, app) in settings.apps.enumerated() where !app.lifecycleValues.isEmpty {
             lifecycles[UInt16(index)] = LifecycleOptions(
@@ -155,6 +156,7 @@ extension GatewaySettings {
         otherLimits = CallerLimits(ProducerLimits.operators)
         credit = settings.limits.credit
         appEnvironments = OwnerSettings(settings).appEnvironments
+        androidApps = OwnerSettings(settings).androidApps
         gatherMilliseconds = Int64(settings.delivery.gatherMilliseconds)
         sessionsMax = settings.limits.producers
         waitingMax = OwnerSettings(settings).pendingRepliesMax
@@ -213,6 +215,7 @@ extension APNsSettings {
         self.init(apps: settings.apps.map { APNsApp($0, settings) })
         for (index, app) in settings.apps.enumerated() {
             otherEnvironments[index] = settings.inOtherEnvironment(app).map { APNsApp($0, settings) }
+            android[index] = FCMApp(app, settings)
         }
         loops = settings.delivery.loops
         requestTimeoutMilliseconds = Int64(settings.delivery.streamTimeoutMilliseconds)
@@ -240,6 +243,20 @@ extension APNsApp {
             connections: settings.delivery.connections * settings.delivery.loops,
             streamsPerConnection: settings.delivery.streamsMax)
         key = app.key
+    }
+}
+
+extension FCMApp {
+    /// Nil if the app does not send to Android. One in the simulator's environment never contacts Google.
+    init?(_ app: AppSettings, _ settings: Settings) {
+        guard app.sendsToAndroid else { return nil }
+        self.init(
+            keyFile: app.fcmKeyFile, key: app.fcmKey, send: APNsEndpoint(host: Self.host, port: 443, settings.network),
+            tokens: APNsEndpoint(host: Self.tokenHost, port: 443, settings.network))
+        perMinute = app.fcmPerMinute
+        guard app.environment == .simulator else { return }
+        let simulator: APNsApp = APNsApp(app, settings)
+        (send, tokens, caFile, serverName) = (simulator.send, simulator.send, simulator.caFile, simulator.serverName)
     }
 }
 

@@ -28,6 +28,8 @@ enum SimulatorFiles {
     private static func missing(_ settings: Settings) -> [String] {
         let apps = settings.apps.filter { $0.environment == .simulator }
         let authorities = apps.map { settings.environments[$0.environment].caFile }
-        return (apps.map(\.keyFile) + authorities).filter { !$0.isEmpty && access($0, F_OK) != 0 }
+        return (apps.map(\.keyFile) + apps.map(\.fcmKeyFile) + authorities).filter {
+            !$0.isEmpty && access($0, F_OK) != 0
+        }
     }
 }

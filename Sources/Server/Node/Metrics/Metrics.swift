@@ -12,7 +12,8 @@ enum Metrics {
         top.group, ingest.group, route.group, replicate.group, admit.group, dispatch.group, settle.group,
         startsByType.group, apps.group, appRefusals.group, producers.group, cluster.group, lease.group, shards.group,
         replicas.group, mesh.group, controlPlane.group, dataPlane.group, pings.group, meshRefusals.group, store.group,
-        process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group,
+        process.group, configuration.group, budgets.group, webhooks.group, listeners.group, memory.group, android.group,
+        androidRefusals.group,
     ]
 
     static let top = MetricSection<Readings>(

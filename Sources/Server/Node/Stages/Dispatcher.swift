@@ -55,6 +55,7 @@ final class Dispatcher {
     func sendersAreLive(now: Moment) -> Bool { apns.loopsTurn(nowMilliseconds: now.bootMilliseconds) }
 
     var budget: LockedSendBudget { apns.budget }
+    var fcm: FCMService { apns.fcm }
 
     func statistics() -> APNsStatistics { apns.statistics() }
 

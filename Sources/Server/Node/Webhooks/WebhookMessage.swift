@@ -2,6 +2,7 @@ internal import COpenSSL
 internal import CarillonActivityTypes
 internal import CarillonConfiguration
 internal import CarillonDelivery
+import CarillonPrimitives
 internal import CarillonTelemetry
 internal import Codes
 internal import LiveActivity
@@ -46,9 +47,10 @@ struct WebhookMessage: Sendable {
             switch feedback {
             case .eventFailed(let receipt): write(receipt, &json)
             case .tokenDead(let refused), .tokenQuarantined(let refused): write(refused, &json)
-            case .dismissed(let key, let device):
+            case .dismissed(let key, let device, let provider):
                 write(key, &json)
                 write(device, &json)
+                json.member("platform", provider.platform)
             }
         }
         json.endObject()
@@ -64,9 +66,10 @@ struct WebhookMessage: Sendable {
     }
 
     private func write(_ refused: Feedback.RefusedToken, _ json: inout JSONWriter) {
-        let kind: Destination.Kind = refused.token.kind
-        json.member("token", String(decoding: refused.token.address, as: UTF8.self))
-        json.member("kind", kind == .token ? "update" : kind == .startToken ? "start" : "ordinary")
+        let address: [UInt8] = refused.token.address
+        json.member("token", String(decoding: FCMToken(address: address)?.bytes ?? address, as: UTF8.self))
+        json.member("kind", refused.token.kindName)
+        json.member("platform", refused.token.provider.platform)
         json.member("reason", refused.reason)
         if let since = refused.sinceMilliseconds { json.member("invalid_since_ms", since) }
         if let key = refused.activity { write(key, &json) }

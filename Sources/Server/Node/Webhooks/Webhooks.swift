@@ -30,7 +30,7 @@ final class Webhooks: Sendable {
             switch feedback {
             case .eventFailed(let receipt): receipt.key.app
             case .tokenDead(let refused), .tokenQuarantined(let refused): apps[Int(refused.token.app)]
-            case .dismissed(let key, _): key.app
+            case .dismissed(let key, _, _): key.app
             }
         let number: UInt64 = lastNumber.withLock { number in
             number += 1

@@ -1,4 +1,5 @@
 package import CarillonDelivery
+package import CarillonPrimitives
 package import Wire
 
 /// What a backend learns by webhook. It may hold a token and a user ID, so it is never logged.
@@ -27,5 +28,5 @@ package enum Feedback: Hashable, Sendable {
     case eventFailed(Receipt)
     case tokenDead(RefusedToken)
     case tokenQuarantined(RefusedToken)
-    case dismissed(Key, DeviceName)
+    case dismissed(Key, DeviceName, PushProvider)
 }

@@ -8,6 +8,7 @@ package struct StartFunnel: Hashable, Sendable {
     package var accepted: Int = 0
     /// Accepted starts that follow a channel. These devices report no token.
     package var onChannel: Int = 0
+    package var onAndroid: Int = 0
     package var tokenReported: Int = 0
     package var dismissed: Int = 0
     /// Sent without a response, and not repeated.

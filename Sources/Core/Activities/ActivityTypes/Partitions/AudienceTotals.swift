@@ -77,7 +77,7 @@ package struct AudienceTotals: Hashable, Sendable {
 
 extension StartFunnel {
     fileprivate static var counts: [WritableKeyPath<StartFunnel, Int>] {
-        [\.targeted, \.sent, \.accepted, \.onChannel, \.tokenReported, \.dismissed, \.unknown]
+        [\.targeted, \.sent, \.accepted, \.onChannel, \.onAndroid, \.tokenReported, \.dismissed, \.unknown]
     }
 
     /// Adds the devices of another part.

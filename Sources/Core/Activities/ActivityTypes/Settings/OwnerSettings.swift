@@ -82,6 +82,8 @@ package struct OwnerSettings: Hashable, Sendable {
     /// A checksum (see `appChecksum`) of each app's settings that decide whether APNs accepts a token. Tokens that were
     /// refused under other settings are tried again.
     package var appChecksums: [UInt16: UInt32] = [:]
+    /// The apps that have a Firebase service account. Each also has a card policy.
+    package var androidApps: Set<UInt16> = []
     /// The apps that can send to a second APNs environment.
     package var appEnvironments: [UInt16: AppEnvironments] = [:]
     /// Where each app's channel IDs are valid.

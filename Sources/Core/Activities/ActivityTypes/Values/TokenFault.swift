@@ -1,10 +1,12 @@
+import CarillonDelivery
+
 /// Why a token is in quarantine: APNs reports the wrong environment or topic, which deleting the token would not fix
 /// (Docs/APNs.md 3.4), or has reported many tokens dead at once. The token is kept and shown, but not sent to until it
 /// is registered again or `TokenTrials` retries it.
 package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
     /// 400 `BadDeviceToken`: no token, or one of the other environment.
     case wrongEnvironment = 1
-    /// 400 `DeviceTokenNotForTopic`: a token of another app.
+    /// 400 `DeviceTokenNotForTopic`: a token of another app. FCM's tokens of another project count too.
     case wrongTopic = 2
     /// 410: dead. Kept only as long as it may be one of many that died at once.
     case dead = 3
@@ -13,6 +15,10 @@ package enum TokenFault: UInt8, Hashable, Sendable, CaseIterable {
 
     /// The fault that an answer means; nil when the token is dead instead.
     package init?(status: UInt16, reason: String) {
+        if FCMClassifier.foreignTokenReasons.contains(reason) {
+            self = .wrongTopic
+            return
+        }
         guard status == 400, let fault = Self.allCases.first(where: { $0.refusal == reason }) else { return nil }
         self = fault
     }

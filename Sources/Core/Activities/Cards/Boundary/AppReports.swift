@@ -106,7 +106,8 @@ package final class AppReports {
             guard known != nil || plan.ledger.status(at: place).state != .dismissed else { return }
             if device.user.isEmpty { device = plan.ledger.device(at: place) }
         }
-        context.outbox.emit(.notice(.feedback(.dismissed(keyState.key.with(instance: instance), device))))
+        let key: Key = keyState.key.with(instance: instance)
+        context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {

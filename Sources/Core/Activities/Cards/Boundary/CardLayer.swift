@@ -42,7 +42,7 @@ package final class CardLayer {
         records = StartRecords(context: context)
         limits = StartLimits(context: context, records: records, index: index, registry: registry)
         overdue = OverdueStarts(context: context, tokens: tokens, records: records)
-        audiences = Audiences(open: index, context: context, registry: registry, mutes: events.mutes)
+        audiences = Audiences(open: index, context: context, registry: registry, events: events)
         let judge = CardJudge(
             context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits)
         fallbacks = FallbackSender(context: context, registry: registry, records: records, settler: events.settler)
@@ -51,7 +51,8 @@ package final class CardLayer {
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
         sender = StartSender(
             context: context, registry: registry, records: records, limits: limits, overdue: overdue,
-            fallbacks: fallbacks)
+            fallbacks: fallbacks,
+            subscriptions: StartSubscriptions(context: context, registry: registry, events: events, records: records))
         let editor = CardEditor(
             context: context, registry: registry, events: events, records: records, sender: sender, overdue: overdue)
         selector = StartSelector(

@@ -8,7 +8,7 @@ import CarillonPrimitives
 struct FallbackWalk {
     private var places: Range<Int>
     private var cancelled: [StartTargets]
-    private var walk: AudienceWalk = AudienceWalk()
+    private var walk: AudienceWalk = AudienceWalk(.apns)
     private var reached: LargeMap<DeviceName, Void> = LargeMap()
 
     init(_ plan: StartPlan, for event: StoredEvent) {
@@ -30,7 +30,7 @@ struct FallbackWalk {
         let found: [DeviceName] = walk.next(count, of: targets, for: plan.keyState, in: table)
         if !walk.isInPass {
             cancelled.removeLast()
-            walk = AudienceWalk()
+            walk = AudienceWalk(.apns)
         }
         return found.filter { plan.ledger.place(of: $0) == nil && reached.updateValue((), forKey: $0) == nil }
     }

@@ -20,6 +20,7 @@ struct StartLedger: RandomAccessCollection {
         static let ofTopic: Marks = Marks(rawValue: 32)
         /// Another partition serves the device. The record only says that its user's cards were ended.
         static let elsewhere: Marks = Marks(rawValue: 64)
+        static let onAndroid: Marks = Marks(rawValue: 128)
     }
 
     struct Status: Hashable {

@@ -92,7 +92,11 @@ final class StartLoader {
 
     private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
         for start in rows.starts.filter({ $0.instance == plan.instance }).sorted(by: Self.isEarlier) {
-            start.name.withParts { plan.ledger.append(user: $0, device: $1, Self.status(of: start)) }
+            var status: StartLedger.Status = Self.status(of: start)
+            if registry.table.provider(of: start.name).subscribesAtStart, status.marks.contains(.accepted) {
+                status.marks = status.marks.subtracting(.tokenReported).union(.onAndroid)
+            }
+            start.name.withParts { plan.ledger.append(user: $0, device: $1, status) }
             plan.ledger.setCard(start.card, at: plan.ledger.count - 1)
         }
         let parts = rows.parts.filter { $0.key.plan == plan.id }.sorted { $0.key.number < $1.key.number }

@@ -23,6 +23,8 @@ final class StartPlan {
         var purpose: StartPurpose = .first
         /// What the device's card returns to if the start is not sent after all.
         var formerCard: Card?
+        /// The card that the start is for, if the start subscribes its device.
+        var card: CardAddress?
     }
 
     /// A push-to-start token with its hash, which is costly to compute and needed several times.
@@ -54,6 +56,8 @@ final class StartPlan {
     /// The topics of all its requests so far.
     var topics: Set<[UInt8]> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
+    /// How many of them each provider has.
+    var attemptCounts: ByProvider<Int> = ByProvider { _ in 0 }
     /// Identifies the attempts to the lanes.
     var ticket: UInt64 = 0
     /// False once the next instance has begun, or the activity is forgotten or has moved.
@@ -70,6 +74,8 @@ final class StartPlan {
     }
 
     var instance: UInt32 { ledger.instance }
+    /// About when the instance got its first start, in milliseconds since 1970. It survives a failover.
+    var createdAt: Int64 { Int64(id >> 20) }
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 
@@ -125,6 +131,7 @@ final class StartPlan {
             if marks.contains(.sent) { funnel.sent += count }
             if marks.contains(.accepted) { funnel.accepted += count }
             if marks.contains([.accepted, .onChannel]) { funnel.onChannel += count }
+            if marks.contains([.accepted, .onAndroid]) { funnel.onAndroid += count }
             if marks.contains(.tokenReported) { funnel.tokenReported += count }
             if state == .dismissed { funnel.dismissed += count }
             if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }

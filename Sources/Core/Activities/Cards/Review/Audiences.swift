@@ -11,10 +11,10 @@ final class Audiences {
     private let open: AudienceIndex
     private let context: OwnerContext
     private let registry: DeviceRegistry
-    private let mutes: MuteFilter
+    private let events: EventLayer
 
-    init(open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, mutes: MuteFilter) {
-        (self.open, self.context, self.registry, self.mutes) = (open, context, registry, mutes)
+    init(open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
+        (self.open, self.context, self.registry, self.events) = (open, context, registry, events)
     }
 
     var isEmpty: Bool { index.isEmpty }
@@ -29,11 +29,16 @@ final class Audiences {
         request.isWatched = true
         index.add(request)
         plan.topics.formUnion(request.targets.topics)
-        mutes.setTopics(plan.topics, of: plan.keyState)
+        events.mutes.setTopics(plan.topics, of: plan.keyState)
+        guard context.settings.androidApps.contains(plan.ledger.app) else { return }
+        events.envelopes.add(request.storedEvent, began: plan.createdAt, in: plan.keyState)
+        if request.loadedAt != nil { events.reminders.noteAdoption(of: plan.keyState) }
     }
 
     func unwatch(_ request: StartRequest) {
-        if request.isWatched { index.remove(request) }
+        guard request.isWatched else { return }
+        index.remove(request)
+        events.envelopes.remove(request.storedEvent, in: request.keyState)
         request.isWatched = false
     }
 
@@ -46,7 +51,7 @@ final class Audiences {
                 plan.topics.remove(topic)
             }
         }
-        mutes.setTopics(plan.topics, of: plan.keyState)
+        events.mutes.setTopics(plan.topics, of: plan.keyState)
     }
 
     func plans(including name: DeviceName) -> [StartPlan] {

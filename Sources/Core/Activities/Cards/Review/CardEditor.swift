@@ -44,10 +44,13 @@ final class CardEditor {
             sender.recall(from: token.destination, in: plan)
         }
         if sendsEnd { endToken(at: place, in: plan) }
+        // A sign-out ends the subscriber itself.
+        if state != .signedOut { sender.subscriptions.cancel(at: place, in: plan) }
         records.set(state, at: place, in: plan)
         if fate != .unchanged { retire(as: fate, at: place, in: plan) }
         guard state == .dismissed, former != .dismissed, context.settings.emitsFeedback else { return }
-        context.outbox.emit(.notice(.feedback(.dismissed(plan.keyState.key.with(instance: plan.instance), device))))
+        let key: Key = plan.keyState.key.with(instance: plan.instance)
+        context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
     }
 
     func retire(as fate: Card.Fate, at place: Int, in plan: StartPlan) {
@@ -104,6 +107,7 @@ final class CardEditor {
         } else if former.isVacant {
             former.card = former.card.map { Self.withdrawn($0, above: own) }
         }
+        sender.subscriptions.cancel(at: place, in: plan)
         records.set(.ended, at: place, in: plan)
         records.setCard(vacated, at: place, in: plan)
         let status: StartLedger.Status = StartLedger.Status(

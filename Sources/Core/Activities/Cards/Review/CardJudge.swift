@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
@@ -110,10 +111,13 @@ final class CardJudge {
                 instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
             seen = Seen(reportedAt: entry.reportedAt, cards: entry.generation > 0 ? [card] : [])
         }
+        seen.provider = device?.token?.destination.provider ?? (sent.status.marks.contains(.onAndroid) ? .fcm : .apns)
         if plan.keyState.tokenCount > 0 {
-            seen.tokenSince =
-                tokens.reportedToken(of: name, instance: plan.instance, plan.keyState).flatMap { tokens.active[$0] }?
-                .followsSinceMilliseconds
+            let token: Destination? = tokens.reportedToken(of: name, instance: plan.instance, plan.keyState)
+            // A subscriber that a start has registered is of no use once the device has another token.
+            if token?.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
+                seen.tokenSince = token.flatMap { tokens.active[$0] }?.followsSinceMilliseconds
+            }
             if let request, seen.hasToken, sent.isVacant {
                 seen.startedItself = runsAlready(on: name, request, wanted.isFirstPass)
             }
@@ -199,8 +203,8 @@ final class CardJudge {
         }
         guard let card = facts.sent.card else { return nil }
         let awaitsSuccessor: Bool = facts.sent.state.mayHaveCard && (card.fate == .restarted || card.isReplacing)
-        return generation < card.floor && !awaitsSuccessor || generation < card.confirmed && !card.isOnChannel
-            ? .replaced : nil
+        let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !facts.seen.provider.deduplicates
+        return generation < card.floor && !awaitsSuccessor || isDuplicate ? .replaced : nil
     }
 
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.

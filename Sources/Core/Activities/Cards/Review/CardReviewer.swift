@@ -13,7 +13,7 @@ final class CardReviewer {
     /// Some milliseconds' work, and what a check costs apart from its records.
     private static let recordsPerTurn: Int = 2_048
     private static let checkCost: Int = 8
-    /// Most starts of one activity in flight.
+    /// Most starts of one activity in flight, for each provider.
     private static let inFlightMax: Int = 2_048
     /// A correction of the record can call for another, and then for a start.
     private static let stepsMax: Int = 3
@@ -118,8 +118,10 @@ final class CardReviewer {
     @discardableResult
     private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
         guard !places.isEmpty, !plan.hasEnded(now: context.now) else { return 0 }
+        let isFull: ByProvider<Bool> = ByProvider { plan.attemptCounts[$0] >= Self.inFlightMax }
+        let hasRoom: Bool = !isFull[.apns] || registry.table.hasAndroid && !isFull[.fcm]
         guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
-            plan.attempts.count < Self.inFlightMax, plan.anchor.map(conditions.hasStaleRegistry) != true
+            hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spreading the blocks over a second lets them use the room as it appears.
             records.schedule.check(places.lowerBound, in: plan, at: now + 100 + Int64(places.lowerBound % 997))
@@ -131,6 +133,8 @@ final class CardReviewer {
             guard let start = review(place, in: plan, by: rules), let request = start.facts.request else { continue }
             if start.facts.sent.isVacant, request.closure == nil {
                 reconciler.admit(start.facts.name, to: request)
+            } else if isFull[start.facts.seen.provider] {
+                records.schedule.check(place, in: plan, at: now + 1_000 + Int64(places.lowerBound % 997))
             } else {
                 due.change(request.storedEvent.record.eventMark, from: []) { $0.append(start) }
             }

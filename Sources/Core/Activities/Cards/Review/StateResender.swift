@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
@@ -82,6 +83,7 @@ final class StateResender {
         else { return false }
         if last.isEnd, card.status == .running { return true }
         // Nothing shows whether it has arrived, so it is sent again only once.
-        return last.counts(token) && list.cards.contains { $0.activity != card.activity }
+        return token.destination.provider.storesOnePush && last.counts(token)
+            && list.cards.contains { $0.activity != card.activity }
     }
 }

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDevices
+import CarillonPrimitives
 import Wire
 
 /// What a device should show. It is derived from the requests and the registry, and never stored.
@@ -57,6 +58,7 @@ struct Sent {
 
 /// What the phone has said. Times are in milliseconds since 1970.
 struct Seen {
+    var provider: PushProvider = .apns
     /// When the card's update token was first registered; nil if there is none.
     var tokenSince: Int64?
     /// Whether that token shows that the app has started this instance itself.
@@ -70,6 +72,8 @@ struct Seen {
     /// False if the list may have been cut short.
     var isComplete: Bool = true
 
+    /// After how many milliseconds the system ends a card.
+    var lifetime: Int64 { provider.limitsCardLifetime ? Sighting.lifetimeMilliseconds : .max / 4 }
     var hasToken: Bool { tokenSince != nil }
     var listsCards: Bool { reportedAt > 0 }
 }

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDevices
+import CarillonPrimitives
 import Wire
 
 /// Decides what one device needs for one activity (Docs/Internals/Starts.md). Starts, repeats, renewal, fallback, the
@@ -128,6 +129,11 @@ struct CardRules {
         let present: CardReason = condition(sent, seen, sighting, now)
         guard let policy, let card = sent.card, card.generation < .max - 1 else { return .wait(present) }
         if card.fate == .restarted { return start(.replacement, .replacing, wanted, now) }
+        // Only a start subscribes such a phone, so it needs another after a crash, or with a new token or name.
+        if seen.provider.subscribesAtStart, !seen.hasToken, !wanted.isClosed || sent.state == .joined {
+            let time: Int64 = card.sentAt + (card.repeats < Self.quickRepeatsMax ? 0 : Self.repeatPauseMilliseconds)
+            return time <= now ? start(.repeated, .startLost, wanted, now) : .wait(.startLost, until: time)
+        }
         if sighting == .missing, let time = repeatTime(of: card, wanted, seen),
             max(time, now) < seen.reportedAt + Self.freshMilliseconds
         {
@@ -137,7 +143,7 @@ struct CardRules {
         if card.isOnChannel, wanted.choosesChannel, card.isMuted != wanted.isMuted, seen.listsCards {
             return start(.replacement, .replacing, wanted, now)
         }
-        guard let time = policy.renewalTime(of: card) else { return .wait(present) }
+        guard seen.provider.limitsCardLifetime, let time = policy.renewalTime(of: card) else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
         // Without any sign of the card, the user has probably removed it or never had it.
         guard card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.state != .joined
@@ -159,7 +165,7 @@ struct CardRules {
         if sighting == .missing { return .startLost }
         if sent.card?.isRenewing == true { return .renewing }
         if let card = sent.card,
-            now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + Sighting.lifetimeMilliseconds
+            now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + seen.lifetime
         {
             return .timeLimit
         }
@@ -234,7 +240,7 @@ struct CardRules {
         guard let since = seen.tokenSince else {
             return sent.state == .overdue || reason == .renewing || reason == .startLost
         }
-        return policy != nil && now >= since + Sighting.lifetimeMilliseconds
+        return policy != nil && now >= since + seen.lifetime
     }
 }
 

@@ -26,7 +26,7 @@ enum Sighting: Equatable {
 
     private static func read(_ card: Card, _ status: StartLedger.Status, _ seen: Seen) -> Sighting {
         let noticedAt: Int64 = status.state == .ended ? min(status.since, seen.reportedAt) : seen.reportedAt
-        let isOld: Bool = noticedAt >= card.sentAt + lifetimeMilliseconds - lifetimeMarginMilliseconds
+        let isOld: Bool = noticedAt >= card.sentAt + seen.lifetime - lifetimeMarginMilliseconds
         // Generation 0 is a card that the app has started itself.
         let current: [ReportedCard] = seen.cards.filter {
             $0.generation >= card.generation || $0.generation == 0 && !card.isReplacing

@@ -54,8 +54,10 @@ final class AudienceIndex {
         var count: Int = 0
         for (topic, requests) in byTopic.all where topic.app == app {
             for request in requests where !request.outcome.isFinal && request.dueAt <= now.wallMilliseconds {
-                let all: Int = request.walk.remaining(of: topic.name, among: request.targets, app: app, in: table)
-                count += all / request.partCount
+                let left: ByProvider<Double> = ByProvider {
+                    Double(request.walks[$0].remaining(of: topic.name, among: request.targets, app: app, in: table))
+                }
+                count += Int(left[.apns] + (left[.fcm] - left[.apns]) * table.androidFraction) / request.partCount
             }
         }
         return count

@@ -5,8 +5,10 @@ import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 
-/// Goes through the devices of a start, a bounded piece at a time. It may return a device twice; the ledger decides.
+/// Goes through one provider's devices of a start, a bounded piece at a time. It may return a device twice; the ledger
+/// decides.
 struct AudienceWalk {
+    private let provider: PushProvider
     private var recipient: Int = 0
     private var topic: Int = 0
     private var cursor: TopicCursor = TopicCursor()
@@ -15,6 +17,11 @@ struct AudienceWalk {
     private var retries: FIFO<DeviceName> = FIFO()
     private var latecomers: FIFO<DeviceName> = FIFO()
     private(set) var hasBegun: Bool = false
+
+    init(_ provider: PushProvider) { self.provider = provider }
+
+    /// Leaves out the pass, because the provider has no devices. Those that come later are latecomers.
+    mutating func skipPass() { if !hasBegun { (hasBegun, isThrough, topic) = (true, true, .max) } }
 
     /// Whether devices other than latecomers are left.
     var isInPass: Bool { !isThrough || !retries.isEmpty }
@@ -46,16 +53,17 @@ struct AudienceWalk {
         hasBegun = true
         guard isInPass else { return Self.take(count, from: &latecomers, targets, table) }
         var found = Self.take(count, from: &retries, targets, table)
+        guard !isThrough else { return found }
         while found.count < count, recipient < targets.recipients.count {
             found += table.devices(of: targets.recipients[recipient], app: app).filter {
-                table.isServed($0, by: keyState)
+                table.isServed($0, by: keyState) && table.provider(of: $0) == provider
             }
             recipient += 1
         }
         while found.count < count, topic < targets.topics.count {
             found += table.devices(
                 following: targets.topics[topic], app: app, cursor: &cursor, atMost: count - found.count,
-                filter: share?.includes)
+                filter: share?.includes, provider: provider)
             guard cursor.isFinished else { break }
             (topic, cursor) = (topic + 1, TopicCursor())
         }

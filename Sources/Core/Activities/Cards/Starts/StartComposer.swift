@@ -21,10 +21,18 @@ struct StartComposer {
 
         var isQuiet: Bool = false
         var isMuted: Bool = false
+        var provider: PushProvider = .apns
+        /// `Card.floor`, if the phone needs it to tell a restart from a repeat.
+        var floor: UInt16 = 0
 
         mutating func adapt(to choice: StartChoice, after card: Card?, identifies: Bool) {
             (generation, purpose, isQuiet) = (identifies ? choice.generation : 0, choice.purpose, choice.isQuiet)
             if isQuiet { alert = nil }
+            if provider.deduplicates, let card {
+                var next: Card = Card(generation: generation)
+                next.follow(card, for: purpose)
+                floor = next.floor
+            }
             // Only the arrival of a new token ends a card that has one.
             if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }
         }
@@ -67,6 +75,11 @@ struct StartComposer {
     ) -> Variant {
         let alert = translations.index(for: device.language)
         var variant = Variant(subscription: .unchanged, alert: alert, registrant: token.registrant)
+        variant.provider = token.destination.provider
+        guard variant.provider.hasChannels else {
+            variant.subscription = .neither
+            return variant
+        }
         if !hasChannels, request.options.followsChannel { variant.subscription = .token }
         guard device.osMajor ?? .max >= Self.channelsSince else {
             // Older versions ignore a start that names a channel.
@@ -90,7 +103,7 @@ struct StartComposer {
         let built = merged ?? payload(variant, update: nil)
         var item = item(built?.bytes ?? Array(record.payload), built?.layout ?? record.layout, variant)
         // The published alert must not ring again, even if APNs then refuses the start.
-        item.quiet = built == nil && variant.isQuiet
+        item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
         let state = (merged == nil ? nil : update?.born) ?? record.born

@@ -45,7 +45,7 @@ final class StartConditions {
     /// When a settled request without topics stops waiting for late tokens, in milliseconds since 1970.
     func closingTime(of request: StartRequest) -> Int64 { request.dueAt + context.settings.lateStartMilliseconds }
 
-    func verdict(on request: StartRequest) -> Verdict {
+    func verdict(on request: StartRequest, for provider: PushProvider = .apns) -> Verdict {
         if request.plan.hasEnded(now: now) { return .close(.superseded) }
         if request.storedEvent.isExpired(now: now) { return .close(.expired) }
         if request.outcome.isFinal, !request.hasTopics, closingTime(of: request) <= now.wallMilliseconds,
@@ -62,9 +62,11 @@ final class StartConditions {
         }
         // Trials may have begun while the start waited for the budget.
         if awaitsTrials(request) { return .wait(.devices) }
-        guard !request.walk.hasBegun else { return .send }
+        guard !request.walks[provider].hasBegun else { return .send }
         let hasDevices: Bool = request.keyState.share?.isEmpty != true
-        if request.wantsChannel, hasDevices, channels.awaitsChannel(for: request) { return .wait(.channel) }
+        if provider.hasChannels, request.wantsChannel, hasDevices, channels.awaitsChannel(for: request) {
+            return .wait(.channel)
+        }
         // The end of the previous instance goes first.
         if let end = request.keyState.protected, end.isEnd, !end.isReleased { return .wait(.turn) }
         return awaitsDevices(request) ? .wait(.devices) : .send

@@ -11,6 +11,7 @@ final class StartQueue {
         let request: StartRequest
         let devices: [DeviceName]
         let isFirstPass: Bool
+        let provider: PushProvider
     }
 
     private var ready: FIFO<StartRequest> = FIFO()

@@ -79,7 +79,8 @@ final class StartReconciler {
     /// Stops a request without giving it an outcome.
     func stop(_ request: StartRequest, as closure: EventOutcome) {
         guard request.closure == nil else { return }
-        (request.closure, request.walk) = (closure, AudienceWalk())
+        request.closure = closure
+        request.resetWalks()
         index.remove(request)
         queue.cancel(request)
         conditions.endHold(of: request)
@@ -116,7 +117,7 @@ final class StartReconciler {
         defer { generation = registry.generation }
         guard !index.isEmpty else { return changed = FIFO() }
         for request in generation == registry.generation ? [] : index.all {
-            request.walk = AudienceWalk()
+            request.resetWalks()
             queue.wake(request)
         }
         for device in new { changed.append(device) }
@@ -133,7 +134,7 @@ final class StartReconciler {
 
     func admit(_ device: DeviceName, to request: StartRequest) {
         guard registry.table.isServed(device, by: request.keyState) else { return }
-        request.walk.addLatecomer(device)
+        request.walks[registry.table.provider(of: device)].addLatecomer(device)
         queue.wake(request)
     }
 
@@ -161,15 +162,24 @@ final class StartReconciler {
         for _ in 0..<queue.wakeDue() {
             guard left > effort.spent, let request = queue.next() else { return }
             left -= Self.requestCost
-            if maySend(request) { left -= gather(request) }
+            let provider: PushProvider = nextProvider(of: request)
+            if maySend(request, provider) { left -= gather(request, provider) }
         }
+    }
+
+    /// The providers take turns.
+    private func nextProvider(of request: StartRequest) -> PushProvider {
+        let hasAndroid: Bool = request.canAdvance(.fcm) && (registry.table.hasAndroid || request.walks[.fcm].hasBegun)
+        request.lastProvider =
+            hasAndroid && (request.lastProvider == .apns || !request.canAdvance(.apns)) ? .fcm : .apns
+        return request.lastProvider
     }
 
     /// Sends the chunk that the budget has released.
     func release(_ ticket: UInt64) {
         guard let chunk = queue.takeChunk(ticket) else { return }
         let request = chunk.request
-        guard maySend(request) else { return request.walk = AudienceWalk() }
+        guard maySend(request, chunk.provider) else { return request.resetWalks() }
         let choices = selector.choose(among: chunk.devices, for: request, isFirstPass: chunk.isFirstPass)
         sender.send(choices, of: request, counts: chunk.isFirstPass)
         if request.plan.ledger.count >= context.settings.partitions.threshold { grown.append(request.keyState) }
@@ -190,10 +200,10 @@ final class StartReconciler {
         return request.plan
     }
 
-    private func maySend(_ request: StartRequest) -> Bool {
+    private func maySend(_ request: StartRequest, _ provider: PushProvider) -> Bool {
         guard request.closure == nil, !context.shards[request.keyState.shard].isPaused else { return false }
         timetable.beginIfDue(request)
-        switch conditions.verdict(on: request) {
+        switch conditions.verdict(on: request, for: provider) {
         case .send: return true
         case .close(let outcome):
             close(request, as: outcome)
@@ -207,21 +217,23 @@ final class StartReconciler {
     }
 
     /// Asks the budget for the next devices that may need a start. Returns how many devices it has looked at.
-    private func gather(_ request: StartRequest) -> Int {
+    private func gather(_ request: StartRequest, _ provider: PushProvider) -> Int {
         let (plan, app) = (request.plan, request.keyState.account.app)
-        if !request.walk.hasBegun {
-            request.window.fit(
+        if !registry.table.hasAndroid { request.walks[.fcm].skipPass() }
+        if !request.walks[provider].hasBegun {
+            request.windows[provider].fit(
                 audience: request.targets.topics.reduce(0) {
                     max($0, registry.table.slots(following: $1, app: app).count)
                 }, parts: request.partCount)
         }
-        let wasInPass: Bool = request.walk.isInPass
+        let wasInPass: Bool = request.walks[provider].isInPass
         let isFirstPass = wasInPass && !request.outcome.isFinal
-        let room = request.window.room
+        let room = request.windows[provider].room
         var (devices, seen): ([DeviceName], Int) = ([], 0)
         // After a failover most devices have a record, and skipping them must not go at the window's pace.
         repeat {
-            let found = request.walk.next(room, of: request.targets, for: request.keyState, in: registry.table)
+            let found = request.walks[provider].next(
+                room, of: request.targets, for: request.keyState, in: registry.table)
             seen += max(request.hasTopics && request.partCount > 1 ? room / 2 : 0, 1, found.count)
             devices = found.filter { device in
                 guard let place = plan.ledger.place(of: device) else { return true }
@@ -229,28 +241,29 @@ final class StartReconciler {
                 if !sent.isVacant { request.skip(sent.status) }
                 return sent.isVacant
             }
-        } while devices.isEmpty && room > 0 && request.walk.isInPass && seen < Self.devicesPerTurn / 2
-        if awaitsChannel(for: devices, of: request) {
-            request.walk.putBack(devices[...], wasInPass: wasInPass)
+        } while devices.isEmpty && room > 0 && request.walks[provider].isInPass && seen < Self.devicesPerTurn / 2
+        if provider.hasChannels, awaitsChannel(for: devices, of: request) {
+            request.walks[provider].putBack(devices[...], wasInPass: wasInPass)
             queue.pause(request, for: 50, because: .channel)
             return seen
         }
         let prepared: Int = selector.prepare(devices, for: request, effortMax: Self.devicesPerTurn / 2)
-        request.walk.putBack(devices[prepared...], wasInPass: wasInPass)
+        request.walks[provider].putBack(devices[prepared...], wasInPass: wasInPass)
         devices.removeLast(devices.count - prepared)
         if devices.isEmpty {
             review(request)
         } else {
-            queue.requestBudget(for: StartQueue.Chunk(request: request, devices: devices, isFirstPass: isFirstPass))
+            queue.requestBudget(
+                for: StartQueue.Chunk(request: request, devices: devices, isFirstPass: isFirstPass, provider: provider))
         }
         return seen
     }
 
     /// Gives the request another turn if it can use one, and its outcome once the first pass is over.
     func review(_ request: StartRequest) {
-        if request.walk.hasMore, request.window.room > 0 { queue.wake(request) }
+        if request.canAdvance(.apns) || request.canAdvance(.fcm) { queue.wake(request) }
         guard request.storedEvent.inLanes == 0, !request.outcome.isFinal,
-            request.closure != nil || !request.walk.isInPass && !queue.holdsFirstPass(of: request)
+            request.closure != nil || !request.isInPass && !queue.holdsFirstPass(of: request)
         else { return }
         outcomes.conclude(request)
         scheduleClosing(request)

@@ -1,6 +1,7 @@
 import CarillonActivityTypes
 import CarillonDelivery
 import CarillonKeys
+import CarillonPrimitives
 import LiveActivity
 
 /// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays
@@ -37,8 +38,11 @@ final class StartRequest {
     var wait: Wait = .idle
     /// Whether `Audiences` has it in its index.
     var isWatched: Bool = false
-    var walk: AudienceWalk = AudienceWalk()
-    var window: StartWindow = StartWindow()
+    /// Each provider's devices go at their own pace, so that one that is slow or down does not hold up the other.
+    var walks: ByProvider<AudienceWalk> = ByProvider(AudienceWalk.init)
+    var windows: ByProvider<StartWindow> = ByProvider { _ in StartWindow() }
+    /// Whose devices had the last turn.
+    var lastProvider: PushProvider = .apns
     var outcome: EventOutcome = .accepted
     /// Why no further device is started; nil while the request is open.
     var closure: EventOutcome?
@@ -66,9 +70,18 @@ final class StartRequest {
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
     var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
 
+    /// Whether devices other than latecomers are left.
+    var isInPass: Bool { walks[.apns].isInPass || walks[.fcm].isInPass }
+
+    /// Whether the provider has devices left, and room for their starts.
+    func canAdvance(_ provider: PushProvider) -> Bool { walks[provider].hasMore && windows[provider].room > 0 }
+
+    func resetWalks() { walks = ByProvider(AudienceWalk.init) }
+
     /// Keeps only some of the recipients. The walk begins anew.
     func narrow(to recipients: [StartTargets.Recipient]) {
-        (targets.recipients, walk) = (recipients, AudienceWalk())
+        targets.recipients = recipients
+        resetWalks()
         (options.user, options.device) = ([], [])
         storedEvent.narrowAudience(to: options)
     }

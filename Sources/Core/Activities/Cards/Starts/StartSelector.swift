@@ -81,7 +81,7 @@ final class StartSelector {
             request.keyState.channel(of: request.plan.instance, isMuted: true) == nil
         else { return false }
         return devices.contains {
-            judge.isMuted($0, in: request.plan)
+            judge.isMuted($0, in: request.plan) && registry.table.provider(of: $0).hasChannels
                 && registry.table.candidate($0, attributesType: [])?.osMajor ?? 0 >= StartComposer.channelsSince
         }
     }

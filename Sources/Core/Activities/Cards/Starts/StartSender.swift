@@ -23,11 +23,13 @@ final class StartSender {
     private let limits: StartLimits
     private let overdue: OverdueStarts
     private let fallbacks: FallbackSender
+    let subscriptions: StartSubscriptions
 
     init(
         context: OwnerContext, registry: DeviceRegistry, records: StartRecords, limits: StartLimits,
-        overdue: OverdueStarts, fallbacks: FallbackSender
+        overdue: OverdueStarts, fallbacks: FallbackSender, subscriptions: StartSubscriptions
     ) {
+        self.subscriptions = subscriptions
         self.context = context
         self.registry = registry
         self.records = records
@@ -81,7 +83,9 @@ final class StartSender {
             if let seconds = storedSeconds(of: variant, request, isOnChannel: built.isOnChannel) {
                 (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
             }
-            begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel)
+            let card: CardAddress? = subscriptions.address(of: variant, request)
+            item.envelope = card.map { subscriptions.envelope(of: $0, request) }
+            begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel, card: card)
             if policy != nil || plan.ledger.hasCards {
                 storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel)
             }
@@ -145,7 +149,8 @@ final class StartSender {
     }
 
     private func begin(
-        _ group: [StartChoice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool
+        _ group: [StartChoice], of request: StartRequest, _ item: PushItem, state: UInt64, isOnChannel: Bool,
+        card: CardAddress?
     ) {
         let plan = request.plan
         plan.ticket = item.ticket
@@ -158,9 +163,10 @@ final class StartSender {
             let attempt = StartPlan.Attempt(
                 request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
                 state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
-                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.place))
+                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.place), card: card)
             plan.attempts.updateValue(attempt, forKey: choice.key)
-            request.window.take()
+            request.windows[choice.token.destination.provider].take()
+            plan.attemptCounts[choice.token.destination.provider] += 1
         }
         if !item.offer.counts { request.storedEvent.noteSentToOthers() }
         if item.offer.counts {
@@ -169,7 +175,7 @@ final class StartSender {
         }
         context.outbox.counters.offered += UInt64(group.count)
         context.outbox.counters.startsSent += UInt64(group.count)
-        guard !isOnChannel else { return }
+        guard !isOnChannel, card == nil else { return }
         context.outbox.counters.startsByType.sent(
             group.count, app: plan.ledger.app, request.options.attributesType, now: now)
     }
@@ -191,11 +197,16 @@ final class StartSender {
         if attempt.renewsToken, report.outcome == .accepted { registry.noteUse(of: report.destination) }
         var report = report
         if report.mayHaveArrived, report.outcome != .accepted { report.outcome = .unknown }
-        attempt.request.window.giveBack(after: now.bootMilliseconds - attempt.offeredAt)
+        let provider: PushProvider = report.destination.provider
+        plan.attemptCounts[provider] -= 1
+        attempt.request.windows[provider].giveBack(after: now.bootMilliseconds - attempt.offeredAt)
         if report.offer.counts { tally(report, attempt) }
         guard plan.isCurrent else { return attempt.request }
         if plan.ledger.hasCards { recordCard(report, attempt) }
         if attempt.purpose == .first { record(report, attempt) } else { recordRepeat(report, attempt) }
+        if provider.subscribesAtStart, report.outcome == .accepted || report.outcome == .unknown {
+            subscriptions.subscribe(report.destination, after: attempt)
+        }
         return attempt.request
     }
 
@@ -245,7 +256,9 @@ final class StartSender {
         if former.state != .sending { (status.state, status.reason, needsFallback) = (former.state, "", false) }
         records.set(status, at: attempt.place, in: plan)
         if status.state == .wanted { records.flushSoon() }
-        overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
+        if attempt.card == nil {
+            overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
+        }
         if needsFallback, report.offer.counts { fallbacks.add(attempt.place, of: request) }
     }
 
@@ -282,7 +295,7 @@ final class StartSender {
         status.state = isOnChannel ? .channel : .pending
         status.marks = status.marks.subtracting(.onChannel).union(isOnChannel ? [.accepted, .onChannel] : .accepted)
         records.set(status, at: place, in: plan)
-        overdue.watch(place, in: plan, attributesType: request.options.attributesType)
+        if attempt.card == nil { overdue.watch(place, in: plan, attributesType: request.options.attributesType) }
     }
 
     /// Handles a start that has certainly not arrived.
@@ -294,7 +307,12 @@ final class StartSender {
         guard report.outcome != .expired, request.closure == nil else {
             return (.refused, request.closure == .superseded ? "ended" : "expired")
         }
-        if report.offer.counts { request.walk.retry(device) } else { request.walk.addLatecomer(device) }
+        let provider: PushProvider = report.destination.provider
+        if report.offer.counts {
+            request.walks[provider].retry(device)
+        } else {
+            request.walks[provider].addLatecomer(device)
+        }
         return (.wanted, "")
     }
 
@@ -330,6 +348,8 @@ final class StartSender {
     /// Forgets the attempts of a key whose offers are withdrawn from the lanes.
     func abandon(_ keyState: KeyState) {
         guard isSending else { return }
-        for ticket in keyState.tickets.all { busy.removeValue(forKey: ticket)?.attempts = LargeMap() }
+        for case let plan? in keyState.tickets.all.map({ busy.removeValue(forKey: $0) }) {
+            (plan.attempts, plan.attemptCounts) = (LargeMap(), ByProvider { _ in 0 })
+        }
     }
 }

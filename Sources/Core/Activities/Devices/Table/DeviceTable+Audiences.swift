@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+package import CarillonPrimitives
 
 /// Walks the followers of a topic, and finds the homes by which a split activity divides its devices.
 extension DeviceTable {
@@ -8,20 +9,33 @@ extension DeviceTable {
     private static let uniqueIDBytesMin: Int = 16
 
     /// The next devices of a topic. A device that follows it throughout the walk is never missed. With a `filter` of
-    /// homes, the result may be short or empty before the cursor is finished.
+    /// homes or a `provider`, the result may be short or empty before the cursor is finished.
     package func devices(
         following topic: [UInt8], app: UInt16, cursor: inout TopicCursor, atMost: Int,
-        filter: ((UInt32) -> Bool)? = nil
+        filter: ((UInt32) -> Bool)? = nil, provider: PushProvider? = nil
     ) -> [DeviceName] {
         guard !cursor.isFinished else { return [] }
         let first: Int = cursor.generation == generation ? cursor.nextSlot : 0
         let (slots, homes): (SlotSet, [UInt32]) = (topics.slots(of: topic, app: app), homes)
+        let (android, wanted): (SlotSet, PushProvider?) = (android, provider == .apns && !hasAndroid ? nil : provider)
         let (found, next): ([Int], Int?) =
-            filter.map { filter in
-                slots.page(from: first, atMost: atMost, testing: atMost * Self.testsPerDevice) { filter(homes[$0]) }
-            } ?? slots.page(from: first, atMost: atMost)
+            filter == nil && wanted == nil
+            ? slots.page(from: first, atMost: atMost)
+            : slots.page(from: first, atMost: atMost, testing: atMost * Self.testsPerDevice) { slot in
+                filter?(homes[slot]) != false && (wanted == nil || android.contains(slot) == (wanted == .fcm))
+            }
         cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, generation: generation)
         return found.compactMap(name(at:))
+    }
+
+    package var hasAndroid: Bool { android.count > 0 }
+
+    /// The share of Android devices, from 0 to 1.
+    package var androidFraction: Double { Double(android.count) / Double(max(1, load)) }
+
+    /// A device without an FCM token counts as iOS.
+    package func provider(of name: DeviceName) -> PushProvider {
+        hasAndroid && slot(of: name).map(android.contains) == true ? .fcm : .apns
     }
 
     /// The home of a device, or of an update token if `name` is empty.

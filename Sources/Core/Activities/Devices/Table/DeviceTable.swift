@@ -54,6 +54,8 @@ package final class DeviceTable {
     private var reporters: [Int] = []
     private var endedTopicCount: Int = 0
     private var mutes: MuteIndex = MuteIndex()
+    /// The devices that have an FCM token, which is then their only one.
+    private(set) var android: SlotSet = SlotSet()
     /// The home of the device in each slot (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
 
@@ -118,6 +120,7 @@ package final class DeviceTable {
         let token = DeviceTokenRow(row.bytes).token(app: app, type: [])
         byToken.insert(hash: Self.hash(token.destination), position: slot)
         holdings.add(producer)
+        if token.destination.provider == .fcm { android.insert(device) }
         if token.destination.kind == .startToken, token.fault == nil { noteChange(of: device) }
     }
 
@@ -135,6 +138,7 @@ package final class DeviceTable {
             countIfTokenless(device, 1)
         }
         byToken.remove(hash: Self.hash(destination), position: slot)
+        if destination.provider == .fcm { android.remove(device) }
         notes.removeValue(forKey: slot)
         holdings.remove(entry.producer)
         tokenEntries.remove(slot)

@@ -108,7 +108,7 @@ package final class Dispatcher {
         let isBulk: Bool = keyState.subscribers.count(of: event.record.instance) > OfferBuilder.smallAudienceMax
         let subscribers = keyState.release(event, now: now)
         if !event.isUnoffered { scheduler.chargePriority(event, of: keyState) }
-        offers.offer(event, of: keyState, to: isBulk ? subscribers.furthestBehindFirst : subscribers)
+        offers.offer(event, of: keyState, to: isBulk ? subscribers.furthestBehindFirst : subscribers, isRelease: true)
         guard event.isUnoffered else { return }
         if event.record.expiresAtMilliseconds != nil { settler.watchExpiry(of: keyState) }
         guard event === keyState.newest else { return }

@@ -18,6 +18,37 @@ final class OfferBuilder {
         var isChannel: Bool
         /// Whether the device has used its reduced allowance of priority 10.
         var isDemoted: Bool
+        /// Set for Android.
+        var card: CardAddress?
+    }
+
+    /// Channels come first and Android devices last. Those may have as many treatments as the activity has starts.
+    private struct Groups {
+        private var others: [(treatment: Treatment, destinations: [Destination])] = []
+        private var cards: [(treatment: Treatment, destinations: [Destination])] = []
+        private var positions: [Treatment: Int] = [:]
+        private var last: Int = 0
+
+        var all: [(treatment: Treatment, destinations: [Destination])] { cards.isEmpty ? others : others + cards }
+        var hasCards: Bool { !cards.isEmpty }
+
+        mutating func add(_ destination: Destination, _ treatment: Treatment) {
+            guard treatment.card == nil else { return addCard(destination, treatment) }
+            if let known = others.firstIndex(where: { $0.treatment == treatment }) {
+                others[known].destinations.append(destination)
+            } else {
+                others.insert((treatment, [destination]), at: treatment.isChannel ? 0 : others.count)
+            }
+        }
+
+        private mutating func addCard(_ destination: Destination, _ treatment: Treatment) {
+            if cards.isEmpty || cards[last].treatment != treatment { last = positions[treatment] ?? cards.count }
+            if last == cards.count {
+                positions[treatment] = last
+                cards.append((treatment, []))
+            }
+            cards[last].destinations.append(destination)
+        }
     }
 
     /// An offer to more subscribers is bulk. The lanes get offers in pieces, so only the core can count them.
@@ -30,12 +61,13 @@ final class OfferBuilder {
     private let monitor: DeliveryMonitor
     private let scheduler: SendScheduler
     private let mutes: MuteFilter
+    private let reminders: StateReminders
 
     init(
         context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
-        scheduler: SendScheduler, mutes: MuteFilter
+        scheduler: SendScheduler, mutes: MuteFilter, reminders: StateReminders
     ) {
-        self.mutes = mutes
+        (self.mutes, self.reminders) = (mutes, reminders)
         self.context = context
         self.writer = writer
         self.registry = registry
@@ -47,13 +79,14 @@ final class OfferBuilder {
 
     /// Hands a version to the lanes once it and its intent are durable. While there are two records, each gets an
     /// intent even without an alert, so that a restart knows which of them may have left.
-    func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) {
+    /// `isRelease` is false for those that come late or have missed it.
+    func offer(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber], isRelease: Bool = false) {
         guard !subscribers.isEmpty else { return }
         // A settled event gets no second outcome that would set the mark again, so only APNs' acceptance clears it.
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
-        var groups: [(treatment: Treatment, destinations: [Destination])] = []
+        var groups: Groups = Groups()
         var flight: Subscriber.Flight?
         let demotes: Bool =
             registry.table.hasInfrequentDevices
@@ -65,17 +98,13 @@ final class OfferBuilder {
                 isQuiet: subscriber.sent >= event.born || alerts && mutes.isMuted(subscriber, topics: topics),
                 counts: event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
-                isDemoted: demotes && isInfrequent(subscriber))
-            if let known = groups.firstIndex(where: { $0.treatment == treatment }) {
-                groups[known].destinations.append(subscriber.destination)
-            } else {
-                groups.insert((treatment, [subscriber.destination]), at: treatment.isChannel ? 0 : groups.count)
-            }
+                isDemoted: demotes && isInfrequent(subscriber), card: CardAddress(subscriber.destination))
+            groups.add(subscriber.destination, treatment)
             if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
             subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
             if context.mutant == .importantNotHeld { subscriber.giveWay() }
         }
-        let isOpen = !event.isSettled || groups.contains { !$0.treatment.isQuiet }
+        let isOpen = !event.isSettled || groups.all.contains { !$0.treatment.isQuiet }
         var batch = event.batch
         if event.needsIntent && isOpen || keyState.protected != nil, !keyState.hasIntent(for: event) {
             writer.writeIntent(for: event, of: keyState)
@@ -92,7 +121,9 @@ final class OfferBuilder {
             && subscribers.count + keyState.otherTokenCount(of: event.record.instance) >= Self.hugeAudienceMin
         if context.mutant == .expiryNotPassedOn { item.expiresAtMilliseconds = nil }
         if context.settings.traces { item.traceMark = traceRelease(event, of: keyState) }
-        for (treatment, destinations) in groups {
+        let isFleeting: Bool = isRelease && groups.hasCards && reminders.noteRelease(of: event, keyState)
+        for (treatment, destinations) in groups.all {
+            item.envelope = treatment.card.map { envelope(of: $0, for: event, keyState, isFleeting: isFleeting) }
             (item.quiet, item.registrant) = (treatment.isQuiet, treatment.registrant)
             if demotes { item.priority = treatment.isDemoted ? 5 : 10 }
             item.isBulk = subscribers.count > Self.smallAudienceMax && !treatment.isChannel
@@ -103,6 +134,15 @@ final class OfferBuilder {
             context.buffer.after(keyState.shard, batch, .offer(item, destinations))
             item.traceMark = 0
         }
+    }
+
+    private func envelope(of card: CardAddress, for event: StoredEvent, _ keyState: KeyState, isFleeting: Bool)
+        -> CardEnvelope
+    {
+        var content: CardEnvelope.Content = reminders.envelopes.content(
+            of: card, instance: event.record.instance, in: keyState)
+        content.isFleeting = isFleeting
+        return CardEnvelope(content)
     }
 
     private func isInfrequent(_ subscriber: Subscriber) -> Bool {

@@ -31,9 +31,10 @@ package final class SignOutEnds {
     private var checks: FIFO<(at: Int64, end: End)> = FIFO()
 
     private let context: OwnerContext
+    private let envelopes: CardEnvelopes
 
-    init(context: OwnerContext) {
-        self.context = context
+    init(context: OwnerContext, envelopes: CardEnvelopes) {
+        (self.context, self.envelopes) = (context, envelopes)
     }
 
     private var now: Moment { context.now }
@@ -62,6 +63,9 @@ package final class SignOutEnds {
             important: true, quiet: false, priority: 10, expirationSeconds: expiry,
             expiresAtMilliseconds: expiry * 1_000, payload: payload.bytes, layout: payload.layout)
         item.registrant = token.registrant
+        item.envelope = CardAddress(token.destination).map {
+            CardEnvelope(envelopes.content(of: $0, instance: token.row.instance, in: keyState))
+        }
         cancel(for: token.destination)
         let end = End(token: token, adoption: context.shards[keyState.shard].adoption, item: item)
         pending.updateValue(end, forKey: token.destination)

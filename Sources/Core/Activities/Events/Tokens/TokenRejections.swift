@@ -200,6 +200,7 @@ package final class TokenRejections {
         // `StartSender` does this for start tokens, most of which need no lookup.
         if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
         guard let entry, !entry.wasServed || entry.doubt != nil else { return }
+        if let own = destination.deviceToken { registry.noteUse(of: own) }
         entry.setServed(true)
         guard let doubt = entry.doubt else { return }
         entry.doubt = nil
@@ -288,6 +289,12 @@ package final class TokenRejections {
         // the present clock may be the wrong one, and the time also decides between rows in two shards.
         if let since, registeredAt > since, !now.isFarBefore(stored: registeredAt) { return }
         if context.settings.emitsFeedback { emitFeedback(on: report.destination, status, reason, since: since) }
+        // A card's address stands for its device's token, which is refused with it.
+        if report.destination.kind == .token, let own = report.destination.deviceToken,
+            registry.table.token(own)?.fault == nil
+        {
+            refused(own, TokenFault(status: status, reason: reason) ?? .dead)
+        }
         if let fault = TokenFault(status: status, reason: reason) {
             return putInQuarantine(report.destination, fault, reason)
         }

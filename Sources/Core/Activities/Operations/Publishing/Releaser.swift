@@ -28,6 +28,7 @@ package final class Releaser {
     package func releaseDue() {
         guard mayRelease else { return }
         cards.takeTurns()
+        events.reminders.sendDue()
         var due = released
         released = []
         events.scheduler.takeDue(into: &due)

@@ -14,6 +14,7 @@ import Wire
 extension RecordImporter {
     func add(_ token: TransferRecord.Token) throws(Fault) -> Bool {
         let destination = Destination(kind: .token, app: try index(ofApp: token.key.app), address: token.digits)
+        if destination.provider == .fcm { try requireCardControl() }
         var row = TokenRow(
             activity: Array(token.key.nameBytes), instance: token.instance,
             registeredAtMilliseconds: token.registeredAt, user: token.user, device: token.device)
@@ -158,7 +159,7 @@ extension RecordImporter {
             DeviceProfile.EndedTopic(name: $0.topic, atMilliseconds: $0.endedAt)
         }
         profile.formerNames = try formerNames(of: device)
-        if profile.hasAppendix { try requireCardControl() }
+        if profile.hasAppendix || tokens.first?.destination.provider == .fcm { try requireCardControl() }
         guard device.updatedAt != nil || tokens.isEmpty || profile != DeviceProfile() else { return (nil, tokens) }
         profile.updatedAtMilliseconds = device.updatedAt ?? now.wallMilliseconds
         return (profile, tokens)

@@ -1,0 +1,41 @@
+import CarillonActivityTypes
+package import CarillonDelivery
+package import CarillonKeys
+import Wire
+
+/// Knows the starts whose attributes go into each message for an Android card.
+package final class CardEnvelopes {
+    private struct Start {
+        let event: StoredEvent
+        let began: Int64
+    }
+
+    /// By `CardAddress.start`.
+    private var starts: [KeyState: [UInt64: Start]] = [:]
+
+    /// `CardAddress.start` of the cards that this start creates. It is stored, so it must never change.
+    package static func id(of start: StoredEvent, in keyState: KeyState) -> UInt64 {
+        SipHash.hash(keyState.stem.ownNameBytes, seed: (start.record.eventMark, UInt64(start.record.instance)))
+    }
+
+    package func add(_ start: StoredEvent, began: Int64, in keyState: KeyState) {
+        starts[keyState, default: [:]][Self.id(of: start, in: keyState)] = Start(event: start, began: began)
+    }
+
+    package func remove(_ start: StoredEvent, in keyState: KeyState) {
+        guard !starts.isEmpty else { return }
+        starts[keyState]?[Self.id(of: start, in: keyState)] = nil
+        if starts[keyState]?.isEmpty == true { starts[keyState] = nil }
+    }
+
+    /// It has no attributes if the start is forgotten. The phone then uses those that it has.
+    package func content(of card: CardAddress, instance: UInt32, in keyState: KeyState) -> CardEnvelope.Content {
+        var content: CardEnvelope.Content = CardEnvelope.Content(
+            activity: Array(keyState.stem.ownNameBytes), instance: instance, generation: card.generation,
+            floor: card.floor)
+        if let start = starts[keyState]?[card.start] {
+            (content.start, content.began) = (Array(start.event.record.payload), start.began)
+        }
+        return content
+    }
+}

@@ -1,0 +1,98 @@
+import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+
+/// Keeps a busy activity from filling FCM's store for an offline phone. That holds 100 messages, and when it overflows
+/// the app loses its other messages too.
+///
+/// So only one plain update in a minute is stored for long, and the others are *fleeting*. If the last one is
+/// fleeting, it is repeated for storage after a quiet minute. Times are in milliseconds since boot.
+package final class StateReminders {
+    private struct Pace {
+        /// When an event last left to be stored.
+        var storedAt: Int64
+        /// When the newest event left, if that was fleeting.
+        var fleetingAt: Int64?
+    }
+
+    private static let minute: Int64 = FCMMessage.fleetingSeconds * 1_000
+
+    private var paces: LargeMap<KeyState, Pace> = LargeMap()
+    /// One for each entry of `paces`.
+    private var checks: TimeLine<KeyState> = TimeLine()
+
+    private let context: OwnerContext
+    let envelopes: CardEnvelopes
+
+    init(context: OwnerContext, envelopes: CardEnvelopes) { (self.context, self.envelopes) = (context, envelopes) }
+
+    private var now: Int64 { context.now.bootMilliseconds }
+
+    package var deadline: Int64 { checks.first.map { max($0.milliseconds, now + 1) } ?? .max }
+
+    /// Notes an event that is being released to Android devices, and returns whether it is fleeting.
+    func noteRelease(of event: StoredEvent, _ keyState: KeyState) -> Bool {
+        guard let pace = paces[keyState] else {
+            watch(keyState, Pace(storedAt: now))
+            return false
+        }
+        let isFleeting: Bool = Self.isPlain(event) && now < pace.storedAt + Self.minute
+        paces.updateValue(
+            isFleeting ? Pace(storedAt: pace.storedAt, fleetingAt: now) : Pace(storedAt: now), forKey: keyState)
+        return isFleeting
+    }
+
+    /// A former owner may not have come to repeat a recent update.
+    package func noteAdoption(of keyState: KeyState) {
+        guard paces[keyState] == nil, let newest = keyState.newest, Self.isPlain(newest),
+            context.now.isWithin(3 * Self.minute, ofStored: newest.record.dueAtMilliseconds)
+        else { return }
+        watch(keyState, Pace(storedAt: now - Self.minute, fleetingAt: now))
+    }
+
+    package func sendDue() {
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard let keyState = checks.takeDue(now) else { return }
+            guard let pace = paces.removeValue(forKey: keyState), keyState.isUsed else { continue }
+            let isBusy: Bool =
+                keyState.newest.map { $0.inLanes > 0 } == true || !context.shards.releases(keyState.shard)
+            if now < (pace.fleetingAt ?? pace.storedAt) + Self.minute || pace.fleetingAt != nil && isBusy {
+                watch(keyState, pace)
+            } else if pace.fleetingAt != nil, let state = keyState.current {
+                remind(of: state, keyState)
+            }
+        }
+    }
+
+    private func watch(_ keyState: KeyState, _ pace: Pace) {
+        paces.updateValue(pace, forKey: keyState)
+        let time: Int64 = max(now + 5_000, (pace.fleetingAt ?? pace.storedAt) + Self.minute)
+        checks.append(TimeLine.Entry(item: keyState, milliseconds: time))
+    }
+
+    private func remind(of event: StoredEvent, _ keyState: KeyState) {
+        // A newer event that is only scheduled leaves the state in the place beside it.
+        guard let state = event.isReleased ? event : keyState.protected, state.isReleased, Self.isPlain(state),
+            !state.isExpired(now: context.now)
+        else { return }
+        var cards: LargeMap<CardAddress, [Destination]> = LargeMap()
+        for subscriber in keyState.audience(of: state) where subscriber.underWay == nil && !subscriber.lacks(state) {
+            guard let card = CardAddress(subscriber.destination) else { continue }
+            cards.change(card, from: []) { $0.append(subscriber.destination) }
+        }
+        var item: PushItem = PushItem(
+            state, of: keyState, payload: Array(state.record.payload), layout: state.record.layout,
+            timestamp: state.record.timestampSeconds, storedSeconds: context.settings.storedSeconds)
+        (item.offer, item.priority) = (Offer(subject: .reminder), 5)
+        for (card, destinations) in cards.all {
+            item.envelope = CardEnvelope(envelopes.content(of: card, instance: state.record.instance, in: keyState))
+            item.isBulk = destinations.count > OfferBuilder.smallAudienceMax
+            context.buffer.afterWrites(keyState.shard, .offer(item, destinations))
+        }
+    }
+
+    private static func isPlain(_ event: StoredEvent) -> Bool { !event.isImportant && !event.record.layout.hasAlert }
+}

@@ -1,0 +1,63 @@
+import CarillonPrimitives
+
+/// One card of an Android device. A device has one FCM token for all its activities, so the address of each subscriber
+/// is that token followed by a slash and this, in 24 hexadecimal digits. Addresses are stored.
+package struct CardAddress: Hashable, Sendable {
+    private static let digitCount: Int = 24
+
+    /// A hash of the activity, its instance and the start that has the card's attributes.
+    package let start: UInt64
+    package let generation: UInt16
+    /// Lower generations were withdrawn.
+    package let floor: UInt16
+
+    package init(start: UInt64, generation: UInt16, floor: UInt16) {
+        (self.start, self.generation, self.floor) = (start, generation, floor)
+    }
+
+    /// Nil for any other destination.
+    package init?(_ subscriber: Destination) {
+        guard let end = Self.tokenEnd(of: subscriber), end < subscriber.place.upperBound else { return nil }
+        let value: UInt128 = subscriber.withAddress { address in
+            address.suffix(Self.digitCount).reduce(0) { $0 << 4 | UInt128($1 & 0xF + ($1 > 0x39 ? 9 : 0)) }
+        }
+        self.init(
+            start: UInt64(truncatingIfNeeded: value >> 32), generation: UInt16(truncatingIfNeeded: value >> 16),
+            floor: UInt16(truncatingIfNeeded: value))
+    }
+
+    package func subscriber(of device: Destination) -> Destination {
+        let value: UInt128 = UInt128(start) << 32 | UInt128(generation) << 16 | UInt128(floor)
+        var address: [UInt8] = []
+        address.reserveCapacity(device.place.count + 1 + Self.digitCount)
+        device.withAddress { address += $0 }
+        address.append(UInt8(ascii: "/"))
+        for place in (0..<Self.digitCount).reversed() {
+            let digit: UInt8 = UInt8(truncatingIfNeeded: value >> (4 * place)) & 0xF
+            address.append(digit + (digit < 10 ? 0x30 : 0x57))
+        }
+        return Destination(kind: .token, app: device.app, address: address)
+    }
+
+    /// Where the FCM token ends in the destination's storage.
+    fileprivate static func tokenEnd(of destination: Destination) -> Int? {
+        guard destination.provider == .fcm else { return nil }
+        let place: Range<Int> = destination.place
+        return place.upperBound - (destination.kind == .token && place.count > digitCount + 1 ? digitCount + 1 : 0)
+    }
+}
+
+extension Destination {
+    /// The registered token behind an FCM destination; nil for APNs.
+    package var deviceToken: Destination? {
+        CardAddress.tokenEnd(of: self).map {
+            Destination(kind: .startToken, app: app, address: place.lowerBound..<$0, in: storage)
+        }
+    }
+
+    /// Lends the token as FCM knows it. It is empty for APNs.
+    package func withFCMToken<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        let token: Range<Int> = CardAddress.tokenEnd(of: self).map { place.lowerBound + 1..<$0 } ?? 0..<0
+        return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[token])) }
+    }
+}

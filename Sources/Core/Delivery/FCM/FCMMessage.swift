@@ -1,0 +1,75 @@
+import Codes
+package import LiveActivity
+
+/// The data message that stands for a Live Activity push on Android (Docs/Protocol/Android.md).
+package struct FCMMessage {
+    /// FCM's limit on all keys and values together.
+    package static let bytesMax: Int = 4_096
+    package static let fleetingSeconds: Int64 = 60
+    private static let storedSecondsMax: Int64 = 2_419_200
+    /// More than all keys and numbers need.
+    private static let additionsMax: Int = 250
+
+    package private(set) var data: [(key: String, value: String)] = []
+    package let isHighPriority: Bool
+    package let ttlSeconds: Int64
+
+    /// Nil if the item has no envelope, or is too large. Only a start must have room for the attributes.
+    package init?(_ item: PushItem, nowSeconds: Int64) {
+        guard let card = item.envelope?.content else { return nil }
+        let aps: RawObject? = Self.aps(of: item.payload)
+        let alert: [UInt8]? = item.quiet ? nil : aps?["alert"]
+        isHighPriority = item.priority == 10 || item.event != .update || alert != nil
+        ttlSeconds = min(
+            max(0, item.expirationSeconds - nowSeconds), card.isFleeting ? Self.fleetingSeconds : Self.storedSecondsMax)
+        let isRemoval: Bool = item.offer.subject == .dismissal
+        data = [("carillon", isRemoval ? "remove" : item.event.name)]
+        add("activity", card.activity)
+        data += [("instance", String(card.instance)), ("generation", String(card.generation))]
+        data.append(("timestamp", String(item.timestampSeconds)))
+        if card.floor > 0 { data.append(("floor", String(card.floor))) }
+        if let began = card.began { data.append(("began", String(began))) }
+        guard !isRemoval else { return }
+        add("state", aps?["content-state"])
+        add("alert", alert)
+        add("stale_date", aps?["stale-date"])
+        add("dismissal_date", aps?["dismissal-date"])
+        let essential: Int = data.count
+        if let start = Self.aps(of: card.start), let type = start["attributes-type"], type.count >= 2 {
+            data.append(("type", JSONText.string(type.span, 1..<type.count - 1)))
+            add("attributes", start["attributes"])
+        }
+        if size > Self.bytesMax, item.event != .start { data.removeLast(data.count - essential) }
+        guard size <= Self.bytesMax else { return nil }
+    }
+
+    /// Whether a published payload fits into a message for the activity, whatever numbers that gets.
+    package static func fits(_ payload: [UInt8], activity: [UInt8], event: EventKind) -> Bool {
+        guard payload.count + activity.count + additionsMax > bytesMax else { return true }
+        var card = CardEnvelope.Content(activity: activity, instance: .max, generation: .max, floor: .max)
+        (card.began, card.start) = (9_999_999_999_999, payload)
+        var item: PushItem = PushItem(
+            ticket: 0, sequence: 0, timestampSeconds: 9_999_999_999, event: event, important: false, quiet: false,
+            priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: payload,
+            layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
+        item.envelope = CardEnvelope(card)
+        return FCMMessage(item, nowSeconds: 0) != nil
+    }
+
+    /// The request's JSON from the quote that closes its target.
+    var bodyAfterTarget: [UInt8] {
+        let priority: String = isHighPriority ? "high" : "normal"
+        var body: [UInt8] = Array(#"","android":{"priority":"\#(priority)","ttl":"\#(ttlSeconds)s"},"data":"#.utf8)
+        body += JSONValue.object(data.map { JSONValue.Member($0.key, .string($0.value)) }).line.utf8
+        return body + "}}".utf8
+    }
+
+    private var size: Int { data.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
+
+    private mutating func add(_ key: String, _ value: [UInt8]?) {
+        guard let value, key == "activity" || !value.elementsEqual("null".utf8) else { return }
+        data.append((key, String(decoding: value, as: UTF8.self)))
+    }
+
+    private static func aps(of payload: [UInt8]) -> RawObject? { RawObject(payload)?["aps"].flatMap { RawObject($0) } }
+}

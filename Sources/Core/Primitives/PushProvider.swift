@@ -1,0 +1,30 @@
+/// The service that carries a push. Rules ask for its traits, and not for its name.
+package enum PushProvider: UInt8, CaseIterable, Hashable, Sendable {
+    case apns, fcm
+
+    package var platform: String { self == .apns ? "ios" : "android" }
+
+    /// Whether an accepted start subscribes the device. Otherwise the app registers an update token.
+    package var subscribesAtStart: Bool { self == .fcm }
+    /// Whether the phone orders messages, drops repeated ones and keeps one card for an activity. Any message can then
+    /// be sent again, with its alert and an old timestamp.
+    package var deduplicates: Bool { self == .fcm }
+    /// Whether the system ends a card after eight hours.
+    package var limitsCardLifetime: Bool { self == .apns }
+    /// Whether a push for an offline phone displaces the stored one of another card.
+    package var storesOnePush: Bool { self == .apns }
+    package var hasChannels: Bool { self == .apns }
+}
+
+/// One value for each provider.
+package struct ByProvider<Value> {
+    private var apns: Value
+    private var fcm: Value
+
+    package init(_ make: (PushProvider) -> Value) { (apns, fcm) = (make(.apns), make(.fcm)) }
+
+    package subscript(provider: PushProvider) -> Value {
+        get { provider == .apns ? apns : fcm }
+        _modify { if provider == .apns { yield &apns } else { yield &fcm } }
+    }
+}

@@ -1,0 +1,91 @@
+internal import CarillonHTTP2
+internal import Codes
+internal import Loops
+
+/// Keeps a service account's access token fresh on a thread of its own, so that sending never waits for Google's OAuth
+/// server while it has one. Times are in milliseconds since boot.
+///
+/// Threads: any.
+final class AccessTokenSource: Sendable {
+    private struct State {
+        var current: (request: ClientRequest, expiresAt: Int64)?
+        var generation: UInt32 = 0
+        var refreshAt: Int64 = 0
+        var fetchedAt: Int64?
+        var failures: Int64 = 0
+        /// Tokens in a row that FCM has refused without accepting a request.
+        var refusals: Int64 = 0
+        var fault: Fault?
+        var isStopped: Bool = false
+    }
+
+    private static let timeoutMilliseconds: Int64 = 10_000
+    private static let pauseMillisecondsMax: Int64 = 60_000
+
+    let access: FCMAccess
+    private let state: Lock<State> = Lock(State())
+    private let wakeup: Wakeup = Wakeup()
+
+    init(_ access: FCMAccess) { self.access = access }
+
+    /// Why there is no valid token.
+    var fault: Fault? { state.withLock { $0.current?.expiresAt ?? .min > Clock.bootMilliseconds() ? nil : $0.fault } }
+    var ageMilliseconds: Int64? { state.withLock { $0.fetchedAt.map { Clock.bootMilliseconds() - $0 } } }
+
+    /// `onFault` gets each failure, on the source's thread.
+    func start(onFault: @escaping @Sendable (Fault) -> Void) {
+        let hasStarted: Bool = LoopThread(name: "fcm-auth").startIfPossible { [self] in
+            while let due = state.withLock({ $0.isStopped ? nil : $0.refreshAt }) {
+                let wait: Int64 = due - Clock.bootMilliseconds()
+                if wait > 0 { _ = wakeup.wait(milliseconds: wait) } else if let fault = refresh() { onFault(fault) }
+                wakeup.clear()
+            }
+        }
+        if !hasStarted {
+            state.withLock { $0.fault = Fault(.fcmUnavailable, "cannot start a thread; restart the node") }
+        }
+    }
+
+    func stop() {
+        state.withLock { $0.isStopped = true }
+        wakeup.signal()
+    }
+
+    /// A request that carries a valid token; nil while there is none.
+    func current(now: Int64) -> (request: ClientRequest, generation: UInt32)? {
+        state.withLock { state in state.current.flatMap { $0.expiresAt > now ? ($0.request, state.generation) : nil } }
+    }
+
+    /// FCM has answered 401. The first time, a new token is fetched at once.
+    func refused(generation: UInt32, now: Int64) {
+        state.withLock { state in
+            guard generation == state.generation, state.current != nil else { return }
+            (state.current, state.refreshAt) = (nil, now + min(state.refusals * 10_000, Self.pauseMillisecondsMax))
+            if state.refusals > 0 { state.fault = Fault(.fcmUnavailable, "FCM refuses new access tokens (401)") }
+            state.refusals += 1
+        }
+        wakeup.signal()
+    }
+
+    func accepted() { state.withLock { $0.refusals = 0 } }
+
+    private func refresh() -> Fault? {
+        let began: Int64 = Clock.bootMilliseconds()
+        do throws(Fault) {
+            let token: FCMAccess.Token = try access.fetchToken(timeoutMilliseconds: Self.timeoutMilliseconds)
+            state.withLock { state in
+                state.current = (access.request(with: token), began + token.lifetimeMilliseconds)
+                state.refreshAt = began + token.lifetimeMilliseconds * 3 / 4
+                (state.generation, state.fetchedAt, state.failures, state.fault) = (state.generation + 1, began, 0, nil)
+            }
+            return nil
+        } catch {
+            state.withLock { state in
+                let pause: Int64 = min(1_000 << min(state.failures, 6), Self.pauseMillisecondsMax)
+                state.refreshAt = Clock.bootMilliseconds() + Int64.random(in: pause / 2...pause)
+                (state.failures, state.fault) = (state.failures + 1, error)
+            }
+            return error
+        }
+    }
+}

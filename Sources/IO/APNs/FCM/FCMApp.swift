@@ -1,0 +1,29 @@
+package import Codes
+
+/// How one app reaches its Android devices.
+package struct FCMApp: Sendable, Hashable {
+    package static let host: String = "fcm.googleapis.com"
+    package static let tokenHost: String = "oauth2.googleapis.com"
+
+    /// The service account's file, unless `key` holds its content.
+    package var keyFile: String
+    package var key: Secret?
+    package var send: APNsEndpoint
+    /// Where access tokens come from. The key's own `token_uri` is not followed.
+    package var tokens: APNsEndpoint
+    /// Nil for the system's roots.
+    package var caFile: String?
+    /// Nil for the host's name.
+    package var serverName: String?
+    /// The project's quota.
+    package var perMinute: Int = 600_000
+
+    package init(keyFile: String, key: Secret? = nil, send: APNsEndpoint, tokens: APNsEndpoint) {
+        (self.keyFile, self.key, self.send, self.tokens) = (keyFile, key, send, tokens)
+    }
+
+    var keyPlace: String { key?.description ?? keyFile }
+
+    /// The budget's burst adds a second to any minute, and another is left for requests that arrive late.
+    var perSecond: Double { Double(perMinute) / 62 }
+}

@@ -1,0 +1,85 @@
+internal import COpenSSL
+internal import Codes
+internal import LiveActivity
+internal import Loops
+
+/// A Firebase service account's key file. It signs the requests for access tokens.
+///
+/// Threads: any; OpenSSL never changes a key that is only signed with.
+final class ServiceAccount: @unchecked Sendable {
+    private static let scope: String = "https://www.googleapis.com/auth/firebase.messaging"
+    private static let audience: String = "https://\(FCMApp.tokenHost)/token"
+
+    let project: String
+    /// Set if other users can read the file.
+    let exposure: Fault?
+    private let email: String
+    private let keyID: String
+    private let pem: [UInt8]
+    private let key: OpaquePointer
+
+    init(_ app: FCMApp) throws(Fault) {
+        func invalid(_ detail: String) -> Fault { Fault(.fcmKeyInvalid, detail, at: app.keyPlace) }
+        var (bytes, exposure): ([UInt8], Fault?) = (app.key?.bytes ?? [], nil)
+        if app.key == nil {
+            let file: FileContents = try FileContents(app.keyFile, bytesMax: 65_536, code: .fcmKeyInvalid)
+            let mode: String = "other users can read it (mode \(String(file.mode & 0o777, radix: 8)))"
+            (bytes, exposure) = (file.bytes, file.isPrivate ? nil : Fault(.fcmKeyExposed, mode, at: app.keyFile))
+        }
+        guard let json = Self.document(SavedText(bytes).bytes) else {
+            throw invalid("the content is not a JSON object")
+        }
+        guard json["project_info"] == nil else {
+            throw invalid("this is the app's google-services.json, not a service account's key")
+        }
+        func field(_ name: String) throws(Fault) -> String {
+            guard let text = json[name]?.string, !text.isEmpty else { throw invalid("the key has no `\(name)`") }
+            return text
+        }
+        let (project, email): (String, String) = (try field("project_id"), try field("client_email"))
+        // It goes into a path.
+        guard project.utf8.count <= 60,
+            project.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-.:".contains($0)) })
+        else { throw invalid("`project_id` is not a project's ID") }
+        let pem: [UInt8] = Array(try field("private_key").replacing("\\n", with: "\n").utf8)
+        let key: OpaquePointer? = pem.withUnsafeBytes(readPrivateKey)
+        guard let key, EVP_PKEY_is_a(key, "RSA") == 1 else {
+            EVP_PKEY_free(key)
+            throw invalid("`private_key` is not an unencrypted RSA key")
+        }
+        (self.project, self.email, self.pem, self.key, self.exposure) = (project, email, pem, key, exposure)
+        keyID = json["private_key_id"]?.string ?? ""
+    }
+
+    deinit { EVP_PKEY_free(key) }
+
+    func isSame(as other: ServiceAccount) -> Bool {
+        project == other.project && email == other.email && pem == other.pem
+    }
+
+    /// A JWT that Google exchanges for an access token.
+    func assertion(nowSeconds: Int64) throws(Fault) -> String {
+        let header: JSONValue = ["alg": "RS256", "typ": "JWT", "kid": .string(keyID)]
+        let claims: JSONValue = [
+            "iss": .string(email), "scope": .string(Self.scope), "aud": .string(Self.audience),
+            "iat": .integer(nowSeconds), "exp": .integer(nowSeconds + 3_600),
+        ]
+        let signed: String = [header, claims].map { Base64.encodeURLSafe(Array($0.line.utf8)) }.joined(separator: ".")
+        var signature: [UInt8] = [UInt8](repeating: 0, count: Int(EVP_PKEY_get_size(key)))
+        var length: Int = signature.count
+        let context: OpaquePointer? = EVP_MD_CTX_new()
+        defer { EVP_MD_CTX_free(context) }
+        guard context != nil, EVP_DigestSignInit(context, nil, EVP_sha256(), nil, key) == 1,
+            EVP_DigestSign(context, &signature, &length, Array(signed.utf8), signed.utf8.count) == 1
+        else { throw Fault(.fcmKeyInvalid, "the key cannot sign") }
+        return signed + "." + Base64.encodeURLSafe(Array(signature[..<length]))
+    }
+
+    /// Secret stores often hold the file in base64.
+    private static func document(_ bytes: [UInt8]) -> JSONValue? {
+        let plain: [UInt8] = Base64.decode(bytes.filter { $0 > 0x20 }) ?? bytes
+        return (try? JSONValue(parsing: plain.span, limits: JSONLimits(bytesMax: 65_536))).flatMap {
+            $0.object == nil ? nil : $0
+        }
+    }
+}

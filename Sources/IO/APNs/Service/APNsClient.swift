@@ -1,0 +1,97 @@
+internal import CarillonDelivery
+internal import CarillonHTTP2
+import CarillonPrimitives
+internal import Codes
+
+/// Sends one app's pushes to one host of APNs.
+///
+/// Threads: one, the loop that owns it.
+final class APNsClient: ProviderClient {
+    let host: PushHost
+    private let context: AppContext
+    /// Requests with the present token.
+    private var requests: SendRequests = SendRequests()
+    /// The source of the current provider token.
+    private var signer: ProviderTokenSource?
+    /// The bundle ID that the requests name.
+    private var bundleID: String = ""
+    /// The generation of a provider token that APNs accepted in this turn; 0 if none.
+    private var believedGeneration: UInt32 = 0
+    private var hasAccepted: Bool = false
+
+    init(_ context: AppContext, isBroadcastHost: Bool) {
+        self.context = context
+        let endpoint: APNsEndpoint = isBroadcastHost ? context.app.broadcastEndpoint : context.app.send
+        host = PushHost(
+            app: context.index, endpoint: endpoint, serverName: context.serverName(endpoint), tls: context.tls,
+            streamsMax: context.app.streamsPerConnection, reporter: context.reporter, setupFault: context.setupFault)
+    }
+
+    var subject: String { context.bundleID }
+    var generation: UInt32 { requests.generation }
+
+    func prepare(_ pool: ConnectionPool, _ now: Moment) -> Int64? {
+        let tokens: ProviderTokenSource = context.tokens
+        switch tokens.current(now) {
+        case .hold(let until): return until
+        case .token(let token):
+            let hasChanged: Bool = signer !== tokens || bundleID != context.bundleID
+            guard requests.generation != token.generation || hasChanged else { return nil }
+            let isOtherSender: Bool = signer != nil && hasChanged
+            let wasFirst: Bool = requests.generation == 0
+            signer = tokens
+            let app: APNsApp = context.app
+            bundleID = app.bundleID
+            requests = SendRequests(app: app, token: token)
+            // A pool that stopped because of the old token need not wait for its trial; and APNs binds a connection to
+            // the key that it saw first there, with the topics that this key had then.
+            if isOtherSender || !wasFirst && pool.isRefused { pool.credentialsChanged(now: now) }
+            return nil
+        }
+    }
+
+    func submit(_ request: PushRequest, _ identifiers: RequestIdentifiers, on connection: ClientConnection) -> Bool {
+        requests.submit(
+            request.item, to: request.destination,
+            identifier: identifiers.halves(of: request.item, to: request.destination), body: request.body,
+            on: connection, tag: request.id.rawValue)
+    }
+
+    func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse { ResponseReader.read(response) }
+
+    func note(_ verdict: Verdict, generation: UInt32, _ now: Moment) {
+        if verdict.isAccepted { hasAccepted = true } else { context.judge(verdict, tokenGeneration: generation, now) }
+        if verdict.provesCredentials { believedGeneration = generation }
+    }
+
+    func endTurn() {
+        if believedGeneration > 0 { context.tokens.accepted(generation: believedGeneration) }
+        if hasAccepted { context.reporter.served(app: context.index) }
+        (believedGeneration, hasAccepted) = (0, false)
+    }
+
+    func refusal(_ reason: String) -> Fault { context.refusal(.providerTokenRefused, reason) }
+}
+
+extension AppContext: SendingApp {
+    var isConfigured: Bool { true }
+
+    var limits: (connections: Int, streams: Int, churn: Budget) {
+        let app: APNsApp = app
+        let churn: Budget = Budget(
+            capacity: app.connectionBurst, refillMillitokensPerSecond: max(1, app.connectionsPerMinute * 1000 / 60))
+        return (app.connections, app.streamsPerConnection, churn)
+    }
+
+    func addRoutes(to sender: Sender, pool: PoolSettings, now: Moment) -> [Origin] {
+        let added: Range<Int> = sender.addApp(
+            index, pool: pool, broadcastsApart: app.broadcastEndpoint != app.send, now: now)
+        let origins: [Origin] = sender.routes[added].map {
+            Origin(APNsClient(self, isBroadcastHost: $0.isBroadcastHost), route: $0)
+        }
+        guard let other else { return origins }
+        let route: Route = sender.addOtherEnvironment(
+            other.app.environment == .sandbox ? .sandbox : .production, app: index, pool: pool, now: now)
+        return origins + [Origin(APNsClient(other, isBroadcastHost: false), route: route)]
+    }
+}

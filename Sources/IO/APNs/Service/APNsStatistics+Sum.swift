@@ -1,0 +1,66 @@
+internal import CarillonDelivery
+internal import CarillonTelemetry
+internal import Codes
+
+/// Adds up what the sending loops have published about one app.
+extension APNsStatistics.App {
+    init(sumOf parts: [LoopMetrics.App], _ boot: Int64) {
+        var app = APNsStatistics.App()
+        var metrics = AppMetrics()
+        for part in parts {
+            metrics.merge(part.metrics)
+            app.connections += part.connections
+            app.connects += part.pool.connects
+            app.failedConnects += part.pool.failedConnects
+            app.goAways += part.pool.goAways
+            if let watch = part.otherEnvironment {
+                if let failure = watch.failure, boot - failure.at < Self.otherFailureMilliseconds {
+                    app.otherEnvironmentFailure = part.connectFault?.description ?? failure.reason
+                }
+                continue
+            }
+            if part.connections.isEmpty { app.connectFault = app.connectFault ?? part.connectFault }
+            if let last = part.lastReplaced, last.atMilliseconds > app.lastReplaced?.atMilliseconds ?? .min {
+                app.lastReplaced = last
+            }
+            if let problem = part.problem, problem.isRecent(bootMilliseconds: boot),
+                problem.milliseconds > app.problem?.milliseconds ?? .min
+            {
+                app.problem = APNsStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
+            }
+        }
+        app.refusals = Self.refusals(parts, boot)
+        app.replaced = Sickness.allCases.map { sickness in
+            (sickness.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(sickness.rawValue)] })
+        }
+        app.requests = metrics.requests
+        app.accepted = metrics.accepted
+        app.refused = metrics.refusals
+        app.unprocessed = metrics.unprocessed
+        app.responsesLost = metrics.responsesLost
+        app.timeouts = metrics.timeouts
+        app.heldBack = metrics.heldBack
+        app.latencyNanosecondsP50 = metrics.latency.percentile(0.5)
+        app.latencyNanosecondsP99 = metrics.latency.percentile(0.99)
+        app.latencyNanosecondCounts = metrics.latency.counts
+        self = app
+    }
+
+    /// How long a failure in the other environment is reported if nothing more is sent there.
+    private static let otherFailureMilliseconds: Int64 = 300_000
+
+    /// Older refusals are no longer reported. This exceeds a lane's longest back-off of 15 minutes.
+    private static let refusalMilliseconds: Int64 = 1_000_000
+
+    /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
+    private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> APNsStatistics.Refusals? {
+        let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
+            let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }
+            guard let streak = record.streak,
+                let time = record.refusedMilliseconds(now: boot, within: refusalMilliseconds)
+            else { return nil }
+            return APNsStatistics.Refusals(milliseconds: time, reason: streak.reason, isWide: streak.isWide)
+        }
+        return found.max { ($0.isWide ? 1 : 0, $0.milliseconds) < ($1.isWide ? 1 : 0, $1.milliseconds) }
+    }
+}
