@@ -75,9 +75,10 @@ let clients: [Target] = folder(
 let simulation: [Target] = folder(
     "Simulation",
     module("SimulatedAPNs", ["LiveActivity", "Primitives", "Randomness"]),
+    module("SimulatedFCM", ["LiveActivity", "Primitives", "Randomness"]),
     module("SimulatedCluster", ["Gateway", "SimulatedAPNs"]),
     module("HTTP2Server", ["HTTP2"]),
-    module("APNsSimulator", ["HTTP2Server", "SimulatedAPNs"]),
+    module("APNsSimulator", ["HTTP2Server", "SimulatedAPNs", "SimulatedFCM"]),
     module("LocalCluster", ["APNsSimulator", "CarillonClient", "Configuration"]))
 
 // jemalloc replaces malloc (Docs/Decisions/0010). Not in debug builds: sanitizers bring an allocator of their own.
@@ -105,8 +106,8 @@ let decoders: [String] = ["APNs", "APNsSimulator", "Configuration", "Gateway", "
 var suites: [Target] =
     [
         "API", "APNsSimulator", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery", "Gateway",
-        "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "Storage",
-        "Telemetry", "Terminal",
+        "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "SimulatedFCM",
+        "Storage", "Telemetry", "Terminal",
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),
         tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),

@@ -1,0 +1,37 @@
+/// The fields of one of Carillon's FCM data messages. Dates and the timestamp are seconds since 1970.
+struct CardMessage {
+    enum Kind: String {
+        case start, update, end, remove
+    }
+
+    let kind: Kind
+    let activity: String
+    let instance: UInt64
+    let began: Int64?
+    let timestamp: Int64
+    let generation: Int
+    let floor: Int
+    let type: String?
+    let attributes: String?
+    let state: String?
+    let alert: String?
+    let staleDate: Int64?
+    let dismissalDate: Int64?
+
+    /// Returns nil if the message is not Carillon's or lacks a required field.
+    init?(_ data: [String: String]) {
+        func number<Number: FixedWidthInteger>(_ key: String) -> Number? { data[key].flatMap { Number($0) } }
+        guard let kind: Kind = data["carillon"].flatMap(Kind.init), let activity: String = data["activity"],
+            let instance: UInt64 = number("instance"), let generation: Int = number("generation"),
+            let timestamp: Int64 = number("timestamp") ?? (kind == .remove ? 0 : nil), timestamp >= 0,
+            data["state"] != nil || kind == .end || kind == .remove
+        else { return nil }
+        (self.kind, self.activity, self.instance) = (kind, activity, instance)
+        (self.timestamp, self.generation) = (timestamp, generation)
+        began = number("began")
+        floor = number("floor") ?? 0
+        (type, attributes, state, alert) = (data["type"], data["attributes"], data["state"], data["alert"])
+        staleDate = number("stale_date")
+        dismissalDate = number("dismissal_date")
+    }
+}
