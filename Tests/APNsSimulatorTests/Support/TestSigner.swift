@@ -35,10 +35,10 @@ final class TestSigner {
         return text + "." + Self.encode(asDER ? der : try raw(der))
     }
 
-    private func sign(_ bytes: [UInt8]) throws -> [UInt8] {
+    func sign(_ bytes: [UInt8]) throws -> [UInt8] {
         let context = EVP_MD_CTX_new()
         defer { EVP_MD_CTX_free(context) }
-        var count = 128
+        var count = 256
         var signature = [UInt8](repeating: 0, count: count)
         guard EVP_DigestSignInit(context, nil, EVP_sha256(), nil, key) == 1,
             EVP_DigestSign(context, &signature, &count, bytes, bytes.count) == 1

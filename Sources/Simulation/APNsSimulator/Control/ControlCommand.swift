@@ -50,6 +50,7 @@ enum ControlCommand {
     case tokens(bundleID: String?)
     case wait(Condition, timeoutMilliseconds: Int64)
     case phone(PhoneCommand)
+    case android(AndroidCommand)
     case resetCounters
     case stop
 
@@ -85,7 +86,12 @@ enum ControlCommand {
                 timeoutMilliseconds: Int64(try members.count("timeout_ms", default: 10_000)))
         case "reset-counters": self = .resetCounters
         case "stop": self = .stop
-        case let other: self = .phone(try PhoneCommand(other, members))
+        case let other:
+            if let command: AndroidCommand = try AndroidCommand(other, members) {
+                self = .android(command)
+            } else {
+                self = .phone(try PhoneCommand(other, members))
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+internal import CLinux
 internal import COpenSSL
 import CarillonHTTP2
 public import CarillonHTTP2Server
@@ -28,6 +29,8 @@ public struct SimulatorCredentials: Sendable, Hashable {
     public var certificateKeyPath: String { directory + "/server-key.pem" }
     /// The provider's signing key in Apple's form; secret.
     public var providerKeyPath: String { providerKeyPath(of: keyID) }
+    /// The Firebase service account in Google's form; secret.
+    public var serviceAccountPath: String { directory + "/service-account.json" }
 
     /// The signing key of this ID; secret.
     public func providerKeyPath(of keyID: String) -> String { directory + "/AuthKey_\(keyID).p8" }
@@ -35,6 +38,11 @@ public struct SimulatorCredentials: Sendable, Hashable {
     /// Makes what is missing. Throws `simulator-credentials`, or `issue-failed`.
     public func prepare(serverNames: [String]) throws(Fault) {
         try makePrivateDirectory(directory)
+        // First, because nodes wait only for the other files. A read-only directory from an earlier release must still
+        // serve APNs.
+        if !fileExists(serviceAccountPath), access(directory, W_OK) == 0 {
+            try writeFile(serviceAccountPath, try ServiceAccount.makeFile(), mode: 0o600)
+        }
         let server = [authorityPath, authorityKeyPath, certificatePath, certificateKeyPath]
         if !server.allSatisfy(fileExists) {
             let authority = try CertificateAuthority(commonName: "Carillon APNs simulator")
@@ -98,7 +106,7 @@ public struct SimulatorCredentials: Sendable, Hashable {
         return try written { PEM_write_bio_PUBKEY($0, key) }
     }
 
-    private static func written(_ write: (OpaquePointer?) -> Int32) throws(Fault) -> [UInt8] {
+    static func written(_ write: (OpaquePointer?) -> Int32) throws(Fault) -> [UInt8] {
         let memory = BIO_new(BIO_s_mem())
         defer { BIO_free(memory) }
         guard write(memory) == 1 else { throw Fault(.simulatorCredentials, "a key could not be written") }

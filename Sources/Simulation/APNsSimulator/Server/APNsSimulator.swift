@@ -13,7 +13,7 @@ public final class APNsSimulator: Sendable {
     private let thread: LoopThread
     /// Address listened on.
     public let host: String
-    /// Port for `/3/device` and `/4/broadcasts`.
+    /// Port for `/3/device`, `/4/broadcasts` and FCM.
     public let sendPort: UInt16
     /// Port for channel management.
     public let managePort: UInt16

@@ -7,11 +7,17 @@ internal import Loops
 
 /// Serves the HTTP/2 connections: passes their requests to `SimulatedAPNs` and carries out its effects.
 extension SimulatorLoop {
+    enum Provider {
+        case apns, fcm
+    }
+
     /// One client.
     struct Connection {
         let http: ServerConnection
         let listener: ListenerKind
         let openedAt: Int64
+        /// Whose rules govern the connection; nil before its first request.
+        var provider: Provider?
         /// The last `authorization` field and the result of verifying it.
         var authorization: [UInt8] = []
         var credential = Credential.missing
@@ -31,11 +37,11 @@ extension SimulatorLoop {
     private static let lingerMilliseconds: Int64 = 5_000
     private static let owingMilliseconds: Int64 = 100
 
-    /// The limits observed at Apple (Docs/APNs.md 1.3). The body limit is somewhat above the largest valid payload.
+    /// The limits observed at Apple (Docs/APNs.md 1.3). The body limit fits FCM's largest data, fully escaped.
     private var options: ServerOptions {
         var options = ServerOptions()
         options.maxConcurrentStreams = world.rules.streamsAtFirst
-        options.maxBodyBytes = 8 << 10
+        options.maxBodyBytes = 32 << 10
         options.maxHeaderBytes = 8_000
         return options
     }
@@ -102,6 +108,11 @@ extension SimulatorLoop {
     }
 
     private func handle(_ request: ServerRequest, _ number: UInt64) {
+        if Self.isForGoogle(request), connections[number]?.listener == .send { return handleFCM(request, number) }
+        if connections[number]?.provider != .apns, let connection = connections[number] {
+            if connection.provider == .fcm { open(number, connection) }
+            connections[number]?.provider = .apns
+        }
         var fields = RequestFields()
         fields.method = String(decoding: request.method, as: UTF8.self)
         fields.path = String(decoding: request.path, as: UTF8.self)

@@ -1,5 +1,6 @@
 internal import CLinux
 internal import CarillonSimulatedAPNs
+internal import CarillonSimulatedFCM
 internal import Codes
 internal import LiveActivity
 internal import Loops
@@ -80,6 +81,7 @@ extension SimulatorLoop {
         case .state(let channel, let limit): return .success(try state(channel, limit))
         case .device(let lookup): return .success(try device(lookup, now))
         case .phone(let action): return .success(try phone(action, now))
+        case .android(let command): return .success(try command.run(in: &fcm, now: now))
         case .addDevices(let order): return .success(try addDevices(order, now))
         case .createChannel(let bundle, let policy):
             let id = try population { () throws(PopulationFault) in
@@ -125,6 +127,7 @@ extension SimulatorLoop {
             return nil
         case .resetCounters:
             world.resetCounters()
+            fcm.resetCounters()
             return .success([])
         case .stop:
             requestStop()

@@ -2,6 +2,7 @@ internal import CLinux
 internal import CarillonHTTP2
 import CarillonHTTP2Server
 internal import CarillonSimulatedAPNs
+internal import CarillonSimulatedFCM
 internal import Codes
 internal import Loops
 
@@ -25,6 +26,8 @@ actor SimulatorLoop {
     var effects: [Effect] = []
 
     var world: SimulatedAPNs
+    var fcm: SimulatedFCM
+    let serviceAccount: ServiceAccount
     var verifier: TokenVerifier
     let certificates: CertificateVerifier
     let credentials: SimulatorCredentials
@@ -54,6 +57,9 @@ actor SimulatorLoop {
         try credentials.prepare(serverNames: settings.serverNames)
         self.credentials = credentials
         certificates = try CertificateVerifier(authorityPEM: readFile(credentials.authorityPath))
+        let account: ServiceAccount = try ServiceAccount(file: credentials.serviceAccountPath)
+        fcm = SimulatedFCM(account: account.identity, seed: settings.seed)
+        serviceAccount = account
         initialRules = settings.rules
         let ownKey = SimulatorKey(
             ProviderKey(id: settings.keyID, teamID: settings.teamID),
@@ -146,6 +152,7 @@ actor SimulatorLoop {
             world.advance(toMilliseconds: Clock.wallMilliseconds(), into: &effects)
             isChanged = true
         }
+        if fcm.nextArrivalMilliseconds != nil { fcm.advance(to: Clock.wallMilliseconds()) }
         if boot >= nextSweep {
             nextSweep = boot + sweepInterval
             sweep(boot)
@@ -159,6 +166,7 @@ actor SimulatorLoop {
         var wait: Int64 = connections.isEmpty && control?.hasWaits != true ? 1000 : sweepInterval
         if let due = responses.nextDue { wait = min(wait, due - Clock.bootMilliseconds()) }
         if let due = world.nextArrivalMilliseconds { wait = min(wait, due - Clock.wallMilliseconds()) }
+        if let due = fcm.nextArrivalMilliseconds { wait = min(wait, due - Clock.wallMilliseconds()) }
         return Int32(max(0, wait))
     }
 
@@ -180,6 +188,9 @@ actor SimulatorLoop {
 
     private func leave() {
         world.shutDown(into: &effects)
+        for (number, connection) in connections where connection.provider == .fcm {
+            effects.append(.goAway(connection: number, lastStream: .max, debugData: ""))
+        }
         carryOut()
         flush()
         for connection in connections.values { connection.http.close(into: &events) }
