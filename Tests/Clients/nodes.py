@@ -106,6 +106,7 @@ class Nodes(Cluster):
             "CARILLON_APP_CRICKET_SCHEMA_FILE": "schema.json",
             "CARILLON_APP_CRICKET_PHONE_KEYS": ",".join(f"{name}={name}.key" for name in self.phone_keys),
             "CARILLON_APP_CRICKET_IDENTIFY_CARDS": "true",
+            "CARILLON_APP_CRICKET_FCM_KEY_FILE": "data/simulator/service-account.json",
             "CARILLON_LIMITS_CREDIT": str(CREDIT),
             "CARILLON_DELIVERY_KEY_INTERVAL_MS": "100",
             "CARILLON_SIMULATOR_ANSWER_DELAY_MS": "0",
@@ -144,6 +145,9 @@ class Nodes(Cluster):
 
     def card(self, phone):
         return (self.control("device", device=phone)["activities"] or [{}])[-1]
+
+    def android_states(self, token):
+        return [card["state"] for card in self.control("android-phone", token=token)["shade"]]
 
     def request(self, line, body=None, headers=None, node="n2", listener="HTTP"):
         """Returns the status and body, without any of the clients under test."""

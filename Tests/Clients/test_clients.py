@@ -115,6 +115,26 @@ class Events(Case):
         self.assertEqual(client.end(order, {"step": 2}, instance=2).instance, 2)
 
     @each()
+    def test_an_android_phone_shows_an_order(self, variant):
+        client, name = variant.connect(), f"android/{variant.name}"
+        [token] = nodes.control("android-add")["tokens"]
+        client.register_devices([{"user": name, "device": "d", "fcm_token": token}])
+        [device] = client.list_devices(user=name)["devices"]
+        self.assertEqual((device["platform"], [entry["kind"] for entry in device["tokens"]]), ("android", ["fcm"]))
+        client.start(name, {"step": 0}, **START, users=[name])
+        wait_for("the card", lambda: nodes.android_states(token) == [{"step": 0}])
+        client.update(name, {"step": 1})
+        wait_for("the update", lambda: nodes.android_states(token) == [{"step": 1}])
+
+        nodes.control("android-swipe", token=token, activity=name)
+        cards = nodes.control("android-phone", token=token)["cards"]
+        client.register_devices([{"user": name, "device": "d", "cards": cards}])
+        wait_for("the webhook", lambda: any(name.encode() in body for _, body, _ in nodes.receiver.requests))
+        _, body, headers = next(request for request in nodes.receiver.requests if name.encode() in request[1])
+        message = variant.library.verify_webhook(nodes.webhook_secret, body, headers)
+        self.assertEqual((message["type"], message["data"]["platform"]), ("activity.dismissed", "android"))
+
+    @each()
     def test_topics_and_channels(self, variant):
         client, name = variant.connect(), f"match/{variant.name}"
         channel_id = client.create_channel(name, storage="newest")
@@ -274,6 +294,7 @@ class Devices(Case):
         secret, other = nodes.webhook_secret, "whsec_" + "A" * 32
         message = verify(f"{other}\n{secret}", body, {key.title(): value for key, value in headers.items()})
         self.assertEqual((message["type"], message["data"]["user"]), ("activity.dismissed", "zoë"))
+        self.assertEqual(message["data"]["platform"], "ios")
         self.assertEqual(verify(secret, body.decode(), headers), message)
         old = datetime.now(UTC) - timedelta(minutes=6)
         replay = {

@@ -11,6 +11,11 @@ export async function use(score: Score, headers: Record<string, string | string[
   const ack: Ack = await carillon.start("match/7", score, { ...start, alert: { title: "Kick-off", body: "A v B" } });
   await carillon.update({ channel: "match/7" }, score, { revision: new Date() });
   await carillon.publish([events.end("match/7")]).catch((error) => error instanceof BatchError && error.errors.size);
+  await carillon.registerDevices([{ device: "pixel", fcm_token: "token" }]);
+  const platforms: ("ios" | "android" | "" | undefined)[] = [
+    (await carillon.listDevices({ user: "anna" })).devices[0].platform,
+    (await verifyWebhook("secret", "{}", headers)).data.platform,
+  ];
   // @ts-expect-error A start needs an alert.
   await carillon.start("match/7", score, start);
   // @ts-expect-error The priority is 5 or 10.
@@ -21,5 +26,5 @@ export async function use(score: Score, headers: Record<string, string | string[
   await carillon.end("match/7", score, { topics: ["team.a"] });
   // @ts-expect-error A device needs its ID.
   await carillon.registerDevices([{ user: "anna" }]);
-  return [(await carillon.outcome(ack)).final, (await verifyWebhook("secret", "{}", headers)).data.app];
+  return [platforms, (await carillon.outcome(ack)).final, (await verifyWebhook("secret", "{}", headers)).data.app];
 }

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from email.message import Message
-from typing import assert_type
+from typing import Literal, assert_type
 
 from carillon import Ack, AsyncCarillon, Carillon, Channel, Outcome, events, verify_webhook
 from carillon.zeromq import ZeroMQ
@@ -24,6 +24,9 @@ def use(carillon: Carillon) -> None:
     assert_type(carillon.publish([events.end("match/7", instance=None)]), list[Ack])
     assert_type(carillon.list_devices(topic="team.a")["devices"][0]["topics"], list[str])
     assert_type(verify_webhook("secret", b"", Message())["data"]["app"], str)
+    carillon.register_devices([{"device": "pixel", "fcm_token": "token"}])
+    assert_type(carillon.list_devices(user="anna")["devices"][0]["platform"], Literal["ios", "android", ""])
+    assert_type(verify_webhook("secret", b"", Message())["data"]["platform"], Literal["ios", "android"])
     carillon.start("match/7", Score(0), attributes_type="Match", attributes={})  # type: ignore[call-arg]
     carillon.update("match/7", Score(1), priority=7)  # type: ignore[arg-type]
     carillon.update("match/7", "1:0")  # type: ignore[arg-type]

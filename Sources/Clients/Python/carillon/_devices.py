@@ -34,10 +34,13 @@ class Device(TypedDict, total=False):
     attributes_type: str
     ordinary_token: str
     environment: Environment
+    fcm_token: str
+    """Android: an FCM registration token or Firebase installation ID. It replaces the device's other tokens."""
 
 
 class _ListedToken(TypedDict):
     kind: str
+    """start, ordinary or fcm."""
     token: str
     """Abbreviated."""
     attributes_type: str
@@ -49,6 +52,8 @@ class _ListedToken(TypedDict):
 class _ListedDevice(TypedDict):
     user: str
     device: str
+    platform: Literal["ios", "android", ""]
+    """Empty while the device has no token."""
     os_version: str
     language: str
     activities_enabled: bool | None

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import Protocol, Required, TypedDict
+from typing import Literal, Protocol, Required, TypedDict
 
 from standardwebhooks import Webhook, WebhookVerificationError
 
@@ -27,6 +27,7 @@ class _WebhookData(TypedDict, total=False):
     invalid_since_ms: int
     user: str
     device: str
+    platform: Literal["ios", "android"]
 
 
 class WebhookMessage(TypedDict):

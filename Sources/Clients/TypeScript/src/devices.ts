@@ -22,9 +22,12 @@ export interface Device {
   attributes_type?: string;
   ordinary_token?: string;
   environment?: Environment;
+  /** Android: an FCM registration token or Firebase installation ID. It replaces the device's other tokens. */
+  fcm_token?: string;
 }
 
 interface ListedToken {
+  /** start, ordinary or fcm. */
   kind: string;
   /** Abbreviated. */
   token: string;
@@ -37,6 +40,8 @@ interface ListedToken {
 interface ListedDevice {
   user: string;
   device: string;
+  /** Empty while the device has no token. */
+  platform: "ios" | "android" | "";
   os_version: string;
   language: string;
   activities_enabled: boolean | null;

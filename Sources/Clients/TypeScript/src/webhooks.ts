@@ -19,6 +19,7 @@ export interface WebhookMessage {
     invalid_since_ms?: number;
     user?: string;
     device?: string;
+    platform?: "ios" | "android";
   };
 }
 
