@@ -1,5 +1,6 @@
 """Checks of the Helm chart that need no cluster."""
 
+import base64
 import functools
 import json
 import tempfile
@@ -110,6 +111,27 @@ class TemplateTests(unittest.TestCase):
         item = {"key": "AuthKey_DEF456GHIJ.p8", "path": file.name}
         self.assertIn(json.dumps(item), json.dumps(render(apps=apps)["StatefulSet/carillon"]))
 
+    def test_a_service_account_is_mounted(self) -> None:
+        self.assertNotIn("fcm", json.dumps(settings(**EVERYTHING)))
+        apps = {"ride": RIDE | {"fcm": {"existingSecret": "firebase", "secretKey": "key", "perMinute": 6_000_000}}}
+        actual = settings(apps=apps)["app"]["ride"]
+        self.assertEqual(repr(actual["fcm_per_minute"]), "6000000")
+        secret = {"items": [{"key": "key", "path": Path(actual["fcm_key_file"]).name}], "name": "firebase"}
+        for name in ("StatefulSet/carillon", "Job/carillon-check"):
+            self.assertIn(json.dumps(secret).rstrip("}"), json.dumps(render(apps=apps)[name]))
+
+    def test_the_simulator_gets_a_service_account_when_needed(self) -> None:
+        self.assertNotIn("service-account.json", json.dumps(render()))
+        apps = {"cricket": {"bundleId": "com.example.cricket", "environment": "simulator", "fcm": {}}}
+        objects, file = render(apps=apps), Path(settings(apps=apps)["app"]["cricket"]["fcm_key_file"])
+        secret = {"items": [{"key": "service-account.json", "path": file.name}], "name": "carillon-simulator"}
+        self.assertIn(json.dumps(secret).rstrip("}"), json.dumps(objects["StatefulSet/carillon"]))
+        for name in ("Secret/carillon-simulator", "Secret/carillon-check"):
+            account = json.loads(base64.b64decode(objects[name]["data"]["service-account.json"]))
+            self.assertEqual(account["project_id"], "carillon-simulator")
+        before, after = (found["Deployment/carillon-simulator"]["spec"]["template"] for found in (render(), objects))
+        self.assertNotEqual(before["metadata"]["annotations"], after["metadata"]["annotations"])
+
     def test_phones_have_their_own_service_and_keys(self) -> None:
         self.assertNotIn("phones", settings()["this_node"])
         key = {"algorithm": "ES256", "existingSecret": "jwt", "secretKey": "public"}
@@ -147,6 +169,8 @@ class TemplateTests(unittest.TestCase):
             "keep": {"backup": {"keep": 0}},
             "replicas": {"replicas": 5},
             "teamId": {"apps": {"ride": {"bundleId": "com.example.ride"}}},
+            "fcm.*existingSecret": {"apps": {"ride": RIDE | {"fcm": {}}}},
+            "perMinute": {"apps": {"ride": RIDE | {"fcm": {"existingSecret": "firebase", "perMinute": 1}}}},
             "keys.adminToken": {"keys": {"existingSecret": "keys"}},
             "config.admin.ops": {"config": {"admin": {"ops": None}}},
             "ingress.host": {"ingress": {"enabled": True}},

@@ -31,6 +31,10 @@ apps: {}
 #    secretKey: AuthKey_ABC123DEFG.p8  # the default
 #    otherEnvironmentKeyId: DEF456GHIJ  # optional: AuthKey_DEF456GHIJ.p8 in the same Secret, for the other environment
 #    environment: production           # the default; or sandbox, or simulator, which needs only bundleId
+#    fcm:                              # optional: also send to Android. With the simulator, write fcm: {}
+#      existingSecret: firebase        # holds the Firebase service account's key
+#      secretKey: service-account.json # the default
+#      perMinute: 600000               # the default: the Firebase project's quota
 
 # Sections of cluster.toml, merged over what the chart writes. A change restarts the pods one at a time.
 # Every producer, reader and admin gets an HTTP token. Set one to null to remove it.

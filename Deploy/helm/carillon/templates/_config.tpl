@@ -7,7 +7,11 @@
 {{- if eq $app.environment "simulator" }}
 {{- $_ := mergeOverwrite $app (dict "teamId" "SIMTEAM001" "keyId" "SIMKEY0001" "secretKey" "AuthKey_SIMKEY0001.p8") }}
 {{- $_ := set $app "existingSecret" (include "carillon.simulatorSecret" $) }}
+{{- if hasKey $app "fcm" }}
+{{- $_ := set $app "fcm" (set (omit $app.fcm "secretKey") "existingSecret" $app.existingSecret) }}
 {{- end }}
+{{- end }}
+{{- with $app.fcm }}{{ $_ := merge . (dict "secretKey" "service-account.json") }}{{ end }}
 {{- $_ := merge $app (dict "secretKey" (printf "AuthKey_%s.p8" $app.keyId)) }}
 {{- end }}
 {{- toYaml $apps }}
@@ -17,6 +21,13 @@
 {{- define "carillon.simulated" -}}
 {{- range include "carillon.apps" . | fromYaml }}
 {{- if eq .environment "simulator" }}{{ .bundleId }} {{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Not empty if the simulator needs a Firebase service account. */}}
+{{- define "carillon.simulatesAndroid" -}}
+{{- range include "carillon.apps" . | fromYaml }}
+{{- if and .fcm (eq .environment "simulator") }}true{{ end }}
 {{- end }}
 {{- end }}
 
@@ -80,6 +91,12 @@ app:
     {{- with $app.otherEnvironmentKeyId }}
     other_environment_key_id: {{ quote . }}
     other_environment_key_file: /etc/carillon/secrets/{{ $key }}.other.p8
+    {{- end }}
+    {{- with $app.fcm }}
+    fcm_key_file: /etc/carillon/secrets/{{ $key }}.fcm.json
+    {{- with .perMinute }}
+    fcm_per_minute: {{ int . }}
+    {{- end }}
     {{- end }}
     identify_cards: true
   {{- end }}

@@ -46,6 +46,16 @@ Secret's type, so a random one keeps a later rendering from replacing the keys, 
 {{- toYaml .Values._generated }}
 {{- end }}
 
+{{/* The simulator's service account as Secret data, if an app needs it. An RSA key takes Helm seconds to generate. */}}
+{{- define "carillon.simulatorAccount" -}}
+{{- if include "carillon.simulatesAndroid" . }}
+{{- $account := dict "type" "service_account" "project_id" "carillon-simulator" "private_key_id" "simulator" }}
+{{- $_ := set $account "client_email" "sender@carillon-simulator.invalid" }}
+{{- $_ := set $account "private_key" (genPrivateKey "rsa") -}}
+service-account.json: {{ toJson $account | b64enc }}
+{{- end }}
+{{- end }}
+
 {{/* New Secret data for a simulator. */}}
 {{- define "carillon.simulatorCredentials" -}}
 {{- $ca := genCAWithKey "Carillon APNs simulator" 3650 (genPrivateKey "ecdsa") }}

@@ -52,6 +52,10 @@
     {{- with $app.otherEnvironmentKeyId }}
     - {key: AuthKey_{{ . }}.p8, path: {{ $key }}.other.p8}
     {{- end }}
+{{- with $app.fcm }}
+- name: {{ quote .existingSecret }}
+  items: [{key: {{ quote .secretKey }}, path: {{ $key }}.fcm.json}]
+{{- end }}
 {{- end }}
 {{- range $app, $entries := .Values.phones.keys }}
 {{- range $index, $entry := $entries }}

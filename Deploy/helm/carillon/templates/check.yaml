@@ -28,6 +28,7 @@ metadata: {{- include "carillon.checkHook" (list . -20) | nindent 2 }}
 data:
   node-key: {{ randAlphaNum 40 | b64enc }}
   {{- include "carillon.simulatorCredentials" . | nindent 2 }}
+  {{- include "carillon.simulatorAccount" . | nindent 2 }}
 {{- end }}
 ---
 apiVersion: batch/v1

@@ -16,6 +16,7 @@ spec:
       annotations:
         # A restart loses the simulated channels and phones, so only the simulator's own settings cause one.
         {{- $settings := list (include "carillon.simulated" .) .Values.simulator.phones .Values.config.simulator }}
+        {{- if include "carillon.simulatesAndroid" . }}{{ $settings = append $settings "android" }}{{ end }}
         checksum/config: {{ toJson $settings | sha256sum | quote }}
     spec:
       {{- include "carillon.pod" . | nindent 6 }}
@@ -62,6 +63,9 @@ type: {{ $old.type | default (include "carillon.secretType" .) }}
 data:
   {{- with $old.data }}{{ toYaml . | nindent 2 }}{{ else }}
   {{- include "carillon.simulatorCredentials" . | nindent 2 }}
+  {{- end }}
+  {{- if not (hasKey ($old.data | default dict) "service-account.json") }}
+  {{- include "carillon.simulatorAccount" . | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- end }}
