@@ -47,7 +47,8 @@ def misses(output, expected):
 try:
     for commands, expected in blocks:
         output, end = run(commands), time.monotonic() + 10
-        while misses(output, expected) and "apns-simulator state" in commands and time.monotonic() < end:
+        reads_phones = "apns-simulator state" in commands or "android-state" in commands
+        while misses(output, expected) and reads_phones and time.monotonic() < end:
             time.sleep(0.2)
             output = run(commands)
         print(commands + output.rstrip("\n"), flush=True)
