@@ -36,7 +36,7 @@ typedef struct {
     char path[256], body[1024];
 } request;
 
-static crl_observer observer;
+static crl_observer observer = {.streams = 1000};
 static uint64_t counter = 1;
 static uint64_t answers;
 
@@ -92,20 +92,21 @@ static void answer_with_channel(nghttp2_session *session, int32_t stream) {
     nghttp2_submit_response(session, stream, fields, 2, NULL);
 }
 
-static ssize_t read_policy(
+static ssize_t read_text(
     nghttp2_session *session, int32_t stream, uint8_t *buffer, size_t length, uint32_t *flags,
     nghttp2_data_source *source, void *data) {
-    (void)session, (void)stream, (void)source, (void)data;
-    static const char body[] = "{\"message-storage-policy\":1,\"push-type\":\"LiveActivity\"}";
-    if (length < sizeof body - 1) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-    memcpy(buffer, body, sizeof body - 1);
-    *flags |= NGHTTP2_DATA_FLAG_EOF;
-    return sizeof body - 1;
+    (void)session, (void)stream, (void)data;
+    char *rest = source->ptr;
+    size_t taken = strnlen(rest, length);
+    memcpy(buffer, rest, taken);
+    source->ptr = rest + taken;
+    if (rest[taken] == 0) *flags |= NGHTTP2_DATA_FLAG_EOF;
+    return (ssize_t)taken;
 }
 
-static void answer_with_policy(nghttp2_session *session, int32_t stream) {
+static void answer_with_json(nghttp2_session *session, int32_t stream, const char *json) {
     nghttp2_nv status = {(uint8_t *)":status", (uint8_t *)"200", 7, 3, NGHTTP2_NV_FLAG_NONE};
-    nghttp2_data_provider body = {.read_callback = read_policy};
+    nghttp2_data_provider body = {.source.ptr = (void *)json, .read_callback = read_text};
     nghttp2_submit_response(session, stream, &status, 1, &body);
 }
 
@@ -144,8 +145,10 @@ static void observe(nghttp2_session *session, size_t place) {
 }
 
 static void answer_delayed(nghttp2_session *session, size_t place) {
-    if (delayed[place].reads_channel) {
-        answer_with_policy(session, delayed[place].stream);
+    const char *json = observer.json ? observer.json(delayed[place].note) : NULL;
+    if (delayed[place].reads_channel) json = "{\"message-storage-policy\":1,\"push-type\":\"LiveActivity\"}";
+    if (json) {
+        answer_with_json(session, delayed[place].stream, json);
     } else {
         (delayed[place].creates_channel ? answer_with_channel : answer)(session, delayed[place].stream);
     }
@@ -230,7 +233,7 @@ static int start_session(connection *c) {
     nghttp2_session_callbacks_del(callbacks);
     nghttp2_option_del(option);
     nghttp2_settings_entry settings[2] = {
-        {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, 1000}, {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 1 << 20}};
+        {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, observer.streams}, {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 1 << 20}};
     nghttp2_submit_settings(c->session, NGHTTP2_FLAG_NONE, settings, 2);
     nghttp2_session_set_local_window_size(c->session, NGHTTP2_FLAG_NONE, 0, 1 << 24);
     c->open = 1;

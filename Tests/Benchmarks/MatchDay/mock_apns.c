@@ -1,6 +1,7 @@
-// A mock APNs that records what each device was sent, in a file that mock_apns.py maps too.
-// Usage: mock_apns CERTIFICATE KEY DELAY_MS RECORD_FILE
+// A mock APNs and FCM that records what each device was sent, in a file that mock_apns.py maps too.
+// Usage: mock_apns CERTIFICATE KEY DELAY_MS RECORD_FILE STREAMS
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -8,9 +9,14 @@
 #include "NeutralServer.h"
 
 enum { DEVICES_MAX = 1 << 24, UPDATES_MAX = 1 << 20, SCORES = 8, CHANNEL = DEVICES_MAX - 1 };
+// One more than a minute has, so that rounding to milliseconds cannot hide a peak.
+enum { ANDROIDS_MAX = 1 << 21, WINDOW_MS = 60001 };
 
 // A token ends with one of these digits and eight for its device's number.
 enum { START_TOKEN = 'a', MATCH_TOKEN = 'b', SINGLE_TOKEN = 'c' };
+
+// The other kinds of request.
+enum { ACCESS_TOKEN = 1, FCM_START, FCM_UPDATE };
 
 // Keep in step with `Record` in mock_apns.py. Times are nanoseconds of CLOCK_MONOTONIC.
 static struct {
@@ -19,7 +25,17 @@ static struct {
     int64_t reached[SCORES], reached_at[SCORES], alerts;
     int64_t update_answered_at[UPDATES_MAX];
     uint8_t starts[DEVICES_MAX], next_score[DEVICES_MAX];
+    struct {
+        int64_t messages, peak, in_window, window_end_ms;
+        uint32_t by_millisecond[WINDOW_MS];
+        char sample[1024];
+        struct {
+            uint32_t messages, timestamp, serial;
+        } phones[ANDROIDS_MAX];
+    } fcm;
 } *record;
+
+static char access_token[1100];
 
 typedef union {
     struct {
@@ -46,7 +62,42 @@ static void count_start(uint32_t device, const char *body, int64_t now) {
     record->start_received_at = now;
 }
 
+static void count_in_window(int64_t now_ms) {
+    if (record->fcm.window_end_ms < now_ms - WINDOW_MS) record->fcm.window_end_ms = now_ms - WINDOW_MS;
+    while (record->fcm.window_end_ms < now_ms) {
+        uint32_t *oldest = &record->fcm.by_millisecond[++record->fcm.window_end_ms % WINDOW_MS];
+        record->fcm.in_window -= *oldest;
+        *oldest = 0;
+    }
+    record->fcm.by_millisecond[now_ms % WINDOW_MS]++;
+    if (++record->fcm.in_window > record->fcm.peak) record->fcm.peak = record->fcm.in_window;
+}
+
+static note received_by_fcm(const char *body, int64_t now) {
+    record->fcm.messages++;
+    count_in_window(now / 1000000);
+    note push = {.bits = 0};
+    const char *token = strstr(body, "\"token\":\""), *end = token ? strchr(token + 9, '"') : NULL;
+    if (!end) return push;
+    push.kind = strstr(end, "\"carillon\":\"start\"") ? FCM_START : FCM_UPDATE;
+    push.number = strtoul(end - 8, NULL, 16) % ANDROIDS_MAX;
+    push.goals = number_after("\"goals\\\":", end) % SCORES;
+    if (push.kind == FCM_START) count_start(push.number, end, now);
+    if (push.number == 0) snprintf(record->fcm.sample, sizeof record->fcm.sample, "%s", body);
+    record->fcm.phones[push.number].messages++;
+    // Like a phone, it keeps the state with the highest timestamp.
+    uint32_t timestamp = number_after("\"timestamp\":\"", end);
+    if (timestamp > record->fcm.phones[push.number].timestamp) {
+        record->fcm.phones[push.number].timestamp = timestamp;
+        record->fcm.phones[push.number].serial = number_after("\"serial\\\":", end);
+    }
+    return push;
+}
+
 static uint64_t received(const char *path, const char *body, int64_t now) {
+    if (strcmp(path, "/token") == 0) return (note){.kind = ACCESS_TOKEN}.bits;
+    if (strncmp(path, "/v1/projects/", 13) == 0 && strstr(path, "/messages:send"))
+        return received_by_fcm(body, now).bits;
     note push = {.bits = 0};
     if (strncmp(path, "/3/device/", 10) == 0) {
         const char *tail = path + strlen(path) - 9;
@@ -68,12 +119,12 @@ static uint64_t received(const char *path, const char *body, int64_t now) {
 
 static void answered(uint64_t bits, int64_t now) {
     note push = {.bits = bits};
-    if (push.kind == START_TOKEN) {
+    if (push.kind == START_TOKEN || push.kind == FCM_START) {
         record->start_answered_at = now;
         record->starts_answered++;
     } else if (push.kind == SINGLE_TOKEN) {
         if (!record->update_answered_at[push.number]) record->update_answered_at[push.number] = now;
-    } else if (push.kind == MATCH_TOKEN) {
+    } else if (push.kind == MATCH_TOKEN || push.kind == FCM_UPDATE) {
         record->alerts += push.alerts;
         for (uint8_t *score = &record->next_score[push.number]; *score <= push.goals; ++*score) {
             record->reached_at[*score] = now;
@@ -82,9 +133,19 @@ static void answered(uint64_t bits, int64_t now) {
     }
 }
 
+static const char *json(uint64_t bits) {
+    note push = {.bits = bits};
+    if (push.kind == ACCESS_TOKEN) return access_token;
+    if (push.kind != FCM_START && push.kind != FCM_UPDATE) return NULL;
+    return "{\"name\":\"projects/football/messages/0:1767225600000000%31bd1c9631bd1c96\"}";
+}
+
 int main(int count, char **arguments) {
-    if (count != 5) return 64;
+    if (count != 6) return 64;
+    // Keep the token in step with ACCESS_TOKEN in mock_fcm.py.
+    snprintf(access_token, sizeof access_token, "{\"access_token\":\"%01024d\",\"expires_in\":3599}", 0);
     record = mmap(NULL, sizeof *record, PROT_READ | PROT_WRITE, MAP_SHARED, open(arguments[4], O_RDWR), 0);
     if (record == MAP_FAILED) return 1;
-    return crl_observed_server(arguments[1], arguments[2], atoi(arguments[3]), (crl_observer){received, answered});
+    crl_observer hooks = {received, answered, json, (uint32_t)atoi(arguments[5])};
+    return crl_observed_server(arguments[1], arguments[2], atoi(arguments[3]), hooks);
 }

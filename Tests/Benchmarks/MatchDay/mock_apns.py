@@ -15,7 +15,26 @@ from workload import token
 HERE = Path(__file__).resolve().parent
 DELAY_MS = 50
 DEVICES_MAX = 1 << 24
+ANDROIDS_MAX = 1 << 21
 SCORES = 8
+
+
+class AndroidPhone(ctypes.Structure):
+    _fields_ = (("messages", ctypes.c_uint32), ("timestamp", ctypes.c_uint32), ("serial", ctypes.c_uint32))
+
+
+class FCMRecord(ctypes.Structure):
+    """`peak` is the most messages in any 60 s. `sample` is the last request body for device 0."""
+
+    _fields_ = (
+        ("messages", ctypes.c_int64),
+        ("peak", ctypes.c_int64),
+        ("in_window", ctypes.c_int64),
+        ("window_end_ms", ctypes.c_int64),
+        ("by_millisecond", ctypes.c_uint32 * 60_001),
+        ("sample", ctypes.c_char * 1024),
+        ("phones", AndroidPhone * ANDROIDS_MAX),
+    )
 
 
 class Record(ctypes.Structure):
@@ -36,6 +55,7 @@ class Record(ctypes.Structure):
         ("update_answered_at", ctypes.c_int64 * (1 << 20)),
         ("starts", ctypes.c_uint8 * DEVICES_MAX),
         ("next_score", ctypes.c_uint8 * DEVICES_MAX),
+        ("fcm", FCMRecord),
     )
 
     def has_reached_channel(self, goals: int) -> bool:
@@ -45,6 +65,8 @@ class Record(ctypes.Structure):
 class MockAPNs:
     """Listens on loopback until `stack` closes."""
 
+    STREAMS: int = 1000
+
     def __init__(self, stack: contextlib.ExitStack) -> None:
         self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-apns-")))
         self._prepare()
@@ -53,7 +75,7 @@ class MockAPNs:
         os.ftruncate(memory, ctypes.sizeof(Record))
         self.record: Record = Record.from_buffer(mmap.mmap(memory, 0))
         server = stack.enter_context(subprocess.Popen(
-            ["./mock_apns", "server.pem", "server.key", str(DELAY_MS), f"/dev/fd/{memory}"],
+            ["./mock_apns", "server.pem", "server.key", str(DELAY_MS), f"/dev/fd/{memory}", str(self.STREAMS)],
             cwd=self.directory, stdin=subprocess.PIPE, stdout=subprocess.PIPE, pass_fds=[memory],
         ))
         assert server.stdout
@@ -66,15 +88,18 @@ class MockAPNs:
 
     def h2load(self, requests: int, kind: str, body: bytes, connections: int) -> float:
         """Seconds that h2load needs for these pushes, with 1,000 streams per connection."""
-        addresses = (f"https://127.0.0.1:{self.port}/3/device/{token(kind, number)}\n" for number in range(1000))
-        (self.directory / "addresses").write_text("".join(addresses))
-        (self.directory / "body").write_bytes(body)
+        paths = [f"/3/device/{token(kind, number)}" for number in range(1000)]
         headers = [
             f"authorization: bearer {secrets.token_urlsafe(138)}", "apns-push-type: liveactivity", "apns-priority: 10",
             "apns-topic: com.example.football.push-type.liveactivity", "apns-expiration: 1767225600",
         ]
+        return self._h2load(requests, paths, headers, body, connections)
+
+    def _h2load(self, requests: int, paths: list[str], headers: list[str], body: bytes, connections: int) -> float:
+        (self.directory / "addresses").write_text("".join(f"https://127.0.0.1:{self.port}{path}\n" for path in paths))
+        (self.directory / "body").write_bytes(body)
         output = self._run(
-            f"h2load -n {requests} -c {connections} -m 1000 -i addresses -d body",
+            f"h2load -n {requests} -c {connections} -m {self.STREAMS} -i addresses -d body",
             *(f"--header={header}" for header in headers),
         )
         self.reset()

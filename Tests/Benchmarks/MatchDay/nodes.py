@@ -69,6 +69,7 @@ class Nodes:
         self.directory: Path = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="carillon-match-")))
         self.binary: Path = binary.resolve()
         self.http_ports: dict[str, int] = {}
+        self.probe_ports: dict[str, int] = {}
         self.phone_ports: list[int] = []
         self._names: list[str] = [f"n{number + 1}" for number in range(count)]
         self._stack: contextlib.ExitStack = stack
@@ -144,6 +145,7 @@ class Nodes:
         for name in self._names:
             listeners = dict(zip(("producers", "control", "data", "http", "probes"), ports, strict=False))
             self.http_ports[name] = listeners["http"]
+            self.probe_ports[name] = listeners["probes"]
             if phones:
                 listeners["phones"] = next(ports)
                 self.phone_ports.append(listeners["phones"])

@@ -1,5 +1,6 @@
 """The devices and payloads of a match."""
 
+import base64
 import hashlib
 import json
 from collections.abc import Callable
@@ -33,6 +34,20 @@ def device(number: int, all_on_ios_17: bool = False, has_kit: bool = False) -> s
         f'{{"user":"user-{number}","device":"phone-{number}","os_version":"{version}","language":"en",'
         f'"topics":{_TOPICS[number % 3]},"start_token":"{token(START_TOKEN, number)}","attributes_type":"Match"'
         f"{cards}}}"
+    )
+
+
+def fcm_token(number: int) -> str:
+    """163 characters, of which the last eight identify it to the mock."""
+    text = base64.urlsafe_b64encode(hashlib.shake_128(str(number).encode()).digest(111)).decode()
+    return f"{text[:22]}:APA91b{text[22:]}{number:08x}"
+
+
+def android_device(number: int) -> str:
+    """The library has listed its cards, which were none, at the app's first launch."""
+    return (
+        f'{{"user":"user-{number}","device":"phone-{number}","language":"en","topics":{_TOPICS[number % 3]},'
+        f'"fcm_token":"{fcm_token(number)}","cards":[]}}'
     )
 
 

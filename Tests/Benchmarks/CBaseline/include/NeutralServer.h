@@ -12,10 +12,13 @@ extern "C" {
 int32_t crl_neutral_server(const char *certificate_file, const char *key_file, int32_t delay_ms);
 
 /// Sees every push. `received` gets the path and the first KiB of the body, and its result is passed to `answered`.
+/// `json` gets it too, and returns a response body that is never freed, or NULL to respond as APNs does.
 /// Times are nanoseconds of CLOCK_MONOTONIC.
 typedef struct {
     uint64_t (*received)(const char *path, const char *body, int64_t now);
     void (*answered)(uint64_t note, int64_t now);
+    const char *(*json)(uint64_t note);
+    uint32_t streams;  // allowed on each connection
 } crl_observer;
 
 /// `crl_neutral_server` with an observer. It also creates channels, and needs a `delay_ms` above 0.
