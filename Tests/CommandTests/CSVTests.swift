@@ -5,7 +5,7 @@ import Wire
 @testable import CarillonDeviceCSV
 @testable import carillon
 
-/// Device tokens in CSV, as spreadsheets and other providers save them. `@` and `%` stand for tokens.
+/// Device tokens in CSV, as spreadsheets and other providers save them. `@`, `%` and `$` stand for tokens.
 @Suite struct CSVTests {
     private struct Reading {
         var devices: [DeviceRegistration] = []
@@ -16,22 +16,26 @@ import Wire
     }
 
     private let token: String = String(repeating: "a1", count: 32)
+    private let fcm: String = "dQw4w9WgXcQ:APA91b-" + String(repeating: "x_", count: 60)
 
     /// Reads one byte at a time, so that every line ending and quote lies at the edge of a chunk.
     private func read(
-        _ text: String, _ columns: [String] = [], kind: String? = nil, isPipe: Bool = false
+        _ text: String, _ columns: [String] = [], kind: String? = nil, isPipe: Bool = false, android: Bool = false
     ) throws -> Reading {
         func open() throws -> CSVDeviceReader {
-            var bytes = Array(text.replacing("@", with: token).replacing("%", with: "b2" + token).utf8)[...]
+            var bytes = Array(
+                text.replacing("@", with: token).replacing("%", with: "b2" + token).replacing("$", with: fcm).utf8)[...]
             let lines = CSVLines { bytes.popFirst().map { [$0] } ?? [] }
             return try CSVDeviceReader(lines, mapping: CSVColumns.mapping(columns), kind: kind)
         }
         let reader = try open()
         if !isPipe { try reader.survey(open()) }
+        if !android { reader.skipAndroid() }
         var reading = Reading()
-        while let (line, row) = try reader.next() {
+        while let row = try reader.next() {
+            let line: Int = row.line
             do {
-                let record = try row.get()
+                let record = try row.record.get()
                 if !record.isSuperseded { reading.devices.append(record.device) }
                 reading.ignored += record.ignored.map { "\(line) \($0.place)" }
             } catch { reading.refused[line] = error.detail }
@@ -179,6 +183,57 @@ import Wire
         #expect(named.map(\.user) == ["ann"] && named.map(\.ordinaryToken) == [PushToken(token)])
         #expect(try read("ann;@", ["user=1", "ordinary_token=2"]).devices == named)
         #expect(try read("user,device_token\nann,@", kind: "ordinary").devices == named)
+    }
+
+    @Test(arguments: [
+        "user,device,fcm_token,os_version\na,d,$,14", "user,device,Registration Token,os_version\na,d,$,Android 14",
+        "user,device,installation_id,os_version\na,d,$,14", "user,device,fid,start_token,os_version\na,d,$,,14",
+        "user,device,token,platform,os_version\na,d,$,Android,14", "user,device,token,kind,os_version\na,d,$,fcm,14",
+        "external_id,player_id,identifier,device_type,device_os\na,d,$,1,14",
+        "user,device,Address,ChannelType,os_version,environment\na,d,$,GCM,14,debug",
+    ])
+    func androidRowsNeedNoKind(text: String) throws {
+        var device: DeviceRegistration = DeviceRegistration(user: "a", device: "d", osVersion: "14")
+        device.fcmToken = FCMToken(fcm)
+        let file = try read(text, android: true)
+        #expect(file.devices == [device] && file.refused.isEmpty)
+        #expect(try read(text).skipped == [.otherPlatform: 1])
+    }
+
+    @Test func aMixedFileKeepsItsPlatformsApart() throws {
+        let rows: [String] = [
+            "user,token,fcm_token,platform,opt_in", "a,@,$1,iOS,", "b,$2,,FCM,", "c,%,$3,,", "d,$4,,Android TV,",
+            "e,$5,,android,0", "f,x,,android,", "g,%,,android,", "h,,,android,", "i,$6,,fcm_web,",
+        ]
+        let file = try read(rows.joined(separator: "\n"), kind: "start", android: true)
+        #expect(file.devices.map { "\($0.user) \($0.fcmToken != nil)" } == ["a false", "b true", "c false"])
+        #expect(file.refused.keys.sorted() == [7, 8, 9] && file.skipped == [.otherPlatform: 2, .optedOut: 1])
+        let iOSOnly = try read(rows.joined(separator: "\n"), kind: "start")
+        #expect(iOSOnly.devices.count == 2 && iOSOnly.refused.isEmpty && iOSOnly.skipped == [.otherPlatform: 7])
+        #expect(throws: Fault.self) { try read(rows.joined(separator: "\n"), android: true) }
+    }
+
+    @Test func androidRowsConflictOnlyWithEachOther() throws {
+        let rows: String = "user,device,start_token,fcm_token,topics,updated_at\na,d,@,,,2026-01-01\n"
+        let file = try read(rows + "a,d,,$1,x,2026-01-02\na,d,,$2,,2026-01-03\nb,d,,$3\nc,d,,$3", android: true)
+        #expect(file.devices.map(\.fcmToken) == [nil, FCMToken(fcm + "2")])
+        #expect(file.ignored == ["3 token"] && file.refused.keys.sorted() == [5, 6])
+    }
+
+    @Test func aHeaderIsNotAnFCMTokenAndADeviceIDStaysOne() throws {
+        for text in ["user,registration_token\na,$", "a,$"] {
+            #expect(try read(text, ["user=1", "fcm_token=2"], android: true).devices.map(\.user) == ["a"])
+        }
+        let parse = try read("installation_id,start_token,platform\n\(fcm.prefix(22)),@,ios", android: true)
+        #expect(parse.devices == [.init(device: String(fcm.prefix(22)), startToken: PushToken(token))])
+    }
+
+    @Test func onlyARefusedFCMTokenMeansThatTheAppLacksAndroid() {
+        var result: BulkResult = BulkResult()
+        result.refuse(line: 1, Fault(.notAllowed, at: "user"))
+        #expect(!CSVBatch.refusesAndroid(result))
+        result.refuse(line: 2, Fault(.badField, "the app does not send to Android", at: "fcm_token"))
+        #expect(CSVBatch.refusesAndroid(result))
     }
 
     @Test(arguments: ["", "user,token\na,@", "start_token,start_token\n@,@", "a,@", "user,value\na,@"])

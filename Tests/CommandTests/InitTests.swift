@@ -24,6 +24,14 @@ import Testing
         #expect(settings.producers[0].makesChannels && settings.isClusterOfOne)
     }
 
+    @Test func oneLineTurnsOnAndroid() throws {
+        let made: NewCluster = try cluster([])
+        #expect(try !settings(made).apps[0].sendsToAndroid)
+        let text: [UInt8] = Array(made.configuration.replacing("# fcm_key_file", with: "fcm_key_file").utf8)
+        let changed: Settings = try Settings.parse(text, file: "cluster.toml", environment: [:]).get().settings
+        #expect(changed.apps[0].fcmKeyFile == "data/simulator/service-account.json")
+    }
+
     @Test func apple() throws {
         let made = try cluster([
             "--bundle-id", "com.example.Ride-2", "--team-id", "ABCDE12345", "--key-file", "keys/AuthKey_ABC123DEFG.p8",

@@ -4,7 +4,7 @@ package import Codes
 package struct CSVColumns {
     package enum Field: String, CaseIterable {
         case user, device, token, kind, language, topics, platform, environment, active, inactive
-        case startToken = "start_token", ordinaryToken = "ordinary_token"
+        case startToken = "start_token", ordinaryToken = "ordinary_token", fcmToken = "fcm_token"
         case attributesType = "attributes_type", osVersion = "os_version"
         case optedIn = "opted_in", optedOut = "opted_out", updatedAt = "updated_at"
 
@@ -21,6 +21,11 @@ package struct CSVColumns {
             case .platform: ["devicetype", "os", "osname", "deviceplatform", "channeltype"]
             case .startToken: ["pushtostarttoken", "pushtostart", "liveactivitypushtostarttoken"]
             case .ordinaryToken: ["notificationtoken"]
+            case .fcmToken:
+                [
+                    "fcmregistrationtoken", "registrationtoken", "firebasetoken", "gcmtoken", "androidtoken",
+                    "androidpushtoken", "fcmregistrationid", "gcmregistrationid", "firebaseinstallationid", "fid",
+                ]
             case .attributesType: ["activitytype", "activityattributes"]
             case .osVersion: ["iosversion", "deviceos", "systemversion", "demographicplatformversion"]
             case .optedIn: ["optin", "subscribed", "pushenabled"]
@@ -45,7 +50,9 @@ package struct CSVColumns {
     /// The fields that `--column` names. The others are guessed from the header.
     let mapped: Set<Field>
 
-    var hasToken: Bool { [Field.token, .startToken, .ordinaryToken].contains { positions[$0] != nil } }
+    var hasToken: Bool { [Field.token, .startToken, .ordinaryToken, .fcmToken].contains { positions[$0] != nil } }
+    /// Whether `--column fcm_token=` asks for iOS devices only.
+    var ignoresAndroid: Bool { mapped.contains(.fcmToken) && positions[.fcmToken] == nil }
 
     init(header: [String], _ mapping: Mapping) {
         self.header = header
@@ -67,10 +74,22 @@ package struct CSVColumns {
             if field == .token, names.contains("channeltype") { candidates.append("address") }
             guard let name = candidates.first(where: free.contains) else { continue }
             // Joined tables repeat these headers, and a file can be imported without them.
-            let isDispensable: Bool = [.active, .inactive, .optedIn, .optedOut, .updatedAt].contains(field)
+            let isDispensable: Bool = [.active, .inactive, .optedIn, .optedOut, .updatedAt, .fcmToken].contains(field)
             if isDispensable, free.firstIndex(of: name) != free.lastIndex(of: name) { continue }
             positions[field] = find(name, in: free, for: field)
         }
+        takeInstallationID(among: free)
+    }
+
+    /// Other providers give this header to their device IDs. It is Firebase's only if Android rows have no other token.
+    private mutating func takeInstallationID(among names: [String]) {
+        guard let position = names.firstIndex(of: "installationid") else { return }
+        guard !mapped.contains(.fcmToken), positions[.fcmToken] == nil, positions[.token] == nil else { return }
+        let isDevice: Bool = positions[.device] == position
+        guard !hasToken || !isDevice && positions[.platform] != nil else { return }
+        positions[.fcmToken] = position
+        guard isDevice else { return }
+        positions[.device] = (Field.device.aliases + ["device"]).compactMap(names.firstIndex).first { $0 != position }
     }
 
     private mutating func find(_ name: String, in names: [String], for field: Field) -> Int? {

@@ -102,8 +102,11 @@ struct CSVConflicts {
         let device: DeviceRegistration = record.device
         let name: Int = [device.user, device.device].hashValue
         var entries: [Entry] = []
-        for case (let kind, let given?) in [device.startToken, device.ordinaryToken].enumerated() {
-            let token: Int = [kind, given.hashValue].hashValue
+        let hashes: [Int?] = [
+            device.startToken?.hashValue, device.ordinaryToken?.hashValue, device.fcmToken?.hashValue,
+        ]
+        for case (let kind, let given?) in hashes.enumerated() {
+            let token: Int = [kind, given].hashValue
             let purpose: Int = [kind, name, kind == 0 ? device.attributesType.hashValue : 0].hashValue
             let owner: Claim = claim(name, party: device.user.hashValue)
             let use: Claim = claim(token, party: token)

@@ -7,10 +7,22 @@ struct CSVDevice {
     let columns: CSVColumns
     /// The kind of the `token` column, unless the row has its own.
     let kind: String?
+    private(set) var isAndroid: Bool = false
+
+    init(cells: [String], columns: CSVColumns, kind: String?) {
+        (self.cells, self.columns, self.kind) = (cells, columns, kind)
+        isAndroid = fitsHeader && describesAndroid()
+    }
+
+    private var fitsHeader: Bool {
+        columns.header.isEmpty || cells.dropFirst(columns.header.count).allSatisfy(\.isEmpty)
+    }
+
+    func has(_ field: CSVColumns.Field) -> Bool { (try? text(field)) != nil }
 
     func status() throws(Fault) -> CSVStatus {
-        let width = columns.header.count
-        guard width == 0 || cells.dropFirst(width).allSatisfy(\.isEmpty) else {
+        guard fitsHeader else {
+            let width: Int = columns.header.count
             let detail = "the row has \(cells.count) columns and the header \(width); quote cells that have a delimiter"
             throw Fault(.malformed, detail)
         }
@@ -22,7 +34,7 @@ struct CSVDevice {
                 return true
             }
         }
-        guard try passes(.platform) else { return CSVStatus(isIOS: false) }
+        if !isAndroid, try !passes(.platform) { return CSVStatus(isOtherPlatform: true) }
         guard try passes(.active), try passes(.inactive) else { return CSVStatus(isActive: false) }
         let allowsAlerts: Bool = try passes(.optedIn) ? passes(.optedOut) : false
         return CSVStatus(allowsAlerts: allowsAlerts, unreadable: unreadable)
@@ -30,8 +42,10 @@ struct CSVDevice {
 
     /// Nil if the row is to be imported.
     func exclusion(_ status: CSVStatus) throws(Fault) -> CSVExclusion? {
-        guard status.isIOS else { return .otherPlatform }
+        guard !status.isOtherPlatform else { return .otherPlatform }
         guard status.isActive else { return .optedOut }
+        // A Live Update is a notification, and needs the user's permission.
+        if isAndroid { return status.allowsAlerts ? nil : .optedOut }
         guard !status.allowsAlerts, try text(.startToken) == nil else { return nil }
         guard try text(.token) != nil, try isStartKind() else { return .optedOut }
         return nil
@@ -43,23 +57,63 @@ struct CSVDevice {
             do { return try text(field) } catch { ignored.append(error) }
             return nil
         }
-        var (start, ordinary) = (try token(.startToken), try token(.ordinaryToken))
-        if let token = try token(.token) {
-            if try isStartKind() { start = start ?? token } else { ordinary = ordinary ?? token }
+        var device: DeviceRegistration = isAndroid ? try androidDevice() : try iOSDevice()
+        var version: String? = trait(.osVersion)
+        if isAndroid, let text = version, text.lowercased().hasPrefix("android") {
+            version = CSVRow.trimmed(text.dropFirst("android".count))
         }
-        guard let first = start ?? ordinary else { throw Fault(.badField, "the row has no token", at: "token") }
-        var device = DeviceRegistration(
-            user: try name(.user) ?? "",
-            device: try name(.device) ?? "csv-" + String(EventID.mark(of: first.digits), radix: 16),
-            osVersion: trait(.osVersion), language: trait(.language),
-            addTopics: try list(.topics) ?? [], startToken: start,
-            attributesType: try text(.attributesType) ?? "", ordinaryToken: ordinary, environment: try environment())
+        device.traits = DeviceRegistration(device: device.device, osVersion: version, language: trait(.language)).traits
         // Reading it as a node does lets a dry run show what would be stored.
         let line: DeviceLine
         do throws(WireFault) { line = try DeviceLine(device.line) } catch { throw error.fault }
         device.traits = line.traits
         let time: Int? = if let date = try? text(.updatedAt) { CSVValue.seconds(date) } else { 0 }
         return CSVRecord(device: device, ignored: ignored + line.ignored.map(\.fault), updatedAt: time)
+    }
+
+    private func iOSDevice() throws(Fault) -> DeviceRegistration {
+        var (start, ordinary) = (try token(.startToken), try token(.ordinaryToken))
+        if let token = try token(.token) {
+            if try isStartKind() { start = start ?? token } else { ordinary = ordinary ?? token }
+        }
+        guard let first = start ?? ordinary else { throw Self.noToken }
+        var device: DeviceRegistration = try named(after: first.digits)
+        (device.startToken, device.ordinaryToken) = (start, ordinary)
+        (device.attributesType, device.environment) = (try text(.attributesType) ?? "", try environment())
+        return device
+    }
+
+    private func androidDevice() throws(Fault) -> DeviceRegistration {
+        let field: CSVColumns.Field = try text(.fcmToken) == nil ? .token : .fcmToken
+        guard let text = try identifier(field) else { throw Self.noToken }
+        guard let token = FCMToken(text) else { throw fault(field, "is not an FCM token: it " + FCMToken.rule) }
+        guard PushToken(text) == nil else { throw fault(field, "is hexadecimal like an APNs token, not an FCM token") }
+        var device: DeviceRegistration = try named(after: token.bytes)
+        device.fcmToken = token
+        return device
+    }
+
+    private func named(after token: [UInt8]) throws(Fault) -> DeviceRegistration {
+        DeviceRegistration(
+            user: try name(.user) ?? "",
+            device: try name(.device) ?? "csv-" + String(EventID.mark(of: token), radix: 16),
+            addTopics: try list(.topics) ?? [])
+    }
+
+    private static var noToken: Fault { Fault(.badField, "the row has no token", at: "token") }
+
+    private func describesAndroid() -> Bool {
+        if let platform = try? text(.platform) {
+            if let number = oneSignalType(platform) { return number == 1 }
+            if let isAndroid = CSVValue.isAndroid(platform) { return isAndroid }
+        }
+        if let kind = try? text(.kind), CSVValue.isAndroid(kind) == true { return true }
+        // An iOS app that uses Firebase has an FCM token beside its APNs tokens.
+        return has(.fcmToken) && ![.token, .startToken, .ordinaryToken].contains(where: has)
+    }
+
+    private func oneSignalType(_ platform: String) -> Int? {
+        columns.isOneSignal ? Int(CSVValue.withoutZeroFraction(platform)) : nil
     }
 
     private func isStartKind() throws(Fault) -> Bool {
@@ -72,7 +126,7 @@ struct CSVDevice {
 
     private func isIOS() throws(Fault) -> Bool {
         guard let platform = try text(.platform) else { return true }
-        if columns.isOneSignal, let number = Int(CSVValue.withoutZeroFraction(platform)) { return number == 0 }
+        if let number = oneSignalType(platform) { return number == 0 }
         guard let isIOS = CSVValue.isIOS(platform) else { throw unknown(.platform, platform, "a name such as ios") }
         return isIOS
     }

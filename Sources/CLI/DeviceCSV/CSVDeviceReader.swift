@@ -3,6 +3,13 @@ internal import Wire
 
 /// Finds the header and the delimiter of a CSV file, then reads its devices one at a time.
 package final class CSVDeviceReader {
+    package struct Row {
+        package let line: Int
+        package let isAndroid: Bool
+        /// The device, or why the row is refused.
+        package let record: Result<CSVRecord, Fault>
+    }
+
     private static let titleLinesMax: Int = 50
 
     package let columns: CSVColumns
@@ -14,6 +21,12 @@ package final class CSVDeviceReader {
     private let lines: CSVLines
     private let delimiter: UInt8
     private let kind: String?
+    /// Thrown at the first iOS row with a plain token. Android rows need no kind.
+    private var missingKind: Fault?
+    private var skipsAndroid: Bool
+    private var androidOptOuts: Int = 0
+    /// How many of the rows that were skipped for their platform are Android devices.
+    package private(set) var skippedAndroid: Int = 0
 
     package init(_ lines: CSVLines, mapping: CSVColumns.Mapping, kind: String?) throws(Fault) {
         let (columns, delimiter) = try Self.readHeader(lines, mapping)
@@ -24,8 +37,11 @@ package final class CSVDeviceReader {
             let detail =
                 "column \(position + 1) does not say which kind of token it has; add --kind start for push-to-start "
                 + "tokens, or --kind ordinary for notification tokens"
-            throw Fault(.argumentMissing, detail)
+            let fault: Fault = Fault(.argumentMissing, detail)
+            guard columns.positions[.platform] != nil else { throw fault }
+            missingKind = fault
         }
+        skipsAndroid = columns.ignoresAndroid
         (self.lines, self.columns, self.delimiter, self.kind) = (lines, columns, delimiter, kind)
     }
 
@@ -34,43 +50,71 @@ package final class CSVDeviceReader {
     package func survey(_ copy: CSVDeviceReader) throws(Fault) {
         hasSurveyed = true
         while let (number, row) = try copy.nextRow() {
-            guard let (device, status) = try? row.get(), status.isIOS, var record = try? device.record()
+            guard let device = try? row.get(), let status = try? device.status(), !status.isOtherPlatform,
+                var record = try? device.record()
             else { continue }
             if !status.isActive || !status.allowsAlerts {
                 conflicts.noteOptOut(record, line: number, isInactive: !status.isActive)
-                record.device.ordinaryToken = nil
+                (record.device.ordinaryToken, record.device.fcmToken) = (nil, nil)
             }
             if status.isActive { conflicts.note(record, line: number) }
         }
     }
 
-    /// The next row's line number, and its record or why it is refused; nil at the end.
-    package func next() throws(Fault) -> (line: Int, record: Result<CSVRecord, Fault>)? {
+    /// Counts Android rows as those of another platform: all later ones, and `count` that were already returned.
+    package func skipAndroid(returned count: Int = 0) {
+        skipsAndroid = true
+        countAndroid(count + androidOptOuts)
+        let optOuts: Int = skipped[.optedOut, default: 0] - androidOptOuts
+        (skipped[.optedOut], androidOptOuts) = (optOuts > 0 ? optOuts : nil, 0)
+    }
+
+    private func countAndroid(_ count: Int) {
+        guard count > 0 else { return }
+        skipped[.otherPlatform, default: 0] += count
+        skippedAndroid += count
+    }
+
+    /// The next row that is not skipped; nil at the end.
+    package func next() throws(Fault) -> Row? {
         while let (number, row) = try nextRow() {
+            let isAndroid: Bool = (try? row.get())?.isAndroid == true
+            if isAndroid, skipsAndroid {
+                countAndroid(1)
+                continue
+            }
             do throws(Fault) {
-                let (device, status) = try row.get()
-                if let exclusion = try device.exclusion(status) {
-                    skipped[exclusion, default: 0] += 1
-                    continue
-                }
-                var record: CSVRecord = try device.record()
-                if !status.allowsAlerts { record.device.ordinaryToken = nil }
-                if !hasSurveyed {
-                    record.updatedAt = 0
-                    conflicts.note(record, line: number)
-                }
-                try conflicts.resolve(&record, line: number)
-                for fault in status.unreadable where warnedFields.insert(fault.place).inserted {
-                    let detail: String = fault.detail + " (reported once; all such cells count as empty)"
-                    record.ignored.append(Fault(.badField, detail, at: fault.place))
-                }
-                return (number, .success(record))
-            } catch { return (number, .failure(error)) }
+                guard let record = try record(of: try row.get(), line: number) else { continue }
+                return Row(line: number, isAndroid: isAndroid, record: .success(record))
+            } catch { return Row(line: number, isAndroid: isAndroid, record: .failure(error)) }
         }
         return nil
     }
 
-    private func nextRow() throws(Fault) -> (Int, Result<(CSVDevice, CSVStatus), Fault>)? {
+    /// Nil if the row is only counted.
+    private func record(of device: CSVDevice, line: Int) throws(Fault) -> CSVRecord? {
+        let status: CSVStatus = try device.status()
+        if let exclusion = try device.exclusion(status) {
+            skipped[exclusion, default: 0] += 1
+            if device.isAndroid { androidOptOuts += 1 }
+            return nil
+        }
+        var record: CSVRecord = try device.record()
+        if !status.allowsAlerts { record.device.ordinaryToken = nil }
+        if !hasSurveyed {
+            record.updatedAt = 0
+            conflicts.note(record, line: line)
+        }
+        try conflicts.resolve(&record, line: line)
+        // The warnings of Android rows are dropped with them if the app does not send to Android.
+        for fault in status.unreadable where warnedFields.insert("\(fault.place) \(device.isAndroid)").inserted {
+            let detail: String = fault.detail + " (reported once; all such cells count as empty)"
+            record.ignored.append(Fault(.badField, detail, at: fault.place))
+        }
+        return record
+    }
+
+    private func nextRow() throws(Fault) -> (Int, Result<CSVDevice, Fault>)? {
         while try lines.peek() != nil {
             let (number, row) = (lines.number, try CSVRow(lines, delimiter: delimiter))
             lines.skip(row.lineCount)
@@ -78,9 +122,11 @@ package final class CSVDeviceReader {
             // Files that were joined repeat their header.
             if row.isBlank || row.cells == columns.header { continue }
             let device = CSVDevice(cells: row.cells, columns: columns, kind: kind)
-            do { return (number, .success((device, try device.status()))) } catch {
-                return (number, .failure(error))
+            if let missingKind, !device.isAndroid, device.has(.token), (try? device.status())?.isOtherPlatform == false
+            {
+                throw missingKind
             }
+            return (number, .success(device))
         }
         return nil
     }
@@ -104,8 +150,7 @@ package final class CSVDeviceReader {
             let columns = CSVColumns(header: row.cells, mapping)
             if columns.hasToken, !row.isBlank {
                 // With numbered columns, only the cells tell whether this row is a header.
-                let device = try? CSVDevice(cells: row.cells, columns: columns, kind: "start").record()
-                if device != nil { return (CSVColumns(header: [], mapping), delimiter) }
+                if isData(row, columns, mapping) { return (CSVColumns(header: [], mapping), delimiter) }
                 lines.skip(row.lineCount)
                 return (columns, delimiter)
             }
@@ -117,6 +162,17 @@ package final class CSVDeviceReader {
             .badCSV,
             "found no token column\(names.isEmpty ? "" : " among " + names); name it with --column start_token=HEADER, "
                 + "or with --column start_token=NUMBER if the file has no header")
+    }
+
+    private static func isData(_ row: CSVRow, _ columns: CSVColumns, _ mapping: CSVColumns.Mapping) -> Bool {
+        guard let record = try? CSVDevice(cells: row.cells, columns: columns, kind: "start").record() else {
+            return false
+        }
+        guard let token = record.device.fcmToken else { return true }
+        // A long header, such as registration_token, has the form of an FCM token.
+        let text: String = String(decoding: token.bytes, as: UTF8.self).lowercased()
+        return CSVColumns(header: [], mapping).hasToken
+            && !["token", "installation", "registration"].contains { text.contains($0) }
     }
 
     /// The next row, cut at the delimiter that gives the most cells.

@@ -11,13 +11,18 @@ package struct CSVRecord {
     /// In seconds since 1970; 0 if the row has no date, and nil if it cannot be read.
     var updatedAt: Int? = 0
 
-    var hasToken: Bool { device.startToken != nil || device.ordinaryToken != nil }
+    var hasToken: Bool { device.startToken != nil || device.ordinaryToken != nil || device.fcmToken != nil }
 
     mutating func supersede(by line: UInt32, _ difference: String) {
         (isSuperseded, ignored) = (true, [Self.loss(of: "row", to: line, difference)])
     }
 
     mutating func removeToken(isStart: Bool, by line: UInt32, _ difference: String) {
+        guard device.fcmToken == nil else {
+            // Without its token, the row would be stored as a device of no platform.
+            (device.fcmToken, device.addTopics) = (nil, [])
+            return supersede(by: line, difference)
+        }
         if isStart { device.startToken = nil } else { device.ordinaryToken = nil }
         ignored.append(Self.loss(of: isStart ? "push-to-start token" : "ordinary token", to: line, difference))
     }
@@ -29,9 +34,9 @@ package struct CSVRecord {
 
 /// What the platform and status cells of a row say.
 struct CSVStatus {
-    var isIOS: Bool = true
+    var isOtherPlatform: Bool = false
     var isActive: Bool = true
-    /// Live Activities need no permission for alerts, so this concerns only the ordinary token.
+    /// Live Activities need no permission for alerts, so on iOS this concerns only the ordinary token.
     var allowsAlerts: Bool = true
     /// Cells of guessed columns that count as empty.
     var unreadable: [Fault] = []

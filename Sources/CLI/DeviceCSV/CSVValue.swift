@@ -6,19 +6,30 @@ enum CSVValue {
         "hms", "wns", "inapp", "appletv", "mobileweb", "imac",
     ]
     /// A form factor leaves it to the token to tell.
-    private static let ownPlatforms: [String] = [
-        "ios", "iphone", "ipad", "ipod", "apn", "apple", "phone", "smartphone", "tablet", "mobile",
-    ]
+    private static let formFactors: [String] = ["phone", "smartphone", "tablet", "mobile"]
+    private static let applePlatforms: [String] = ["ios", "iphone", "ipad", "ipod", "apn", "apple"]
+    private static let ownPlatforms: [String] = applePlatforms + formFactors
+    private static let androidPlatforms: [String] = ["android", "gcm", "fcm"]
 
     static func isIOS(_ platform: String) -> Bool? {
         let word: String = CSVColumns.normalized(platform)
         if word == "ios" { return true }
+        if !mentioned(otherPlatforms, in: platform).isEmpty { return false }
+        return ownPlatforms.contains(where: word.hasPrefix) ? true : nil
+    }
+
+    /// FCM also serves browsers, televisions and iOS, so a cell that names one of those is not Android.
+    static func isAndroid(_ platform: String) -> Bool? {
+        if platform.lowercased() == "ios" { return false }
+        let names: [String] = mentioned(otherPlatforms + applePlatforms, in: platform)
+        return names.isEmpty ? nil : names.allSatisfy(androidPlatforms.contains)
+    }
+
+    private static func mentioned(_ names: [String], in platform: String) -> [String] {
+        let word: String = CSVColumns.normalized(platform)
         // Short names occur by chance, as "adm" does in "iPad mini".
         let words: [Substring] = platform.lowercased().split { !$0.isLetter } + [word[...]]
-        for name in otherPlatforms {
-            if name.count > 3 ? word.contains(name) : words.contains(where: { $0.hasPrefix(name) }) { return false }
-        }
-        return ownPlatforms.contains(where: word.hasPrefix) ? true : nil
+        return names.filter { name in name.count > 3 ? word.contains(name) : words.contains { $0.hasPrefix(name) } }
     }
 
     /// Whether a cell of one of the four status fields lets the device have pushes.

@@ -12,7 +12,8 @@ enum BudgetCommand {
             `cluster_per_second` and the reduced rate after 429 responses. WAITING counts requests, and KEYS the \
             channels and activities that are due behind them. P10/HOUR is the most events of priority 10 that one \
             key has sent in its current hour; `-o wide` names it. STARTS counts the followers that topic starts \
-            have not reached yet, once for each topic. Exits with status 1 if a node does not report.
+            have not reached yet, once for each topic. An app that sends to Android also has rows for the quota of \
+            its Firebase project. Exits with status 1 if a node does not report.
             """,
         options: Program.askingOptions,
         examples: [
@@ -26,6 +27,15 @@ enum BudgetCommand {
         let responses = circle.askStatus()
         _ = try responses.documents()
         let report = BudgetReport.document(responses)
+        program.console.show(table(report), json: report)
+        let missing = report["missing"]?.array ?? []
+        for node in missing {
+            program.console.say("\(node["node"]?.string ?? "") is not included: \(node["reason"]?.string ?? "")")
+        }
+        return missing.isEmpty ? .success : .failed
+    }
+
+    static func table(_ report: JSONValue) -> Table {
         var table = Table([
             .text("APP"), .text("NODE"), .number("LIMIT"), .text("SET BY"), .number("SHARE"), .number("USED"),
             .number("WAITING"), .number("KEYS"), .number("P10/HOUR"), .number("DEMOTED"), .number("STARTS"),
@@ -39,13 +49,27 @@ enum BudgetCommand {
                 let limits: [String] = [count(node, "limit_per_second"), cause(node), rate(node, "share_per_second")]
                 table.append(cells([name, node["node"]?.string ?? ""] + limits, node))
             }
+            for row in androidRows(of: app) { table.append(row.map { Table.Cell($0) }) }
         }
-        program.console.show(table, json: report)
-        let missing = report["missing"]?.array ?? []
-        for node in missing {
-            program.console.say("\(node["node"]?.string ?? "") is not included: \(node["reason"]?.string ?? "")")
+        return table
+    }
+
+    /// The project's quota, and each node's part of it.
+    private static func androidRows(of app: JSONValue) -> [[String]] {
+        let nodes: [(name: String, fcm: JSONValue)] = (app["nodes"]?.array ?? []).compactMap { node in
+            node["android"].map { (node["node"]?.string ?? "", $0) }
         }
-        return missing.isEmpty ? .success : .failed
+        guard let quota = nodes.compactMap({ $0.fcm["per_minute"]?.integer }).min() else { return [] }
+        let name: String = "\(app["app"]?.string ?? "") (FCM)"
+        let fields: [String] = ["used_per_second", "waiting_requests"]
+        let totals: [String] = fields.map { field in String(nodes.reduce(0) { $0 + ($1.fcm[field]?.integer ?? 0) }) }
+        var rows: [[String]] = [[name, "(all)", String(quota / 60), "fcm_per_minute", "-"] + totals]
+        for (node, fcm) in nodes {
+            let limit: String = count(fcm, "limit_per_second")
+            let cause: String = limit == rate(fcm, "throttled_per_second") ? "429 responses" : "share"
+            rows.append([name, node, limit, cause, rate(fcm, "share_per_second")] + fields.map { count(fcm, $0) })
+        }
+        return rows.map { $0 + ["-", "-", "-", "-"] }
     }
 
     private static func cells(_ first: [String], _ row: JSONValue) -> [Table.Cell] {

@@ -11,10 +11,12 @@ enum WhyCommand {
         "why", "Find out why a phone is not updating.",
         details: """
             Says for each of a user's devices why it has or lacks each card. -o wide adds tokens and general causes. \
-            Exits with status 1 if it finds a problem, finds no activity, or cannot complete the search. APNs does not \
-            confirm delivery, so status 0 means only that Carillon knows of no problem.
+            Exits with status 1 if it finds a problem, finds no activity, or cannot complete the search. APNs and FCM \
+            do not confirm delivery, so status 0 means only that Carillon knows of no problem.
             """,
-        arguments: [CommandArgument("PHONE", "A push token, or the name of a user, device, activity or channel.")],
+        arguments: [
+            CommandArgument("PHONE", "An APNs or FCM token, or the name of a user, device, activity or channel.")
+        ],
         options: Program.askingOptions,
         examples: [
             CommandExample("carillon why ann", "Checks all devices of a user."),

@@ -13,7 +13,8 @@ enum ActivityCommand {
             The funnel counts the devices of all starts; up to 100 starts and 100 tokens are listed. \
             Tokens are abbreviated. A start is `pending` until the app registers its update token, `overdue` if that \
             takes too long, and `unknown` if the APNs response was lost. A quarantined token \
-            is retried only occasionally until it is registered again.
+            is retried only occasionally until it is registered again. An Android device has no update token \
+            of its own: it is `joined` as soon as FCM accepts its start.
             """,
         arguments: [CommandArgument("NAME", "Activity name.")],
         options: [Program.appOption] + Program.askingOptions,

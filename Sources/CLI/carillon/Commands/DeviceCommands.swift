@@ -23,6 +23,7 @@ enum DeviceCommands {
         .text("start-token", "TOKEN", "The push-to-start token, hexadecimal."),
         .text("attributes-type", "NAME", "The type that the push-to-start token starts. Defaults to all types."),
         .text("ordinary-token", "TOKEN", "The token for ordinary notifications, hexadecimal."),
+        .text("fcm-token", "TOKEN", "An Android device's FCM token or Firebase installation ID."),
         RegisterCommands.environment,
     ]
     private static let file: CommandOption = .path(
@@ -89,7 +90,7 @@ enum DeviceCommands {
             ordinaryToken: try token("ordinary-token", invocation),
             environment: invocation.text("environment").flatMap(TokenEnvironment.init(word:)))
         (device.muteTopics, device.unmuteTopics) = (invocation.all("mute-topic"), invocation.all("unmute-topic"))
-        device.endTopics = invocation.all("end-topic")
+        (device.endTopics, device.fcmToken) = (invocation.all("end-topic"), try fcmToken(invocation))
         for field in DeviceTraits.fields { device.traits[field] = field.value(in: invocation) }
         let result = try program.ask(invocation) { [device] client throws(Refusal) in
             try await client.register(devices: [device], app: app)
@@ -108,6 +109,15 @@ enum DeviceCommands {
         return token
     }
 
+    static func fcmToken(_ invocation: Invocation) throws(Fault) -> FCMToken? {
+        guard let text = invocation.text("fcm-token") else { return nil }
+        try invocation.refuse(
+            ["start-token", "attributes-type", "ordinary-token", "environment"],
+            because: "cannot be used with --fcm-token")
+        guard let token = FCMToken(text) else { throw Fault(.badOptionValue, FCMToken.rule, at: "--fcm-token") }
+        return token
+    }
+
     static func list(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         let pages: [DeviceList] = try program.ask(invocation) { client throws(Refusal) in
             var pages: [DeviceList] = []
@@ -122,25 +132,10 @@ enum DeviceCommands {
             } while left > 0 && cursor != nil
             return pages
         }
-        let shown: [DeviceTraits.Field] = DeviceTraits.fields.filter { $0.help.column != nil }
-        let headings: [String] = shown.compactMap(\.help.column)
-        var table = Table(
-            (["USER", "DEVICE"] + headings + ["TOPICS", "TOKENS", "MUTED"]).map { Table.Column.text($0) })
-        for device in pages.flatMap(\.devices) {
-            let tokens = device.tokens.map { token -> String in
-                let notes: [String] = [token.environment?.rawValue ?? "", token.quarantine].filter { !$0.isEmpty }
-                return "\(token.kind) \(token.token)" + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
-            }
-            let muted: [String] = device.muted ? ["all"] : device.mutedTopics
-            let lists: [String] = [device.topics, tokens, muted].map { $0.joined(separator: ", ") }
-            let traits: [String] = shown.map { device.traits[$0]?.string ?? "" }
-            let texts: [String] = [device.user, device.device] + traits + lists
-            table.append(texts.map { Table.Cell($0.isEmpty ? "-" : Printable.text($0)) })
-        }
         let (total, next) = (pages.last?.total ?? 0, pages.last?.next)
         let entries: [JSONValue] = pages.flatMap { $0.json["devices"]?.array ?? [] }
         program.console.show(
-            table,
+            table(pages.flatMap(\.devices)),
             json: [
                 "devices": .array(entries), "total": .count(total),
                 "next": next.map(JSONValue.string) ?? JSONValue.null,
@@ -149,6 +144,30 @@ enum DeviceCommands {
             program.console.say("\(entries.count) of \(total) devices. For more, add --cursor \(Printable.text(next)).")
         }
         return .success
+    }
+
+    /// The platform is shown only if an Android device is listed.
+    static func table(_ devices: [DeviceList.Entry]) -> Table {
+        let shown: [DeviceTraits.Field] = DeviceTraits.fields.filter { $0.help.column != nil }
+        let hasAndroid: Bool = devices.contains { $0.platform == "android" }
+        let headings: [String] =
+            (hasAndroid ? ["PLATFORM"] : [])
+            + shown.compactMap { hasAndroid && $0 == .osVersion ? "OS" : $0.help.column }
+        var table = Table(
+            (["USER", "DEVICE"] + headings + ["TOPICS", "TOKENS", "MUTED"]).map { Table.Column.text($0) })
+        for device in devices {
+            let tokens = device.tokens.map { token -> String in
+                let notes: [String] = [token.environment?.rawValue ?? "", token.quarantine].filter { !$0.isEmpty }
+                return "\(token.kind) \(token.token)" + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
+            }
+            let muted: [String] = device.muted ? ["all"] : device.mutedTopics
+            let lists: [String] = [device.topics, tokens, muted].map { $0.joined(separator: ", ") }
+            let traits: [String] = shown.map { device.traits[$0]?.string ?? "" }
+            let platform: [String] = hasAndroid ? [device.platform] : []
+            let texts: [String] = [device.user, device.device] + platform + traits + lists
+            table.append(texts.map { Table.Cell($0.isEmpty ? "-" : Printable.text($0)) })
+        }
+        return table
     }
 
     static func remove(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {

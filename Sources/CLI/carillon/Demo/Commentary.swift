@@ -33,6 +33,9 @@ final class Commentary: Sendable {
     private static let name = "match/ipl-2024-final"
     static let topics: [String] = ["team.srh", "team.kkr"]
 
+    /// Every third fan follows both teams.
+    static func topics(ofFan index: Int) -> [String] { index % 3 == 2 ? topics : [topics[index % 3]] }
+
     init(_ cluster: DemoCluster) throws(Fault) {
         guard let activity = Target(app: cluster.app, kind: .activity, name: Self.name) else {
             throw Fault(.internalTrouble)

@@ -7,6 +7,8 @@ internal import Wire
 /// The demo's phones and their app. Most follow a team before the match, some follow late, and some are offline for a
 /// while or to the end.
 final class Crowd {
+    /// Nil if the app does not send to Android.
+    let android: AndroidCrowd?
     private let plan: DemoPlan
     private let control: SimulatorControl
     private let commentary: Commentary
@@ -20,8 +22,9 @@ final class Crowd {
     private var sleeping: Range<Int> = 0..<0
     private var done: Set<String> = []
 
-    init(_ plan: DemoPlan, _ control: SimulatorControl, _ commentary: Commentary) throws(Fault) {
+    init(_ plan: DemoPlan, _ control: SimulatorControl, _ commentary: Commentary, hasAndroid: Bool) throws(Fault) {
         (self.plan, self.control, self.commentary) = (plan, control, commentary)
+        android = hasAndroid ? try AndroidCrowd(control, commentary) : nil
         earlierStarts = try control.state().counter("started")
         earlierTokens = try control.issuedTokens(app: commentary.bundleID).count
         let devices: Range<Int> = try join(plan.channelDevices - plan.lateChannelDevices, hasChannels: true)
@@ -29,6 +32,7 @@ final class Crowd {
         resting = devices.lowerBound..<devices.lowerBound + count
         sleeping = resting.upperBound..<resting.upperBound + count
         try join(plan.tokenDevices - plan.lateTokenDevices, hasChannels: false)
+        try android?.join(plan.androidDevices - plan.lateAndroidDevices)
     }
 
     /// Takes devices offline, adds late ones or brings them back, according to the match's progress (0 to 1).
@@ -40,6 +44,7 @@ final class Crowd {
         if share >= DemoPlan.joinLate, done.insert("late").inserted {
             try join(plan.lateChannelDevices, hasChannels: true)
             try join(plan.lateTokenDevices, hasChannels: false)
+            try android?.join(plan.lateAndroidDevices)
         }
         if share >= DemoPlan.comeBack, done.insert("back").inserted {
             try control.setOnline(true, devices: resting)
@@ -66,18 +71,16 @@ final class Crowd {
         try control.setOnline(true, devices: sleeping)
     }
 
-    /// Adds and registers phones. Every third one follows both teams.
+    /// Adds and registers phones.
     @discardableResult
     private func join(_ count: Int, hasChannels: Bool) throws(Fault) -> Range<Int> {
         guard count > 0 else { return 0..<0 }
         let type: String = MatchPayload.attributesType
         let added = try control.addDevices(count, app: commentary.bundleID, .startTokens(attributesType: type))
         let devices: [DeviceRegistration] = zip(added.devices, added.tokens).map { index, token in
-            let topics: [String] = index % 3 == 2 ? Commentary.topics : [Commentary.topics[index % 3]]
-            return DeviceRegistration(
+            DeviceRegistration(
                 user: "fan-\(index)", device: "phone-\(index)", osVersion: hasChannels ? "18.2" : "17.6",
-                topics: topics,
-                startToken: PushToken(token), attributesType: type)
+                topics: Commentary.topics(ofFan: index), startToken: PushToken(token), attributesType: type)
         }
         try commentary.register(devices)
         phones += count

@@ -35,7 +35,7 @@ final class Demo {
         watch.start()
         try waitForNodes(watch)
         if let console { screen.note("Watch it in a browser: \(console)") }
-        let crowd = try Crowd(plan, control, commentary)
+        let crowd = try Crowd(plan, control, commentary, hasAndroid: cluster.sendsToAndroid)
         let channelID: String = try start(commentary, crowd)
         if let sabotage = plan.sabotage.flatMap(Faults.Sabotage.init(rawValue:)) {
             try control.setFaults([.sabotage(sabotage)])
@@ -75,7 +75,8 @@ final class Demo {
         guard !funnel.channelID.isEmpty else { throw Fault(.channelFailed, "the start did not get a channel") }
         screen.note(
             "One start for \(Commentary.topics.joined(separator: " and ")) targeted \(funnel.targeted) phones. "
-                + "Those on iOS 18 use a channel, and \(funnel.tokenReported) on iOS 17 reported a token.")
+                + "Those on iOS 18 use a channel, and \(funnel.tokenReported) on iOS 17 reported a token."
+                + (crowd.android.map { " \($0.count) are on Android." } ?? ""))
         return funnel.channelID
     }
 

@@ -29,6 +29,7 @@ final class DemoCluster {
     let app: String
     /// The app's bundle ID.
     let bundleID: String
+    let sendsToAndroid: Bool
 
     /// A cluster of its own; nothing runs yet.
     init(program: String, nodes count: Int) throws(Fault) {
@@ -36,10 +37,12 @@ final class DemoCluster {
         options.nodes = count
         options.schemas = MatchPayload.schemas
         options.variables["CARILLON_READER_\(Self.reader.uppercased())_PAYLOADS"] = "true"
+        options.variables["CARILLON_APP_\(LocalCluster.app.uppercased())_FCM_KEY_FILE"] =
+            "data/simulator/service-account.json"
         let cluster = try LocalCluster(options)
         home = .own(cluster)
         nodes = cluster.nodes.map(\.name)
-        (app, bundleID) = (LocalCluster.app, LocalCluster.bundleID)
+        (app, bundleID, sendsToAndroid) = (LocalCluster.app, LocalCluster.bundleID, true)
     }
 
     /// The running cluster of the configuration, whose simulator must know `MatchPayload.schemas`.
@@ -50,7 +53,7 @@ final class DemoCluster {
         }
         home = .existing(program, settings, orders: orders)
         nodes = settings.nodes.map(\.name)
-        (self.app, bundleID) = (app.name, app.bundleID)
+        (self.app, bundleID, sendsToAndroid) = (app.name, app.bundleID, app.sendsToAndroid)
     }
 
     /// What is said when the demo begins.

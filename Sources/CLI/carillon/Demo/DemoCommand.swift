@@ -10,11 +10,11 @@ enum DemoCommand {
         details: """
             Starts an APNs simulator and three nodes on loopback with new keys, and publishes every ball of the 2024 \
             Indian Premier League final (data from Cricsheet, match 1426312). One start reaches the followers of \
-            both teams: by a channel on iOS 18, and by tokens on iOS 17. During the second innings, it kills \
-            the node that owns the match with SIGKILL, then restarts it. Exits with status 0 if every online device \
-            shows the final score, no device reverted to an older state, no acknowledged event was lost, no alert \
-            was duplicated and the match failed over; otherwise with status 1. With --existing, it uses the \
-            configured cluster, whose simulator must be running with the schemas in Deploy/match.json.
+            both teams: by a channel on iOS 18, by tokens on iOS 17, and through FCM on Android. During the second \
+            innings, it kills the node that owns the match with SIGKILL, then restarts it. Exits with status 0 if \
+            every online device shows the final score, no device reverted to an older state, no acknowledged event was \
+            lost, no alert was duplicated and the match failed over; otherwise with status 1. With --existing, it \
+            uses the configured cluster, whose simulator must be running with the schemas in Deploy/match.json.
             """,
         options: [
             .flag("plain", "Print lines instead of a live view; for pipes and CI."),

@@ -11,9 +11,13 @@ struct DemoPlan {
     /// Whether the owner of the match is killed on the way.
     var kills = true
 
+    /// Each gets its own requests, like a device on iOS 17.
+    var androidDevices: Int { min(50, tokenDevices) }
+
     /// Devices that join when the match is half over.
     var lateChannelDevices: Int { channelDevices * latePercent / 100 }
     var lateTokenDevices: Int { tokenDevices * latePercent / 100 }
+    var lateAndroidDevices: Int { androidDevices * latePercent / 100 }
     /// Devices that are offline for a while; as many again are offline from then to after the end.
     var offlineChannelDevices: Int { channelDevices * offlinePercent / 200 }
 

@@ -23,6 +23,7 @@ struct Promises {
     func check(_ screen: Screen, _ failover: DemoFailover) throws(Fault) -> Bool {
         let final = try reached(.field(name: "ball", value: .integer(Int64(board.ball))))
         let ended = try reached(.ended)
+        let androidProblem: String? = try crowd.android?.problem(finalBall: board.ball)
         let state = try control.state()
         let ledger = commentary.state
         let lost = try lostEvent(ledger)
@@ -57,8 +58,14 @@ struct Promises {
                 verdict(
                     screen, state.counter("decode_failures") == 0, "every device decoded every state",
                     state.counter("decode_failures")),
-            ] + losses(screen, failover)
+            ] + android(screen, problem: androidProblem) + losses(screen, failover)
         return !verdicts.contains(false)
+    }
+
+    private func android(_ screen: Screen, problem: String?) -> [Bool] {
+        guard let count = crowd.android?.count else { return [] }
+        let promise: String = "all \(count) Android phones show the final score, have ended and had no alert twice"
+        return [verdict(screen, problem == nil, promise, problem ?? "")]
     }
 
     /// What must be true when a node was killed on the way.

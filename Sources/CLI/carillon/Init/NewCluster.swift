@@ -21,6 +21,8 @@ struct NewCluster {
     var keyFile: String {
         environment == .simulator ? "data/simulator/AuthKey_\(keyID).p8" : "data/keys/AuthKey_\(keyID).p8"
     }
+    /// The simulator creates its own service account.
+    private var fcmKeyFile: String { "data/\(environment == .simulator ? "simulator" : "keys")/service-account.json" }
     static let tokenFile = "data/token"
     static let passwordFile = "data/console-password"
 
@@ -66,6 +68,7 @@ struct NewCluster {
             end_after_idle_s = 28800    # and ends after eight hours without one
             start_expiration_s = 1800   # APNs keeps a start for an offline phone this long
             identify_cards = true       # starts tell the app which activity they belong to
+            # fcm_key_file = "\(fcmKeyFile)"   # also send to Android (Docs/Android.md)
 
             [network]
             proxy_from_environment = true   # reach APNs through HTTPS_PROXY, if it is set

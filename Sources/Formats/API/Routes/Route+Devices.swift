@@ -44,6 +44,9 @@ extension Route {
         Member(name: "unmute_topics", kind: .array(.text(128)), meaning: "Topics that alert again."),
         .text("start_token", 512, "The push-to-start token, in hexadecimal digits."), type,
         .text("ordinary_token", 512, "The token for ordinary notifications, in hexadecimal digits."),
+        .text(
+            "fcm_token", FCMToken.sizes.upperBound,
+            "An Android device's FCM token or Firebase installation ID. It replaces all its other tokens."),
         Member(name: "tokens", kind: .array(.object(tokenEntry)), meaning: "Several tokens to register."),
         tokenEnvironment,
     ]

@@ -17,7 +17,8 @@ extension Schema {
     static let removed: Schema = .object(
         "RemovedDevices", ["devices": .integer, "tokens_removed": .integer, "changed": .flag])
     private static let token: Schema = .object(
-        "Token", ["kind": .text, "token": .text.meaning("Abbreviated.")],
+        "Token",
+        ["kind": .text.meaning("`update`, `start`, `ordinary` or `fcm`."), "token": .text.meaning("Abbreviated.")],
         optional: [
             "attributes_type": .text, "user": .text, "device": .text, "quarantine": .text, "environment": .text,
             "registered_at_ms": .integer, "behind": .flag,
@@ -25,7 +26,7 @@ extension Schema {
     private static var device: Schema {
         var fields: [(key: String, value: Schema)] = [
             ("user", .text), ("device", .text), ("topics", .list(.text)), ("muted_topics", .list(.text)),
-            ("tokens", .list(token)),
+            ("tokens", .list(token)), ("platform", .text.meaning("`ios` or `android`; empty without a token.")),
         ]
         for field in DeviceTraits.fields {
             let schema: Schema = if case .flag = field.kind { .either(.flag, .null) } else { .text }
@@ -44,7 +45,7 @@ extension Schema {
             "targeted": .integer, "sent": .integer, "accepted": .integer, "on_channel": .integer,
             "token_reported": .integer, "dismissed": .integer, "unknown": .integer, "failed": .map(.integer),
             "in_progress": .flag, "topics": .list(.text), "channel_id": .text,
-        ])
+        ], optional: ["on_android": .integer.meaning("Starts that FCM accepted. They are part of `accepted`.")])
     private static let start: Schema = .object(
         "Start", ["state": .text],
         optional: [

@@ -318,6 +318,7 @@ struct ActivityDocuments {
         json.members(of: token.name)
         json.member("registered_at_ms", token.registeredAtMilliseconds)
         json.member("is_behind", token.isBehind)
+        if token.destination.provider == .fcm { json.member("is_subscriber", token.destination.kind == .token) }
         if token.isOnChannel { json.member("is_on_channel", true) }
         json.member("quarantine", token.fault?.name ?? "")
     }

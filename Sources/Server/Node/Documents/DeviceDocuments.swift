@@ -1,6 +1,7 @@
 internal import CarillonActivityTypes
 internal import CarillonConfiguration
 internal import CarillonDevices
+internal import CarillonPrimitives
 internal import CarillonTransfer
 internal import LiveActivity
 import Wire
@@ -66,6 +67,7 @@ struct DeviceDocuments {
 
     func write(_ diagnosis: KeyDiagnosis, _ json: inout JSONWriter) {
         json.array("topics", diagnosis.topics) { write($0, &$1) }
+        json.member("platform", diagnosis.provider?.platform ?? "")
         json.tally("token_faults", diagnosis.tokenFaults)
         json.tally("start_refusals", diagnosis.startRefusals)
         if diagnosis.hasLostChannel { json.member("is_channel_lost", true) }
@@ -86,6 +88,8 @@ struct DeviceDocuments {
         let traits: DeviceTraits = device.profile.traits
         json.member("app", settings.apps[Int(device.name.app)].name)
         json.members(of: device.name)
+        let mayBeAndroid: Bool = settings.apps[Int(device.name.app)].sendsToAndroid
+        json.member("platform", (device.provider ?? (mayBeAndroid ? nil : .apns))?.platform ?? "")
         json.member("seen_at_ms", device.seenAt)
         json.member("has_start_token", device.hasStartToken)
         if let time = device.signedOutAt { json.member("signed_out_at_ms", time) }

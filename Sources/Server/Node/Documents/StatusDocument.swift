@@ -2,6 +2,7 @@ internal import CarillonAPNs
 import CarillonActivityTypes
 internal import CarillonCluster
 internal import CarillonConfiguration
+import CarillonDelivery
 internal import CarillonGateway
 import CarillonOwner
 import CarillonPrimitives
@@ -142,7 +143,23 @@ struct StatusDocument {
         Metrics.budgets.write(each: budgets, &json) { budget, json in
             json.member("app", budget.app)
             if budget.priority.busiestCount > 0 { json.member("priority_10_key", budget.priority.busiestName) }
+            guard let index = settings.apps.firstIndex(where: { $0.name == budget.app }),
+                let fcm = readings.apns.android[UInt16(index)]
+            else { return }
+            json.object("android") { json in write(fcm, perMinute: settings.apps[index].fcmPerMinute, &json) }
         }
+    }
+
+    /// The node's part of a Firebase project's quota.
+    private func write(_ fcm: FCMStatistics, perMinute: Int, _ json: inout JSONWriter) {
+        let usage: BudgetUsage = fcm.sending.budget
+        json.member("project", fcm.project)
+        json.count("per_minute", perMinute)
+        json.count("share_per_second", Int((usage.sharePerSecond ?? 0).rounded()))
+        json.count("throttled_per_second", Int((usage.throttledPerSecond ?? 0).rounded()))
+        json.count("limit_per_second", Int(usage.limitPerSecond.rounded()))
+        json.count("used_per_second", usage.usedPerSecond)
+        json.count("waiting_requests", usage.waiting)
     }
 
     /// Why the app's sends fail, what APNs has refused, and which connection was replaced last.

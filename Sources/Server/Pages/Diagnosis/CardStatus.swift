@@ -15,7 +15,7 @@ struct CardStatus {
     /// `rows` are the search results for this device and activity.
     init(_ key: KeyRow, on device: Device, rows: [JSONValue], now: Int64) {
         let tokens: [JSONValue] = rows.compactMap { $0["token"] }
-        (self.key, self.device, self.now) = (key, device, now)
+        (self.key, self.device, self.now) = (key.seen(on: device.platform), device, now)
         card = rows.compactMap { $0["card"] }.first ?? [:]
         start = rows.compactMap { $0["start"] }.first
         token = tokens.first { $0.text("quarantine").isEmpty } ?? tokens.first
@@ -37,7 +37,7 @@ struct CardStatus {
 
     /// A card that the app has started, or whose owner runs an older release.
     private func undecided(isWhole: Bool) -> Finding {
-        if device.isOff, key.event != "end" { return Self.off(key) }
+        if device.isOff, key.event != "end" { return Self.off(key, on: device.platform) }
         // A node of release 0.2, which sends no start counts, does not follow a start to its token.
         guard let token else {
             return Finding(start: start ?? [:], key: key, lacksToken: isWhole && key.details["start_counts"] != nil)
@@ -53,6 +53,9 @@ struct CardStatus {
             return failure ?? Finding(isCause: false, fact: "\(key.link) has ended.")
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
+        // An Android card and its start have the same token, so its death also counts as a refused start.
+        let isLost: Bool = reason == "refused" && device.platform == .android && start?.text("state") == "joined"
+        if let found = Finding.androidCard(isLost ? "token-lost" : reason, of: key) { return rejection ?? found }
         return present ?? coming ?? failed ?? removed
             ?? Finding(fact: "The card of \(key.link) has the status \(reason).")
     }
@@ -63,7 +66,8 @@ struct CardStatus {
         switch reason {
         case "shown":
             let update: Finding = Finding.progress(of: key, now: now)
-            let way: String = isOnChannel ? "on a channel" : "by its update token"
+            let own: String = device.platform == .android ? "FCM" : "update"
+            let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
             let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
             return updateProblem
                 ?? Finding(
@@ -100,7 +104,7 @@ struct CardStatus {
     }
 
     private var rejection: Finding? {
-        Finding.rejection(token?.text("quarantine") ?? "", app: key.app).map {
+        Finding.rejection(token?.text("quarantine") ?? "", app: key.app, on: device.platform).map {
             Finding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
         }
     }
@@ -112,12 +116,13 @@ struct CardStatus {
         case "scheduled":
             let fact: HTML = "\(key.link) is scheduled for \(Format.due(nextAt ?? now, now: now))."
             guard device.isOff || device.lacksStartToken else { return Finding(isCause: false, fact: fact) }
-            let obstacle: Finding = device.isOff ? Self.off(key) : tokenless
+            let obstacle: Finding = device.isOff ? Self.off(key, on: device.platform) : tokenless
             return Finding(fact: "\(fact) \(obstacle.fact)", advice: obstacle.advice)
         case "starting":
             return Finding.stall(of: key)
                 ?? Finding(
-                    isCause: false, fact: "The start of \(key.link) is queued or on its way to APNs.",
+                    isCause: false,
+                    fact: "The start of \(key.link) is queued or on its way to \(device.platform.service).",
                     advice: "`carillon budget` shows how many starts are waiting.")
         case "awaiting-phone":
             let age: String = Format.duration(now - (start?["since_ms"]?.integer ?? now))
@@ -145,13 +150,13 @@ struct CardStatus {
 
     private var failed: Finding? {
         switch reason {
-        case "activities-off": return Self.off(key)
+        case "activities-off": return Self.off(key, on: device.platform)
         case "no-start-token": return tokenless
         case "refused": return Finding.refusal(start?.text("reason") ?? "", of: key)
         case "limited":
             return Finding(
                 fact: "\(key.link) was not started: the device has reached its hourly limit of starts.",
-                advice: Words.start(reason).advice)
+                advice: Words.start(reason, on: device.platform).advice)
         case "too-late":
             return Finding(
                 fact: "The device has no card of \(key.link): the start no longer takes devices.",
@@ -173,14 +178,16 @@ struct CardStatus {
     }
 
     /// `key` is nil for a device without an activity.
-    static func off(_ key: KeyRow?) -> Finding {
+    static func off(_ key: KeyRow?, on platform: Platform) -> Finding {
         let card: HTML = key?.link ?? "a card"
+        let what: String = platform == .android ? "The app's notifications" : "Live Activities"
         return Finding(
-            fact: "Live Activities are turned off on the device, so it cannot show \(card).",
-            advice: Words.start("activities-off").advice)
+            fact: "\(what) are turned off on the device, so it cannot show \(card).",
+            advice: Words.start("activities-off", on: platform).advice)
     }
 
     private var tokenless: Finding {
+        if let found = Finding.androidCard("no-start-token", of: key) { return found }
         guard device.predatesPushToStart else {
             return Finding(
                 fact: "The device has no push-to-start token for the attributes type of \(key.link).",

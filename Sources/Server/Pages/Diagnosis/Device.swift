@@ -6,9 +6,26 @@ struct Device {
     let user: String
     let name: String
     let details: JSONValue
+    private(set) var platform: Platform
 
     init(_ document: JSONValue, app: String) {
         (self.app, user, name, details) = (app, document.text("user"), document.text("device"), document)
+        platform = document.isFCMToken ? .android : Platform(of: document)
+    }
+
+    /// A device that has lost its token shows its platform only in its search results.
+    func identified(by rows: [JSONValue]) -> Device {
+        guard platform == .either else { return self }
+        let signs: [Platform] = rows.compactMap { row in
+            if let token = row["token"] { return token.isFCMToken ? .android : .ios }
+            guard let start = row["start"], start.text("state") != "no-start-token" else { return nil }
+            if ["pending", "overdue", "channel"].contains(start.text("state")) { return .ios }
+            let audience: Platform? = start.text("state") == "joined" ? row["name"].map(Platform.init(of:)) : nil
+            return Platform(ofReason: start.text("reason")) ?? audience
+        }
+        var copy: Device = self
+        copy.platform = signs.first { $0 != .either } ?? .either
+        return copy
     }
 
     var id: [String] { [app, user, name] }
@@ -45,7 +62,11 @@ struct Device {
 
     var title: HTML {
         var facts: HTML = "app \(app)"
-        if !osVersion.isEmpty { facts += "; iOS \(osVersion)" }
+        if !osVersion.isEmpty {
+            facts += "; \(platform.name) \(osVersion)"
+        } else if platform == .android {
+            facts += "; \(platform.name)"
+        }
         if details["muted"]?.bool == true { facts += "; muted" }
         if details["frequent_updates"]?.bool == false { facts += "; frequent updates off" }
         if details.metric("topic_count") > 0 { facts += "; follows \(topics())" }

@@ -18,7 +18,10 @@ struct DeviceReport {
         var byDevice: [[String]: [JSONValue]] = [:]
         for row in rows { byDevice[holder(of: row, among: devices).id, default: []].append(row) }
         // A sign-out of all devices of a user names none.
-        let reports: [DeviceReport] = devices.map { DeviceReport(device: $0, rows: byDevice[$0.id] ?? []) }.filter {
+        let reports: [DeviceReport] = devices.map { device in
+            let own: [JSONValue] = byDevice[device.id] ?? []
+            return DeviceReport(device: device.identified(by: own), rows: own)
+        }.filter {
             !$0.rows.isEmpty || $0.seenAt > 0
                 || $0.device.signedOutAt != nil && (!$0.device.name.isEmpty || devices.count == 1)
         }
@@ -63,7 +66,7 @@ struct DeviceReport {
 
     private var isGone: Bool {
         if wasRenamed { return true }
-        if rows.contains(where: { $0["token"]?.text("kind") == "update" && $0["token"]?.text("quarantine") == "" }) {
+        if rows.contains(where: { $0["token"]?.isSubscriber == true && $0["token"]?.text("quarantine") == "" }) {
             return false
         }
         return device.signedOutAt != nil
@@ -118,16 +121,16 @@ struct DeviceReport {
                 isCause: false, fact: "The user signed out of this device \(Format.duration(now - time)) ago.")
         }
         if device.isOff {
-            return Finding(isCause: false, fact: CardStatus.off(nil).fact, advice: CardStatus.off(nil).advice)
+            let off: Finding = CardStatus.off(nil, on: device.platform)
+            return Finding(isCause: false, fact: off.fact, advice: off.advice)
         }
         let used: [HTML] = topicsInUse.filter { $0.text("app") == device.app }.prefix(3).map {
             "\(.activity($0.text("activity"), app: device.app)) is for \(.topic($0.text("topic")))"
         }
         var fact: HTML = "The device is registered, but has no activity."
         if !used.isEmpty { fact += " It follows \(device.topics()), while \(Format.list(used))." }
-        return Finding(
-            isCause: false, fact: fact,
-            advice: "A start must name its user or one of its topics. Register update tokens with `user` and `device`.")
+        let tokens: String = device.platform == .android ? "" : " Register update tokens with `user` and `device`."
+        return Finding(isCause: false, fact: fact, advice: "A start must name its user or one of its topics." + tokens)
     }
 
     /// A label for a finding: user and device, app and last event.

@@ -74,7 +74,19 @@ struct Diagnosis {
     var findings: [Finding] { groups.flatMap(\.findings) + groups.flatMap(\.details) }
 
     /// The search text, unless it is a push token: people share pages and screenshots.
-    var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 ? "" : text }
+    var shown: String { (PushToken(text)?.digits.count ?? 0) >= 32 || isFCMToken ? "" : text }
+
+    /// Many names are valid as FCM tokens, so it must have matched one, or have the form of one and match nothing.
+    private var isFCMToken: Bool {
+        guard let token = FCMToken(text) else { return false }
+        let rows: [JSONValue] = groups.flatMap { $0.report?.rows ?? [] }
+        if rows.contains(where: { $0["token"]?.text("token") == token.description }) { return true }
+        guard groups.isEmpty else { return false }
+        // An installation ID is 22 characters of base64url whose first four bits are 0111.
+        let isInstallation: Bool =
+            text.count == 22 && "cdef".contains(text.prefix(1)) && text.contains(where: \.isUppercase)
+        return isInstallation || text.count >= 64 && PushToken(text) == nil
+    }
 
     var command: String { "carillon why " + (shown.isEmpty ? "TOKEN" : ShellWord.argument(shown)) }
 
@@ -85,7 +97,7 @@ struct Diagnosis {
             return ("late", "The search is incomplete.", unsearched)
         }
         guard let group = cause ?? current.first(where: \.hasActivity) ?? current.first else {
-            return ("bad", "No match was found.", Self.unknown)
+            return ("bad", "No match was found.", isFCMToken ? AndroidWords.unknownToken : Self.unknown)
         }
         let name: String = groups.count > 1 ? group.report?.device.name ?? "" : ""
         let first: Finding = group.findings[0]
@@ -102,8 +114,15 @@ struct Diagnosis {
             + (silence.isEmpty ? "No problem was found in the part that was searched." : "Try again shortly.")
     }
 
-    /// What can go wrong after APNs has accepted a push.
+    /// What can go wrong after APNs or FCM has accepted a push.
     var caveats: [String] {
+        let devices: [Platform] = groups.compactMap { $0.report?.device.platform }
+        let platforms: [Platform] = devices.isEmpty ? isFCMToken ? [.android] : keys.map(\.platform) : devices
+        let android: [String] = platforms.allSatisfy { $0 == .ios } ? [] : AndroidWords.caveats
+        return !android.isEmpty && platforms.allSatisfy { $0 == .android } ? android : iOSCaveats + android
+    }
+
+    private var iOSCaveats: [String] {
         var all: [String] = [
             "APNs does not confirm delivery. The phone may be offline, or may not have reported a change yet.",
             "iOS throttles frequent updates and starts, and ends a card after 8 hours.",

@@ -56,12 +56,15 @@ extension Finding {
 
     /// The status of a token. `key` is nil for a token that belongs to the device.
     init(token: JSONValue, key: KeyRow?, app: String, now: Int64) {
-        if let rejection = Self.rejection(token.text("quarantine"), app: app) {
+        let platform: Platform = token.isFCMToken ? .android : .ios
+        if let rejection = Self.rejection(token.text("quarantine"), app: app, on: platform) {
             self = rejection
-        } else if let key {
+        } else if let key = key?.seen(on: platform) {
             let first = Finding(fact: "The first update for this token is still pending.")
             let isBehind: Bool = token["is_behind"]?.bool == true
             self = Self.problem(of: key, isReached: true) ?? (isBehind ? first : Self.progress(of: key, now: now))
+        } else if token.isFCMToken {
+            self.init(isCause: false, fact: "An FCM token is registered.")
         } else if token.text("kind") == "start" {
             let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
             self.init(isCause: false, fact: "A push-to-start token is registered for \(type).")
@@ -89,7 +92,7 @@ extension Finding {
                 fact: "The device's update token for \(key.link) is no longer registered.",
                 advice: "It was unregistered, or APNs reported it as invalid. The app must register a new token.")
         } else {
-            let words = Words.start(state)
+            let words = Words.start(state, on: key.platform)
             self.init(
                 isCause: !["joined", "channel", "sending", "pending", "ended", "wanted"].contains(state),
                 fact: "\(words.fact)",
@@ -102,15 +105,20 @@ extension Finding {
         if ["expired", "ended", "unregistered"].contains(reason) {
             return Finding(fact: "The start of \(key.link) was withdrawn before it was sent (\(reason)).")
         }
-        guard let found = Words.tokenFault(reason).flatMap({ rejection($0, app: key.app) }) else {
+        let platform: Platform = Platform(ofReason: reason) ?? key.platform
+        guard let found = Words.tokenFault(reason).flatMap({ rejection($0, app: key.app, on: platform) }) else {
             return Finding(
-                fact: "APNs rejected the start of \(key.link)\(reason.isEmpty ? "" : " (\(reason))").",
-                advice: reason.isEmpty ? Words.start("refused").advice : Words.reason(reason))
+                fact: "\(platform.service) rejected the start of \(key.link)\(reason.isEmpty ? "" : " (\(reason))").",
+                advice: reason.isEmpty ? Words.start("refused", on: platform).advice : Words.reason(reason))
         }
         return Finding(fact: "\(key.link) was not started. \(found.fact)", advice: found.advice)
     }
 
-    static func rejection(_ quarantine: String, app: String) -> Finding? {
+    static func rejection(_ quarantine: String, app: String, on platform: Platform) -> Finding? {
+        fcmRejection(quarantine, app: app, on: platform) ?? apnsRejection(quarantine, app: app)
+    }
+
+    private static func apnsRejection(_ quarantine: String, app: String) -> Finding? {
         switch quarantine {
         case "wrong-environment":
             Finding(
@@ -142,15 +150,18 @@ extension Finding {
         guard count == key.details.metric("start_counts", "known"), count > 0 || isInTimeline else { return nil }
         return Finding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
-            advice: Words.start(state).advice)
+            advice: Words.start(state, on: key.platform).advice)
     }
 
     /// A pending event that is late, or that APNs refuses because of the app's settings.
     static func stall(of key: KeyRow) -> Finding? {
-        guard let unsent = key.unsent else { return nil }
+        guard let unsent = key.unsent, !key.waitsForOthers else { return nil }
         if let advice = Words.settingsAdvice(key.deferral) {
             return Finding(
-                fact: "APNs refused the \(key.latest) of \(key.link) (\(key.deferral)). It is being retried.",
+                fact: """
+                    \(key.deferrer.service) refused the \(key.latest) of \(key.link) (\(key.deferral)). \
+                    It is being retried.
+                    """,
                 advice: "\(advice) Run `carillon doctor` to test the settings.")
         }
         guard key.isLate else { return nil }
@@ -183,7 +194,8 @@ extension Finding {
             return off
         }
         let isExcused: Bool =
-            key.isMissMinor || isReached && key.missesOnlyBadTokens || key.isTokenless && key.startsAt != nil
+            key.isMissMinor || isReached && (key.missesOnlyBadTokens || key.failedForOthers)
+            || key.isTokenless && key.startsAt != nil
         if let miss = key.miss, !isExcused {
             let hint: String = key.isTokenless && key.outcome != "failed" ? channelHint(key) : ""
             return Finding(
@@ -199,7 +211,7 @@ extension Finding {
         }
         guard key.outcome == "unknown" else { return nil }
         return Finding(
-            fact: "It is unknown whether APNs accepted the \(key.latest) of \(key.link).",
+            fact: "It is unknown whether \(key.platform.service) accepted the \(key.latest) of \(key.link).",
             advice: "If the phone is out of date, publish the state again with a new event ID.")
     }
 
@@ -208,11 +220,11 @@ extension Finding {
         var found: [Finding?] =
             key.details["token_faults"]?.object?.map { fault in
                 // The node counts by fault only among the first tokens, so their total decides.
-                var finding: Finding? = rejection(fault.name, app: key.app)?.affecting(
+                var finding: Finding? = rejection(fault.name, app: key.app, on: key.platform)?.affecting(
                     fault.value.integer ?? 0, of: key)
                 if fault.value.integer ?? 0 > sampleMin { finding?.isCause = !key.isFew(key.details.metric("refused")) }
                 return finding
-            } ?? [rejection(key.details.text("quarantine"), app: key.app)]
+            } ?? [rejection(key.details.text("quarantine"), app: key.app, on: key.platform)]
         guard key.event != "end" else { return found.compactMap(\.self) }
         found +=
             key.details["start_refusals"]?.object?.filter { $0.name != activitiesOff }.map {
@@ -229,7 +241,7 @@ extension Finding {
         let unsent: Int64 = state == "refused" ? key.details.metric("start_counts", activitiesOff) : 0
         let count: Int64 = key.details.metric("start_counts", state) - unsent
         guard count > 0 else { return nil }
-        let words = Words.start(state)
+        let words = Words.start(state, on: key.platform)
         return Finding(fact: "\(words.fact)", advice: words.advice).affecting(count, of: key)
     }
 
@@ -255,7 +267,9 @@ extension Finding {
     static func budgetAdvice(_ key: KeyRow) -> String {
         let count: Int64 = key.details.metric("priority_10_count")
         let limit: Int64? = key.details["priority_10_per_hour"]?.integer
-        guard key.event != "end", count >= min(limit ?? .max, busyHourCount) else { return "" }
+        guard key.event != "end", key.platform != .android, count >= min(limit ?? .max, busyHourCount) else {
+            return ""
+        }
         let fact: String = "It has had \(Format.count(count, "event")) of priority 10 within an hour"
         return count >= limit ?? .max
             ? "\(fact), so `priority_10_per_hour` demotes plain updates to priority 5, which iOS may delay."
@@ -270,7 +284,9 @@ extension Finding {
     }
 
     static func channelHint(_ key: KeyRow) -> String {
-        guard key.details.metric("start_counts", "channel") > 0, key.details["has_automatic_channel"] == nil else {
+        guard key.platform != .android, key.details.metric("start_counts", "channel") > 0,
+            key.details["has_automatic_channel"] == nil
+        else {
             return ""
         }
         return "Updates for this activity must be published to its channel. Check that channel by its name, too."
@@ -282,14 +298,17 @@ extension Finding {
         let age: String =
             key.acceptedAt.flatMap { now > 0 ? ", published \(Format.duration(now - $0)) ago" : nil } ?? ""
         let fact: HTML =
-            if key.unsent != nil {
+            if key.waitsForOthers {
+                "The \(event) is being retried for \(key.deferrer.name) devices, which does not delay this one."
+            } else if key.unsent != nil {
                 "The \(event) is pending: \(key.wait)."
-            } else if key.outcome == "apns_accepted" || key.missesOnlyBadTokens {
-                "APNs accepted the \(event)\(age)."
+            } else if key.outcome == "apns_accepted" || key.missesOnlyBadTokens || key.isPartial && key.failedForOthers
+            {
+                "\(key.platform.service) accepted the \(event)\(age)."
             } else if key.event == "start", key.outcome == "failed" {
-                "APNs accepted the \(event) for devices that registered after it was due."
+                "\(key.platform.service) accepted the \(event) for devices that registered after it was due."
             } else {
-                "No response from APNs is on record for the \(event)\(age)."
+                "No response from \(key.platform.service) is on record for the \(event)\(age)."
             }
         return Finding(
             isCause: false, fact: fact, advice: channelHint(key).isEmpty ? budgetAdvice(key) : channelHint(key))

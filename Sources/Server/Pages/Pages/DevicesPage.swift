@@ -32,10 +32,12 @@ struct DevicesPage {
         func word(_ field: String, _ on: HTML, _ off: HTML) -> HTML {
             device.details[field]?.bool.map { $0 ? on : off } ?? ""
         }
+        let isAndroid: Bool = device.platform == .android
         let facts: [(String, HTML)] = [
-            ("App", "\(device.app)"), ("iOS", "\(device.osVersion)"),
+            ("App", "\(device.app)"), ("Platform", isAndroid ? "Android" : ""),
+            (isAndroid ? "OS version" : device.platform.name, "\(device.osVersion)"),
             ("Language", "\(device.details.text("language"))"),
-            ("Live Activities", word("activities_enabled", "on", "<mark>off</mark>")),
+            (isAndroid ? "Notifications" : "Live Activities", word("activities_enabled", "on", "<mark>off</mark>")),
             ("Frequent updates", word("frequent_updates", "on", "off")), ("Muted", word("muted", "yes", "")),
             ("Follows", device.details["topics"] == nil ? "" : device.topics(atMost: .max)),
             ("Last heard from", report.seenAt > 0 ? Format.date(report.seenAt) : ""),
@@ -48,7 +50,8 @@ struct DevicesPage {
         let rows: [HTML] = report.rows.compactMap { row -> HTML? in
             guard let token = row["token"] else { return nil }
             let type: String = token.text("attributes_type").isEmpty ? "all types" : token.text("attributes_type")
-            let own: HTML = token.text("kind") == "start" ? "Starts of <bdi>\(type)</bdi>" : "Notifications"
+            let other: HTML = token.isFCMToken ? "Starts through FCM" : "Notifications"
+            let own: HTML = token.text("kind") == "start" ? "Starts of <bdi>\(type)</bdi>" : other
             let use: HTML = row["name"].map { "Updates of \(KeyRow($0, node: "").link)" } ?? own
             let fault: String = token.text("quarantine")
             let state: HTML = fault.isEmpty ? "" : "<small><mark>rejected: \(fault)</mark></small>"

@@ -96,8 +96,8 @@ struct KeyPage {
 
     /// The update tokens, and one other token of each phone that has none.
     private static func phones(_ tokens: [JSONValue]) -> [JSONValue] {
-        var rows: [JSONValue] = tokens.filter { $0.text("kind") == "update" }
-        for token in tokens where token.text("kind") != "update" {
+        var rows: [JSONValue] = tokens.filter(\.isSubscriber)
+        for token in tokens where !token.isSubscriber {
             let (user, device) = (token.text("user"), token.text("device"))
             // An app may register its update token without naming the user.
             let isListed = rows.contains { (row: JSONValue) -> Bool in
@@ -120,10 +120,12 @@ struct KeyPage {
             let problem = token.text("quarantine")
             var state: HTML = hasEnded ? "ended" : "registered \(Format.time(token["registered_at_ms"]?.integer))"
             if token["is_behind"]?.bool == true { state = "first update pending" }
-            if token.text("kind") != "update" {
-                state = token["is_on_channel"]?.bool == true ? "on a channel" : "has no update token"
+            if !token.isSubscriber {
+                let lack: HTML = token.isFCMToken ? "not subscribed" : "has no update token"
+                state = token["is_on_channel"]?.bool == true ? "on a channel" : lack
             }
             if !problem.isEmpty { state = "<mark>token rejected</mark>" }
+            if token.isFCMToken { state += "<small>Android</small>" }
             let name: HTML =
                 who.isEmpty ? "<code>\(token.text("token"))</code>" : Device(token, app: target.name.app).link
             return "<tr><th scope=\"row\">\(name)</th><td>\(state)</td></tr>"
@@ -132,7 +134,8 @@ struct KeyPage {
         let table: HTML = rows.isEmpty ? "" : .table(columns, rows)
         let count = document.metric("tokens")
         let onChannel: Int64 = document["name"]?["on_channel"]?.integer ?? document.metric("start_counts", "channel")
-        var words: String = "\(Format.count(count, "phone")) with an update token."
+        let kind: String = document.metric("funnel", "on_android") > 0 ? "update token or FCM" : "update"
+        var words: String = "\(Format.count(count, "phone")) with an \(kind) token."
         if onChannel > 0 {
             words = "\(Format.count(onChannel, "phone")) on a channel" + (count > 0 ? ", and " + words : ".")
         }

@@ -29,6 +29,8 @@ struct KeyRow {
     let details: JSONValue
     /// The node that owns it.
     let node: String
+    /// That of its audience, or of the one device that a finding is about.
+    private(set) var platform: Platform
 
     /// Waits up to this long are normal, because of pacing and budgets.
     private static let momentMilliseconds: Int64 = 3_000
@@ -56,7 +58,20 @@ struct KeyRow {
         isPartial = document["is_partial"]?.bool == true
         details = document
         self.node = node
+        platform = Platform(of: document)
     }
+
+    func seen(on platform: Platform) -> KeyRow {
+        var copy: KeyRow = self
+        copy.platform = platform
+        return copy
+    }
+
+    /// The service that has put off its newest event.
+    var deferrer: Platform { Platform(ofReason: deferral) ?? platform }
+    /// Whether its newest event waits or has failed only for devices of the other platform.
+    var waitsForOthers: Bool { unsent != nil && platform.isSpared(by: deferral) }
+    var failedForOthers: Bool { outcome == "failed" && platform.isSpared(by: reason) }
 
     /// When its first start is due, if that is still to come.
     var startsAt: Int64? { details["starts_at_ms"]?.integer }
@@ -86,8 +101,8 @@ struct KeyRow {
 
     /// Why it waits, to be read after a colon.
     var wait: String {
-        guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay) }
-        return "the request to APNs failed (\(deferral)) and is being retried"
+        guard delay == "apns-trouble", !deferral.isEmpty else { return Words.delay(delay, on: platform) }
+        return "the request to \(deferrer.service) failed (\(deferral)) and is being retried"
     }
 
     var delaySentence: HTML {
@@ -99,6 +114,10 @@ struct KeyRow {
         let fact: String = wait.capitalisedFirst
         guard delay == "apns-trouble" else { return "\(fact)." }
         if let advice = Words.settingsAdvice(deferral) { return "\(fact). \(advice)" }
+        guard deferrer == .ios else {
+            let reason: String = String(deferral.split(separator: " ").last ?? "")
+            return "\(fact). \(AndroidWords.reason(reason) ?? "If this continues, run `carillon doctor`.")"
+        }
         return deferral.hasSuffix("TooManyRequests")
             ? "\(fact). If this continues, publish to this key less often."
             : "\(fact). If this continues, run `carillon doctor` and check Apple's system status."
@@ -112,8 +131,8 @@ struct KeyRow {
     /// Why the last state was not delivered and is no longer pending; a phrase to follow a colon.
     var miss: String? {
         if outcome == "failed" { return Words.failure(reason) }
-        if isTokenless { return Words.delay("no-token") }
-        return outcome == "expired" ? "it expired before APNs accepted it" : nil
+        if isTokenless { return Words.delay("no-token", on: platform) }
+        return outcome == "expired" ? "it expired before \(platform.service) accepted it" : nil
     }
 
     /// Whether the undelivered state reached some phones or none, as a phrase and as a label.
@@ -124,9 +143,12 @@ struct KeyRow {
     var remedy: String {
         if outcome == "failed" {
             // Carillon's own reasons for a failed start are in lower case; those of APNs are capitalised.
-            return reason.first?.isLowercase == true ? Words.start(reason).advice : Words.reason(reason)
+            let isOwn: Bool = reason.first?.isLowercase == true
+            return AndroidWords.reason(reason)
+                ?? (isOwn ? Words.start(reason, on: platform).advice : Words.reason(reason))
         }
         guard isTokenless else { return "Publish the state again with a later `expires_at_ms`." }
+        if platform == .android { return "Its devices have dismissed the card, signed out or lost their FCM tokens." }
         let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
         guard details["start_counts"]?.metric("known") == 0 else { return register }
         return "If you published a start, the activity's timeline in the console shows its outcome. " + register

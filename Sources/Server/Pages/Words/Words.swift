@@ -1,7 +1,7 @@
 /// Translates the keywords in the nodes' documents into phrases for people.
 enum Words {
     /// Why a name waits, to be read after a colon.
-    static func delay(_ word: String) -> String {
+    static func delay(_ word: String, on platform: Platform = .ios) -> String {
         switch word {
         case "key-interval": "updates of one key are paced"
         case "channel-budget": "the channel has reached its rate limit"
@@ -10,15 +10,15 @@ enum Words {
         case "withheld": "its producer no longer has permission to publish it"
         case "start-tokens": "push-to-start tokens are being loaded, or retried after a rejection"
         case "turn": "it is next in the queue"
-        case "no-token": "there is no active update token"
+        case "no-token": platform == .android ? "no device is subscribed" : "there is no active update token"
         case "no-lease": "its owner has no lease and cannot send"
         case "disk": "its owner cannot write to disk"
         case "copies": "too few replicas have stored it"
         case "shard-moves": "its shard is moving to another node"
         case "lanes-full": "the send queues are full"
-        case "apns-trouble": "APNs is unreachable or has asked for a retry"
+        case "apns-trouble": "\(platform.service) is unreachable or has asked for a retry"
         case "no-channel": "its channel does not exist at APNs"
-        case "apns-answer": "it is waiting for a response from APNs"
+        case "apns-answer": "it is waiting for a response from \(platform.service)"
         default: word
         }
     }
@@ -53,12 +53,13 @@ enum Words {
         }
     }
 
-    /// The fault of a token that APNs has refused for this reason; nil if the token is not to blame.
+    /// The fault of a token that was refused for this reason; nil if the token is not to blame.
     static func tokenFault(_ reason: String) -> String? {
         switch reason {
         case "BadDeviceToken": "wrong-environment"
         case "DeviceTokenNotForTopic": "wrong-topic"
-        case "Unregistered", "ExpiredToken": "dead"
+        case "SENDER_ID_MISMATCH", "THIRD_PARTY_AUTH_ERROR", "APNS_AUTH_ERROR": "wrong-topic"
+        case "Unregistered", "ExpiredToken", "UNREGISTERED", "INVALID_TOKEN": "dead"
         case "wrong-environment", "wrong-topic", "dead", "environment-unavailable": reason
         default: nil
         }
@@ -84,7 +85,9 @@ enum Words {
             "The channel does not exist at APNs. Carillon creates a replacement with a new ID."
         case "ServiceUnavailable", "InternalServerError", "Shutdown": "APNs is unavailable. Carillon retries."
         case "BadExpirationDate", "BadPriority", "BadTopic", "MissingTopic": "APNs rejected a request header."
-        default: settingsAdvice(reason) ?? "See Docs/APNs.md for this reason."
+        default:
+            AndroidWords.reason(reason) ?? settingsAdvice(reason)
+                ?? "See Docs/\(Platform(ofReason: reason) == .android ? "Android" : "APNs").md for this reason."
         }
     }
 
@@ -99,8 +102,12 @@ enum Words {
             "Check `key_file`, `key_id`, `team_id` and `environment` against your Apple developer account."
         case "BroadcastFeatureNotEnabled", "FeatureNotEnabled":
             "Enable Broadcast Capability for the App ID in your Apple developer account."
-        default: nil
+        case let reason: AndroidWords.settingsAdvice(String(reason))
         }
+    }
+
+    static func start(_ state: String, on platform: Platform) -> (fact: String, advice: String) {
+        AndroidWords.start(state, on: platform) ?? start(state)
     }
 
     /// Describes the state of a push-to-start on one phone, with advice.

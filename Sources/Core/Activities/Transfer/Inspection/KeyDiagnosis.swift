@@ -1,3 +1,5 @@
+package import CarillonPrimitives
+
 /// What can explain an activity's cards apart from the outcome of its events.
 package struct KeyDiagnosis: Sendable {
     /// Some of its topics.
@@ -11,4 +13,6 @@ package struct KeyDiagnosis: Sendable {
     package var staleAt: Int64?
     /// Its events of priority 10 in its current hour, and `priority_10_per_hour` if that is set.
     package var priorityUse: (count: Int, limit: Int?) = (0, nil)
+    /// The one provider that all its devices are known to use; nil if they may use both.
+    package var provider: PushProvider?
 }

@@ -288,7 +288,21 @@ package final class KeyInspector {
         for (state, reason, count) in startTotals(of: keyState) where state == .refused {
             found.startRefusals[reason, default: 0] += count
         }
+        found.provider = onlyProvider(of: keyState)
         return found
+    }
+
+    private func onlyProvider(of keyState: KeyState) -> PushProvider? {
+        guard !keyState.isChannel, context.settings.androidApps.contains(keyState.account.app) else { return .apns }
+        let others: AudienceTotals? = keyState.share?.others
+        // Without a start, only an iOS app can have subscribed.
+        guard var funnel = cards.queries.funnel(of: keyState) else { return .apns }
+        if let others { funnel.add(others.funnel) }
+        // The funnel tells the platform of accepted starts only.
+        guard funnel.accepted > 0, funnel.accepted >= funnel.targeted else { return nil }
+        if funnel.onAndroid == 0 { return .apns }
+        let tokenCount: Int = keyState.tokenCount + (others?.tokenCount ?? 0)
+        return funnel.onAndroid >= max(funnel.accepted, tokenCount) ? .fcm : nil
     }
 
     /// Quarantined tokens come first, since they are the likely reason for the query.
@@ -299,6 +313,12 @@ package final class KeyInspector {
             events.tokens.quarantine[destination].map { ActivityToken(destination, $0.row) }
         }
         for start in cards.queries.starts(of: keyState).suffix(ActivityResponse.entriesMax) {
+            // The subscriber of an Android device has the same token, and is listed below.
+            if start.state == .joined, registry.table.provider(of: start.name).subscribesAtStart,
+                events.tokens.reportedToken(of: start.name, instance: start.instance, keyState) != nil
+            {
+                continue
+            }
             views += registry.table.tokens(of: start.name).map { token in
                 ActivityToken(token, of: start.name)
             }

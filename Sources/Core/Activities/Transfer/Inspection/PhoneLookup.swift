@@ -38,7 +38,7 @@ package final class PhoneLookup {
         self.inspector = inspector
     }
 
-    /// Looks up a token in hexadecimal, or a user or device by its registered name, and follows it to its devices,
+    /// Looks up an APNs or FCM token, or a user or device by its registered name, and follows it to its devices,
     /// cards and update tokens.
     package func phones(_ text: String, now: Moment) -> PhoneFindings {
         var rows: [PhoneRow] = []
@@ -46,6 +46,11 @@ package final class PhoneLookup {
         for app in context.settings.apps.indices.map({ UInt16(truncatingIfNeeded: $0) }) {
             // A hashed user ID looks like a token, so the text is tried as both.
             devices += registry.table.devices(matching: DeviceName(app: app, user: Array(text.utf8), device: []))
+            if let token = FCMToken(text),
+                let owner = registry.table.owner(of: Destination(kind: .startToken, app: app, address: token.address))
+            {
+                devices.append(owner)
+            }
             guard let token = PushToken(text), token.digits.count >= 32 else { continue }
             let update = Destination(kind: .token, app: app, address: token.digits)
             if let entry = tokens.active[update] { rows.append(row(entry, now)) }
@@ -163,7 +168,8 @@ package final class PhoneLookup {
         return DeviceRow(
             name: name, profile: profile, seenAt: max(seenAt, profile.updatedAtMilliseconds, profile.cardsReportedAt),
             hasStartToken: own.contains { $0.destination.kind == .startToken && $0.fault != .dead },
-            signedOutAt: registry.table.slot(of: name) == nil ? registry.signOuts.covering(name)?.stopsUpTo : nil)
+            signedOutAt: registry.table.slot(of: name) == nil ? registry.signOuts.covering(name)?.stopsUpTo : nil,
+            provider: own.first?.destination.provider)
     }
 
     private static func owner(of entry: TokenEntry) -> DeviceName {

@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 package import CarillonDevices
+package import CarillonPrimitives
 
 /// One result of looking up a phone: a token, or an activity's start and card on it.
 package struct PhoneRow: Hashable, Sendable {
@@ -29,6 +30,8 @@ package struct DeviceRow: Sendable {
     package var hasStartToken: Bool
     /// Nil if it has not signed out lately, or has registered since.
     package var signedOutAt: Int64?
+    /// Nil without a token, since only that tells the platform.
+    package var provider: PushProvider?
 }
 
 /// All that one node has found of a token, user or device.
