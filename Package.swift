@@ -76,7 +76,7 @@ let simulation: [Target] = folder(
     "Simulation",
     module("SimulatedAPNs", ["LiveActivity", "Primitives", "Randomness"]),
     module("SimulatedFCM", ["LiveActivity", "Primitives", "Randomness"]),
-    module("SimulatedCluster", ["Gateway", "SimulatedAPNs"]),
+    module("SimulatedCluster", ["Gateway", "SimulatedAPNs", "SimulatedFCM"]),
     module("HTTP2Server", ["HTTP2"]),
     module("APNsSimulator", ["HTTP2Server", "SimulatedAPNs", "SimulatedFCM"]),
     module("LocalCluster", ["APNsSimulator", "CarillonClient", "Configuration"]))
@@ -111,7 +111,7 @@ var suites: [Target] =
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),
         tests("APNs", ["APNs", "HTTP2Server"], copies: ["Golden"]),
-        tests("CardStory", ["API", "CarillonKit", "Gateway"]),
+        tests("CardStory", ["API", "CarillonKit", "Gateway", "SimulatedFCM"]),
         tests("Cluster", ["Cluster", "CoreFixtures"], copies: ["Golden"]),
         tests("Command", ["carillon"]),
         tests("Decoder", decoders, excludes: ["Fuzzer", "Inputs"]),

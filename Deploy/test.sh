@@ -57,7 +57,7 @@ else
     node='^NodeTests\.'
     kit='^CarillonKitTests\.'
     pure='^(Activities|API|CardStory|Cluster|Codes|Decoder|Delivery|Gateway|'
-    pure+='LiveActivity|Pages|Simulated(APNs|Cluster)|Tidy|Wire)Tests\.'
+    pure+='LiveActivity|Pages|Simulated(APNs|Cluster|FCM)|Tidy|Wire)Tests\.'
     start_tests end-to-end "${bundle[@]}" --no-parallel --filter "$end_to_end"
     start_tests node "${bundle[@]}" --no-parallel --filter "$node"
     start_tests kit "${bundle[@]}" --no-parallel --filter "$kit"

@@ -55,7 +55,8 @@ import Testing
 
     @Test func knownFaultsStayFixed() async {
         for (name, actions) in Self.regressions {
-            for (version, threshold) in [(17, nil), (18, nil), (17, 1), (18, 1)] as [(Int, Int?)] {
+            for (version, threshold) in [(17, nil), (18, nil), (17, 1), (18, 1), (Story.android, nil)] as [(Int, Int?)]
+            {
                 let story = Story(
                     seed: 1, phones: [version], refusesDeadTokens: false, broadcastsDisplace: false,
                     steps: actions.map { Story.Step(pause: Time.minute, action: $0) }, splitThreshold: threshold)
@@ -69,13 +70,20 @@ import Testing
         #expect(await StoryRun.play(StoryWriter.story(seed: 103_988)).failure == nil)
     }
 
-    @Test func everyPhoneShowsTheRightCards() async throws {
+    @Test func everyPhoneShowsTheRightCards() async throws { try await playStories(withAndroid: false) }
+
+    /// The same stories, in which the first and third phones run Android.
+    @Test func androidPhonesShowTheRightCards() async throws { try await playStories(withAndroid: true) }
+
+    private func playStories(withAndroid: Bool) async throws {
         let environment = ProcessInfo.processInfo.environment
-        let bounds = (environment["CARILLON_STORIES"] ?? "1..100").split(separator: "..").compactMap { UInt64($0) }
+        let bounds = (environment["CARILLON_STORIES"] ?? (withAndroid ? "1..60" : "1..100")).split(separator: "..")
+            .compactMap { UInt64($0) }
         let seeds = try #require(bounds.first)...#require(bounds.last)
         var (tally, failures) = (Inspector.Tally(), 0)
         for seed in seeds {
             var story = StoryWriter.story(seed: seed)
+            for index in story.phones.indices where withAndroid && index != 1 { story.phones[index] = Story.android }
             if seed % 4 == 3 || environment["CARILLON_SPLIT"] != nil { story.splitThreshold = 1 + Int(seed / 4 % 2) }
             let outcome = await StoryRun.play(story, isTraced: environment["CARILLON_TRACE"] == "all")
             tally.add(outcome.tally)
@@ -93,6 +101,6 @@ import Testing
         print(
             "stories: \(failures) of \(seeds.count) failed. Checked \(tally.screens) screens, \(tally.cards) expected "
                 + "cards, \(tally.alerts) alerts and \(tally.fallbacks) fallbacks. Excused \(excused).")
-        if seeds.count >= 100 { #expect(min(tally.cards, tally.alerts, tally.fallbacks) > 0) }
+        if seeds.count >= 60 { #expect(min(tally.cards, tally.alerts) > 0 && (withAndroid || tally.fallbacks > 0)) }
     }
 }

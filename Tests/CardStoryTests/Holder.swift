@@ -1,7 +1,7 @@
 @testable import CarillonKit
 
 /// Someone with a phone. Carries out the phone's steps of a story, and notes what they mean to its holder.
-@MainActor final class Holder {
+@MainActor final class Holder: PhoneHolder {
     let handset: Handset
     let person = Person()
     let inspector: Inspector
@@ -19,6 +19,8 @@
         handset.onEvent = { [weak self] in self?.hear($0) }
         app.onReport = { [weak self] in self?.noteReport() }
     }
+
+    var screen: any Screen { handset }
 
     func close() { app.terminate() }
 

@@ -21,7 +21,7 @@ import CarillonKit
     /// Whether the owner has crashed since the phone's last report.
     var hasMissedFailover = false
     private let timeline: Timeline
-    private let handset: Handset
+    private let handset: any Screen
     private let person: Person
     private var heard: Set<String> = []
     private var offered: Set<String> = []
@@ -34,7 +34,7 @@ import CarillonKit
     /// Excuses that hold for a match, or with nil for all, until a report after their time.
     private var excuses: [Int?: (excuse: Excuse, until: Int64)] = [:]
 
-    init(_ timeline: Timeline, _ handset: Handset, _ person: Person) {
+    init(_ timeline: Timeline, _ handset: any Screen, _ person: Person) {
         (self.timeline, self.handset, self.person) = (timeline, handset, person)
     }
 
@@ -56,12 +56,12 @@ import CarillonKit
         tally.screens += 1
         for match in matches
         where timeline.now - match.changedAt >= Person.settlingTime && !match.hasTimer(near: timeline.now) {
-            let cards = handset.runningCards(of: match.number)
+            let cards = handset.shownCards(of: match.number)
             let hasJustArrived = cards.contains { timeline.now - $0.startedAt < Person.settlingTime }
             guard !hasJustArrived else { continue }
             let expectation = person.isEnabled ? person.expectation(of: match, at: timeline.now) : .noCard
             if expectation == .card { tally.cards += 1 }
-            let lacksToken = cards.contains { $0.token == nil && $0.channel == nil }
+            let lacksToken = cards.contains { !$0.getsUpdates }
             if cards.count > (expectation == .noCard ? 0 : 1) {
                 report("shows \(cards.count) cards of \(match.name)", match, lacksToken ? .allowPrompt : nil)
             } else if cards.isEmpty, expectation == .card {
@@ -137,10 +137,12 @@ import CarillonKit
         guard person.settledSince != nil, timeline.now - match.changedAt >= Person.settlingTime,
             person.expectation(of: match, at: time) == .card, person.isMuted(match, at: time) == false
         else { return }
-        let cards = handset.runningCards(of: match.number)
+        let cards = handset.shownCards(of: match.number)
         guard cards.allSatisfy({ timeline.now - $0.startedAt >= Person.settlingTime }) else { return }
-        let works = cards.contains { $0.token != nil || $0.channel != nil }
-        guard works || fallback && (isEarlyEnd || !person.isEnabled || !cards.isEmpty) else { return }
+        let works = cards.contains(where: \.getsUpdates)
+        guard works || fallback && handset is Handset && (isEarlyEnd || !person.isEnabled || !cards.isEmpty) else {
+            return
+        }
         owed[match.number] = alert
         timeline.after(20 * Time.second) { [self] in
             guard owed[match.number] == alert else { return }

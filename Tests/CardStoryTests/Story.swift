@@ -8,6 +8,9 @@ struct Story: CustomStringConvertible {
 
     /// Decides the delays of the network, and is the same in a shrunk story.
     var seed: UInt64
+    /// Stands in `phones` for an Android phone.
+    static let android = 0
+
     /// The major iOS version of each phone.
     var phones: [Int]
     /// Whether APNs refuses the token of a card that has gone, or accepts it and delivers nothing.

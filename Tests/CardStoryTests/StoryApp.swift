@@ -71,7 +71,9 @@ import Foundation
 
     private func send(_ request: CarillonRequest, reply: @escaping AppProcess.Reply) {
         guard handset.isOnline else { return timeline.after(5) { reply(.failure(URLError(.notConnectedToInternet))) } }
-        guard request.user == session || request.user == cachedUser, let claims = claims(of: request) else {
+        guard request.user == session || request.user == cachedUser,
+            let claims = PhoneClaims.story(user: request.user, device: request.device, now: timeline.now)
+        else {
             return timeline.after(50) { reply(.success(CarillonResponse(status: 403, body: Data()))) }
         }
         cachedUser = request.user
@@ -89,15 +91,17 @@ import Foundation
             }
         }
     }
+}
 
-    private func claims(of request: CarillonRequest) -> PhoneClaims? {
+extension PhoneClaims {
+    @MainActor static func story(user: String, device: String, now: Int64) -> PhoneClaims? {
         let payload =
-            #"{"app":"\#(StoryNode.app)","sub":"\#(request.user)","device":"\#(request.device)","#
-            + #""exp":\#(timeline.now / 1_000 + 600),"topics":[""],"activities":[""]}"#
+            #"{"app":"\#(StoryNode.app)","sub":"\#(user)","device":"\#(device)","#
+            + #""exp":\#(now / 1_000 + 600),"topics":[""],"activities":[""]}"#
         let parts = [#"{"alg":"HS256"}"#, payload, "signature"].map {
             Data($0.utf8).base64EncodedString().replacingOccurrences(of: "=", with: "")
         }
-        return try? PhoneToken(parts.joined(separator: ".")).claims(for: StoryNode.app, nowMilliseconds: timeline.now)
+        return try? PhoneToken(parts.joined(separator: ".")).claims(for: StoryNode.app, nowMilliseconds: now)
     }
 }
 

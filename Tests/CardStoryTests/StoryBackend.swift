@@ -4,7 +4,7 @@ import Foundation
 /// Carries out a backend's steps over the HTTP API, and keeps its matches.
 @MainActor final class StoryBackend {
     let node: StoryNode
-    var holders: [Holder] = []
+    var holders: [any PhoneHolder] = []
     private(set) var matches: [Match] = []
     private let timeline: Timeline
     private var lastEvent = 0
@@ -141,8 +141,8 @@ import Foundation
         }
     }
 
-    private func handsetHasChannel(_ holder: Holder, _ match: Match) -> Bool {
-        holder.handset.version >= 18 && match.starts.contains(where: \.audience.isTopic)
+    private func handsetHasChannel(_ holder: any PhoneHolder, _ match: Match) -> Bool {
+        holder.screen.usesChannels && match.starts.contains(where: \.audience.isTopic)
     }
 
     private func post(

@@ -225,6 +225,7 @@ import Wire
     private var coreSettings: NodeCoreSettings {
         var owner = OwnerSettings(apps: [Self.app])
         owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 27_000_000)
+        owner.androidApps = [0]
         owner.lifecycles[0] = LifecycleOptions(
             staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
             startExpirationSeconds: 1_800)

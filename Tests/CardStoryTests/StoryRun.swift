@@ -1,4 +1,5 @@
 import CarillonDelivery
+import CarillonPrimitives
 
 /// Plays a story with the real kit and core, and checks the phones between its steps.
 @MainActor struct StoryRun {
@@ -10,7 +11,7 @@ import CarillonDelivery
     private let timeline: Timeline
     private let node: StoryNode
     private let backend: StoryBackend
-    private let holders: [Holder]
+    private let holders: [any PhoneHolder]
 
     static func play(_ story: Story, isTraced: Bool = false) async -> Outcome {
         let run = StoryRun(story, isTraced: isTraced)
@@ -61,14 +62,23 @@ import CarillonDelivery
         let node = StoryNode(timeline, activities: Set(names), splitThreshold: story.splitThreshold)
         let backend = StoryBackend(timeline, node)
         let handsets = story.phones.enumerated().map { Handset(timeline, index: $0, version: $1) }
-        let holders = handsets.map { Holder(timeline, $0, node, backend) }
+        let holders: [any PhoneHolder] = handsets.map {
+            guard $0.version == Story.android else { return Holder(timeline, $0, node, backend) }
+            return AndroidHolder(timeline, index: $0.index, node, backend)
+        }
+        let androids = holders.compactMap { $0 as? AndroidHolder }
         let apns = PushService(timeline, story, handsets)
         (self.timeline, self.node, self.backend, self.holders) = (timeline, node, backend, holders)
         backend.holders = holders
-        node.send = { apns.take($0, for: $1) }
+        node.send = { item, destination in
+            guard destination.provider == .fcm else { return apns.take(item, for: destination) }
+            let isKnown = androids.contains { $0.take(item, for: destination) }
+            return isKnown || !story.refusesDeadTokens
+                ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
+        }
         apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, of: backend.match(of: $0)) }
         for handset in handsets {
-            holders[handset.index].onOnline = { [weak apns] in apns?.deliverStored(to: handset) }
+            (holders[handset.index] as? Holder)?.onOnline = { [weak apns] in apns?.deliverStored(to: handset) }
         }
     }
 

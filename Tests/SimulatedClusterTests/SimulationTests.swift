@@ -55,6 +55,14 @@ import Testing
         #expect(report.partitionOffers > 20)
     }
 
+    @Test(arguments: [NemesisPlan.renewal, .transfer]) func promisesHoldOnAndroid(plan: NemesisPlan) {
+        var options = options(nodes: 3)
+        (options.plan, options.hasAndroid) = (plan, true)
+        let report = Simulation.run(seed: 3, options: options)
+        #expect(report.violations.isEmpty, "\(report.violations.map(\.text))")
+        #expect(report.androidMessages > 20)
+    }
+
     /// A failover advances the time of an erased user's start record, and a backup catches it before it is removed.
     @Test func aBackupFromJustAfterAnErasureDoesNotBringTheUserBack() {
         var options = SimulationOptions()

@@ -31,7 +31,7 @@ package enum FCMClassifier {
             let words: [Substring] = ["subject", "description"].flatMap {
                 (quota[$0]?.string ?? "").lowercased().split { !$0.isLetter }
             }
-            reason = words.contains("device") ? deviceQuota : projectQuota
+            reason = words.first != "project" && words.contains("device") ? deviceQuota : projectQuota
         }
         return APNsResponse(
             status: status, reason: (reason ?? error?["status"]?.string).map { Reason($0) },

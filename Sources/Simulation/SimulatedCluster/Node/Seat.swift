@@ -104,6 +104,7 @@ struct Seat: Sendable {
             settings.core.cardPolicies[0] = CardPolicy(
                 renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)
             settings.core.lifecycles[0] = Story.lifecycle
+            settings.core.androidApps = [0]
             settings.core.appEnvironments[0] = AppEnvironments(other: .production)
             settings.core.startsPerDeviceHourMax = 1_000
         default: break

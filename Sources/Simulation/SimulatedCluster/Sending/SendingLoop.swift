@@ -19,6 +19,9 @@ final class SendingLoop {
 
     let sender: Sender
     let budget: UnlockedSendBudget
+    /// Created by the first offer for Android.
+    private var fcm: FCMLoop?
+    private let seed: UInt64
     /// The last lease received from the core.
     private var lease = SendingLease(untilBootMilliseconds: .min)
     private var streams: [FlightID: Stream] = [:]
@@ -40,7 +43,7 @@ final class SendingLoop {
             (pool.failuresMax, pool.failingMilliseconds, pool.lateAfterMilliseconds) = (1 << 40, 1 << 40, 1 << 40)
         }
         sender = Sender(lanes: lanes, timeoutMilliseconds: Sender.usualTimeoutMilliseconds, seed: seed)
-        budget = UnlockedSendBudget(budgets)
+        (budget, self.seed) = (UnlockedSendBudget(budgets), seed)
         sender.charge(to: budget, loop: 0)
         for app in Seat.apps.indices { sender.addApp(UInt16(app), pool: pool, broadcastsApart: false, now: now) }
         ignoresLease = mutant == .sendWithoutLease
@@ -50,14 +53,15 @@ final class SendingLoop {
     private func mayWrite(_ now: Moment) -> Bool { ignoresLease || lease.isHeld(at: now) }
 
     /// Whether a lane waits for the end of its back-off, or has only just done so.
-    var isResting: Bool { sender.lanes.nextDeadline != nil }
+    var isResting: Bool { sender.lanes.nextDeadline != nil || fcm?.sender.lanes.nextDeadline != nil }
 
     /// Whether a lane has something to send now.
     var hasReadyLanes: Bool { sender.routes.contains { sender.waiting(for: $0) > 0 } }
 
     /// When `run` is due, in milliseconds since boot.
     func nextDeadline(now: Moment) -> Int64? {
-        mayWrite(now) && sender.routes.contains(where: sender.canDispatch) ? now.bootMilliseconds : sender.nextDeadline
+        if mayWrite(now), sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
+        return [sender.nextDeadline, fcm?.nextDeadline(mayWrite: mayWrite(now), now: now)].compactMap(\.self).min()
     }
 
     // MARK: Mail and time
@@ -66,14 +70,19 @@ final class SendingLoop {
         let now = lease.corrected(now)
         switch mail {
         case .offer(let item, let places):
-            for place in places { sender.lanes.offer(item, to: place, now: now) }
-        case .withdraw(let tickets): sender.lanes.withdraw(tickets: tickets, now: now)
+            for place in places {
+                if place.provider == .fcm, fcm == nil { fcm = FCMLoop(seed: seed, now: now) }
+                (place.provider == .fcm ? fcm?.sender : sender)?.lanes.offer(item, to: place, now: now)
+            }
+        case .withdraw(let tickets):
+            for lanes in [sender.lanes, fcm?.sender.lanes] { lanes?.withdraw(tickets: tickets, now: now) }
         case .lease(let lease): self.lease = lease
         }
     }
 
     /// Fires the timers that are due, and chooses as many items as the pools have room for.
     func run(now: Moment) {
+        effects += fcm?.run(mayWrite: mayWrite(now), now: lease.corrected(now)).map(SendingEffect.android) ?? []
         sender.tick(now: lease.corrected(now))
         settle(now)
         guard mayWrite(now) else { return }
@@ -158,7 +167,7 @@ final class SendingLoop {
 
     /// Returns what is to be done, in order, and forgets it.
     func takeEffects() -> [SendingEffect] {
-        let reports = sender.takeReports()
+        let reports = sender.takeReports() + (fcm?.sender.takeReports() ?? [])
         if !reports.isEmpty { effects.append(.report(reports)) }
         defer { effects = [] }
         return effects

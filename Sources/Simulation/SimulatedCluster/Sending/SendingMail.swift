@@ -14,6 +14,8 @@ enum SendingEffect: Sendable {
     case chosen
     /// Bytes leave for APNs.
     case write(PushRequest)
+    /// A request has reached FCM.
+    case android(PushRequest)
     case connect(LinkID)
     case close(LinkID)
     case ping(LinkID)

@@ -43,7 +43,8 @@ struct BackupChecks {
             return fields.joined(separator: " ")
         }
         let names: [String] = [
-            "type", "activity", "partition", "instance", "channel_id", "user", "token", "environment", "topics",
+            "type", "activity", "partition", "instance", "channel_id", "user", "token", "fcm_token", "fcm_card",
+            "environment", "topics",
         ]
         let event: JSONValue? = record["newest"] ?? record["event"]
         let fields: [JSONValue?] = names.map { record[$0] } + ["id", "revision", "payload"].map { event?[$0] }

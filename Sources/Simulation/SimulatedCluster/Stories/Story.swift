@@ -18,6 +18,7 @@ final class Story {
     let plan: NemesisPlan
     let client: StoryClient = StoryClient()
     private(set) var phones: [StoryPhone] = []
+    private(set) var androids: [StoryAndroid] = []
     private(set) var activities: [StoryActivity] = []
     /// The export that is taken during the faults.
     private(set) var backup: StoryBackup?
@@ -66,6 +67,13 @@ final class Story {
         activities[casts.count].schedule(movingTo: dice.between(chaos / 4, chaos))
     }
 
+    /// Importing an old backup undoes what happened since, so nobody acts beside erasures.
+    func addAndroids(_ dice: inout Dice) {
+        androids = (plan == .erasure ? [.plain] : StoryAndroid.Role.allCases).map {
+            StoryAndroid($0, actsAt: dice.between(chaosMilliseconds / 5, chaosMilliseconds), client: client)
+        }
+    }
+
     var now: Int64 { client.now }
     var renews: Bool { plan == .renewal || hasMoved }
     /// The activity that only an erased user has, which is erased too.
@@ -85,7 +93,8 @@ final class Story {
             if phone.isActing, phone.role == .isErased, erasedActivity?.isPublishing == true { continue }
             phone.step(clockError: clockError)
         }
-        guard phones.allSatisfy({ $0.registeredAt != nil }) else { return }
+        for android in androids { android.step() }
+        guard phones.allSatisfy({ $0.registeredAt != nil }), androids.allSatisfy(\.isRegistered) else { return }
         for activity in activities where activity !== erasedActivity || !phones[0].isActing { activity.step(&dice) }
         guard now >= backupAt, activities.allSatisfy({ $0.newest(before: now - clockError) != nil }) else { return }
         guard let backup else {

@@ -41,6 +41,10 @@ struct StoryChecks {
                 ]
                 if let problem = Self.first(of: found, activity, phone) { return problem }
             }
+            for android in story.androids {
+                guard let text = android.problemAtRest(with: activity) else { continue }
+                return (.cardsAreRenewed, "\(activity.name) for \(android.user) \(text)")
+            }
         }
         return nil
     }

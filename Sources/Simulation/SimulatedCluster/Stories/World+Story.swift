@@ -9,6 +9,9 @@ internal import Wire
 extension World {
     mutating func beginStory() {
         let story = Story(scheme.plan, seed: seed, chaosMilliseconds: options.chaosMilliseconds, apple: &apple)
+        // A separate generator keeps this choice from changing the other random numbers.
+        var own: Dice = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
+        if options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
         (self.story, storyChecks) = (story, StoryChecks(story: story))
         plan(.story, after: 700)
     }
@@ -71,6 +74,22 @@ extension World {
         if push.isStart { report.starts += 1 }
         if push.isFallback { report.fallbacks += 1 }
         if push.isStart || push.isEnd, isAimed, dice.chance(perMille: 20) { strike(node.index, within: 40) }
+    }
+
+    mutating func deliver(toAndroid request: PushRequest, from node: SimulatedNode) {
+        guard let story else { return }
+        trace(node, "sends to FCM \(Self.text(of: [request.body]))")
+        setTime(of: story)
+        report.androidMessages += 1
+        guard storyChecks?.expectsSilence != true else {
+            return fail(.backupsAreComplete, node, "an import without `resume` has caused a message")
+        }
+        let delay: Int64 = dice.chance(perMille: 200) ? dice.below(2_000) : 0
+        for android in story.androids {
+            guard let text = android.take(request, delay: delay, calmAt: story.calmAt) else { continue }
+            fail(.departuresAreFinal, node, "\(android.user) \(text)")
+        }
+        if request.item.event == .start, isAimed, dice.chance(perMille: 50) { strike(node.index, within: 40) }
     }
 
     private static func text(of frames: [[UInt8]]) -> String {

@@ -18,6 +18,8 @@ package struct SimulationOptions: Sendable {
     package var plan: NemesisPlan?
     /// The size from which audiences are split; nil lets the seed choose.
     package var splitThreshold: Int?
+    /// Whether a story has Android phones; nil lets the seed choose.
+    package var hasAndroid: Bool?
     /// Gets a line for everything that happens; nil: none is made.
     package var trace: (@Sendable (String) -> Void)?
 

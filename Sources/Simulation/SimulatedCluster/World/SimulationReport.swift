@@ -30,6 +30,7 @@ package struct SimulationReport: Sendable {
     package var expired = 0
     /// Fallback alerts that APNs accepted.
     package var fallbacks = 0
+    package var androidMessages: Int = 0
     /// Pushes that partitions of split activities have offered.
     package var partitionOffers: Int = 0
     /// Requests that were refused at a limit of names or tokens.

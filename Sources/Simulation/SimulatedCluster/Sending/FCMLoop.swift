@@ -1,0 +1,55 @@
+internal import CarillonDelivery
+import CarillonPrimitives
+
+/// A node's `Sender` for FCM, with connections that open at once. FCM accepts every request, and loses a few responses.
+final class FCMLoop {
+    private static let latencyMilliseconds: Int64 = 40
+
+    let sender: Sender
+    private var responses: FIFO<(at: Int64, id: FlightID)> = FIFO()
+    private var dice: Dice
+
+    init(seed: UInt64, now: Moment) {
+        (sender, dice) = (
+            Sender(lanes: .fcm(lanesMax: 4_096), timeoutMilliseconds: 10_000, seed: seed), Dice(seed: seed)
+        )
+        sender.addApp(0, pool: PoolSettings(), broadcastsApart: false, now: now)
+    }
+
+    func nextDeadline(mayWrite: Bool, now: Moment) -> Int64? {
+        if mayWrite, sender.routes.contains(where: sender.canDispatch) { return now.bootMilliseconds }
+        return [sender.nextDeadline, responses.first?.at].compactMap(\.self).min()
+    }
+
+    /// Returns the requests that have reached FCM.
+    func run(mayWrite: Bool, now: Moment) -> [PushRequest] {
+        while let (time, id) = responses.first, time <= now.bootMilliseconds {
+            responses.removeFirst()
+            if dice.chance(perMille: 3) {
+                sender.failed(id, mayHaveArrived: true, isCutOff: true, now: now)
+            } else {
+                sender.answered(id, APNsResponse(status: 200), now: now)
+            }
+        }
+        sender.tick(now: now)
+        if mayWrite { sender.dispatch(now: now) { _ in Departure() } }
+        var written: [PushRequest] = []
+        while case let effects = sender.takeEffects(), !effects.isEmpty {
+            for effect in effects { if let request = carryOut(effect, now) { written.append(request) } }
+        }
+        return written
+    }
+
+    private func carryOut(_ effect: SenderEffect, _ now: Moment) -> PushRequest? {
+        switch effect {
+        case .request(let request):
+            responses.append((now.bootMilliseconds + Self.latencyMilliseconds, request.id))
+            return request
+        case .connect(let link): sender.routes[link.route].pool.opened(link.connection, limit: 100, now: now)
+        case .ping(let link): sender.routes[link.route].pool.pong(link.connection, now: now)
+        case .close(let link, _): sender.closed(link, .asked, now: now)
+        case .cancel, .tell, .sizesLost, .sizesArrive: break
+        }
+        return nil
+    }
+}

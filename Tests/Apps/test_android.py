@@ -1,0 +1,184 @@
+"""Android devices on real nodes, with the simulator's FCM and phones."""
+
+import json
+import sys
+import unittest
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Compatibility"))
+from cluster import APP, wait_for
+from test_backends import START, Nodes, Receiver
+
+
+class AndroidNodes(Nodes):
+    def __init__(self, count: int = 1) -> None:
+        super().__init__(count)
+        self.set(CARILLON_APP_CRICKET_FCM_KEY_FILE="data/simulator/service-account.json")
+        self._events: int = 0
+
+    def android(self, user: str, topic: str, **options: object) -> str:
+        token = self.control("android-add", **options)["tokens"][0]
+        self.call(f"POST {APP}/devices", {"user": user, "device": "pixel", "fcm_token": token, "add_topics": [topic]})
+        return token
+
+    def send(self, activity: str, payload: dict[str, Any], query: str = "") -> Any:
+        self._events += 1
+        return self.call(f"POST {APP}/activities/{activity}/events{query}", payload, f"event-{self._events}")
+
+    def begin(self, activity: str, topic: str) -> None:
+        self.send(activity, START, f"?topic={topic}")
+
+    def score(self, activity: str, score: object, event: str = "update", **more: object) -> Any:
+        return self.send(activity, {"aps": {"event": event, "content-state": {"score": score}} | more})
+
+    def scores(self, token: str) -> dict[str, Any]:
+        shade = self.control("android-phone", token=token)["shade"]
+        return {card["activity"]: parsed(card["state"])["score"] for card in shade}
+
+    def expect(self, token: str, scores: dict[str, Any]) -> None:
+        wait_for(f"the scores {scores}", lambda: self.scores(token) == scores)
+
+    def alerts(self, token: str) -> list[str]:
+        return [parsed(alert["alert"])["title"] for alert in self.control("android-phone", token=token)["alerts"]]
+
+    def serves(self, activity: str) -> bool:
+        with self.open(f"GET {APP}/activities/{activity}") as response:
+            return response.status == 200
+
+    def health(self) -> str:
+        return self.run("status", statuses=tuple(range(99)))
+
+
+def parsed(value: Any) -> Any:
+    return json.loads(value) if isinstance(value, str) else value
+
+
+class OneNodeTests(unittest.TestCase):
+    nodes: AndroidNodes
+    receiver: Receiver
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.nodes = cls.enterClassContext(AndroidNodes())
+        cls.receiver = Receiver(cls.nodes)
+        cls.nodes.webhook("backend", cls.receiver.url)
+        cls.nodes.start()
+
+    def test_one_token_follows_several_matches_and_mutes_one(self) -> None:
+        nodes = self.nodes
+        token = nodes.android("ann", "red", fid=True)
+        nodes.call(
+            f"POST {APP}/devices", {"user": "ann", "device": "pixel", "add_topics": ["blue"], "mute_topics": ["blue"]}
+        )
+        for topic in ("red", "blue"):
+            nodes.begin(topic, topic)
+        nodes.expect(token, {"red": 1, "blue": 1})
+        for topic in ("red", "blue"):
+            nodes.score(topic, 2, alert={"title": f"Goal {topic}", "body": "1:0"})
+        nodes.expect(token, {"red": 2, "blue": 2})
+        self.assertEqual(nodes.alerts(token), ["Kick-off", "Goal red"])
+        funnel = nodes.call(f"GET {APP}/activities/red")["funnel"]
+        self.assertEqual((funnel["accepted"], funnel["on_android"], funnel["token_reported"]), (1, 1, 0))
+        device = nodes.call(f"GET {APP}/devices?user=ann")["devices"][0]
+        self.assertEqual((device["platform"], device["tokens"][0]["kind"]), ("android", "fcm"))
+        self.assertNotIn(token, json.dumps(device))
+        nodes.call(f"POST {APP}/devices/remove", {"user": "ann", "device": "pixel", "end": True})
+        nodes.expect(token, {})
+
+    def test_a_state_that_is_too_large_is_reported_and_still_reaches_ios(self) -> None:
+        nodes, name = self.nodes, "large-" + "x" * 100
+        token = nodes.android("bob", "large")
+        nodes.begin(name, "large")
+        nodes.expect(token, {name: 1})
+        nodes.subscribe(name)
+        update = {"aps": {"event": "update", "content-state": {"score": "9" * 4000}}}
+        response = nodes.post(f"activities/{name}/events", update)[1][0]
+        self.assertEqual(response["outcome"], "apns_accepted")
+        self.assertIn("too-large-for-fcm", [warning["rule"] for warning in response["warnings"]])
+        nodes.score(name, 3)
+        nodes.expect(token, {name: 3})
+
+    def test_dead_and_foreign_tokens_are_taken_out_of_use(self) -> None:
+        nodes = self.nodes
+        gone, foreign = nodes.android("cy", "green"), nodes.android("di", "green", other_project=True)
+        nodes.begin("green", "green")
+        nodes.expect(gone, {"green": 1})
+        nodes.control("android-uninstall", token=gone)
+        nodes.score("green", 2)
+        for kind, token, reason in (("dead", gone, "UNREGISTERED"), ("quarantined", foreign, "SENDER_ID_MISMATCH")):
+            data = self.receiver.data(f"token.{kind}", 1)[0]
+            self.assertEqual((data["token"], data["platform"], data["reason"]), (token, "android", reason))
+        self.assertEqual(nodes.call(f"GET {APP}/devices?user=cy")["devices"][0]["tokens"][0]["quarantine"], "dead")
+
+    def test_a_revoked_access_token_is_replaced_and_doctor_accepts_the_account(self) -> None:
+        nodes = self.nodes
+        token = nodes.android("ed", "grey")
+        nodes.control("fcm-revoke")
+        nodes.begin("grey", "grey")
+        nodes.expect(token, {"grey": 1})
+        self.assertEqual(nodes.alerts(token), ["Kick-off"])
+        self.assertIn("FCM accepts the service account", nodes.run("doctor"))
+        nodes.control("fcm-fault", status=403, count=1)
+        self.assertIn("Enable the Firebase Cloud Messaging API", nodes.run("doctor", statuses=(1,)))
+
+
+class ClusterTests(unittest.TestCase):
+    def test_each_provider_goes_on_while_the_other_is_down(self) -> None:
+        """The audiences exceed a start's first window, which the silent provider's devices would fill."""
+        nodes = self.enterContext(AndroidNodes())
+        nodes.start()
+        androids = nodes.control("android-add", count=300)["tokens"]
+        iphones = nodes.control(
+            "add-devices", count=300, app="com.example.cricket", tokens="start", attributes_type="Match"
+        )["tokens"]
+        lines = [
+            json.dumps({"device": f"{field}{number}", field: token, "topics": ["all"], "os_version": "17"})
+            for number, pair in enumerate(zip(androids, iphones))
+            for field, token in zip(("fcm_token", "start_token"), pair)
+        ]
+        self.assertEqual(nodes.call(f"POST {APP}/devices", "\n".join(lines))["accepted"], 600)
+
+        def accepted(activity: str) -> tuple[int, int]:
+            funnel = nodes.call(f"GET {APP}/activities/{activity}").get("funnel") or {"accepted": 0, "on_android": 0}
+            return funnel["accepted"] - funnel["on_android"], funnel["on_android"]
+
+        nodes.control("fault", delay_ms=60_000)
+        nodes.begin("first", "all")
+        wait_for("the Android starts", lambda: accepted("first") == (0, 300))
+        nodes.control("fault", clear=True)
+        nodes.control("fcm-fault", status=403)
+        nodes.begin("second", "all")
+        wait_for("the iOS starts", lambda: accepted("second") == (300, 0))
+        wait_for("the health condition", lambda: "cannot send to FCM" in nodes.health())
+
+    def test_cards_survive_a_failover_and_a_restore_but_not_an_erasure(self) -> None:
+        nodes = self.enterContext(AndroidNodes(3))
+        nodes.start()
+        kept, erased = nodes.android("kept-user", "red"), nodes.android("erased-user", "red")
+        matches = [f"m{number}" for number in range(6)]
+        for match in matches:
+            nodes.begin(match, "red")
+        nodes.expect(erased, dict.fromkeys(matches, 1))
+        nodes.expect(kept, dict.fromkeys(matches, 1))
+        nodes.call(f"POST {APP}/users/erase", {"user": "erased-user"})
+        wait_for("the erasure", lambda: erased not in nodes.run("export"))
+        nodes.stop(["n2"], kill=True)
+        wait_for("the failover", lambda: all(nodes.serves(match) for match in matches))
+        for match in matches:
+            nodes.score(match, 2)
+        nodes.expect(kept, dict.fromkeys(matches, 2))
+        self.assertEqual((len(nodes.alerts(kept)), nodes.scores(erased)), (6, dict.fromkeys(matches, 1)))
+
+        backup = nodes.run("export")
+        nodes.stop(["n1", "n3"], kill=True)
+        nodes.set(**{f"CARILLON_NODE_{name.upper()}_DATA_DIR": f"restored/{name}" for name in nodes.names})
+        nodes.start_nodes()
+        nodes.run("import -", stdin=backup)
+        nodes.score("m0", 3)
+        nodes.expect(kept, dict.fromkeys(matches, 2) | {"m0": 3})
+        self.assertEqual(len(nodes.alerts(kept)), 6)
+
+
+if __name__ == "__main__":
+    unittest.main()

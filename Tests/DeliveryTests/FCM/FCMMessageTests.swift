@@ -1,0 +1,89 @@
+import CarillonPrimitives
+import LiveActivity
+import Testing
+
+@testable import CarillonDelivery
+
+func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, isFleeting: Bool = false) -> PushItem {
+    var item = PushItem(
+        ticket: 1, sequence: 1, timestampSeconds: 1_000, event: event, important: false, quiet: false, priority: 5,
+        expirationSeconds: 4_600, expiresAtMilliseconds: nil, payload: Array(payload.utf8),
+        layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .alone))
+    var content = CardEnvelope.Content(activity: Array("match/\"7\"".utf8), instance: 2, generation: 3, floor: 0)
+    (content.start, content.isFleeting) = (Array(start.utf8), isFleeting)
+    item.envelope = CardEnvelope(content)
+    return item
+}
+
+@Suite struct FCMMessageTests {
+    private let start = #"{"aps":{"attributes-type":"Match","attributes":{"home":"Köln"}}}"#
+
+    private func message(_ item: PushItem, to address: String) -> JSONValue? {
+        var bodies = FCMBodies()
+        let token = Destination(kind: .startToken, app: 0, address: Array(address.utf8))
+        let card = CardAddress(start: .max - 1, generation: 3, floor: 2)
+        #expect(CardAddress(card.subscriber(of: token)) == card && card.subscriber(of: token).deviceToken == token)
+        guard let body = bodies.body(of: item, to: card.subscriber(of: token), nowSeconds: 1_000) else { return nil }
+        return (try? JSONValue(parsing: body.span))?["message"]
+    }
+
+    @Test func anUpdateCarriesTheWholeCard() {
+        let item = fcmItem(#"{"aps":{"content-state":{"note":"a\n\"b"},"stale-date":2000}}"#, start: start)
+        let data: JSONValue = [
+            "carillon": "update", "activity": "match/\"7\"", "instance": "2", "generation": "3", "timestamp": "1000",
+            "state": .string(#"{"note":"a\n\"b"}"#), "stale_date": "2000", "type": "Match",
+            "attributes": .string(#"{"home":"Köln"}"#),
+        ]
+        let expected: JSONValue = [
+            "token": "abc:def", "android": ["priority": "normal", "ttl": "3600s"], "data": data,
+        ]
+        #expect(message(item, to: "@abc:def") == expected)
+        let fleeting = message(fcmItem(#"{"aps":{"alert":"Goal"}}"#, isFleeting: true), to: "@cAbcdefghijklmnopqrs_-")
+        #expect(
+            fleeting?["fid"] == "cAbcdefghijklmnopqrs_-" && fleeting?["android"] == ["priority": "high", "ttl": "60s"])
+    }
+
+    @Test func attributesGiveWayBeforeAStateIsTooLarge() {
+        var shapes: [Int] = []
+        for size in 3_900...4_096 {
+            let payload = #"{"aps":{"content-state":"\#(String(repeating: "x", count: size))"}}"#
+            let data = FCMMessage(fcmItem(payload, start: start), nowSeconds: 0)?.data ?? []
+            #expect(data.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } <= FCMMessage.bytesMax)
+            #expect(
+                !data.isEmpty
+                    || !FCMMessage.fits(Array(payload.utf8), activity: Array("match/\"7\"".utf8), event: .update))
+            if shapes.last != data.count { shapes.append(data.count) }
+        }
+        #expect(shapes == [8, 6, 0])
+    }
+
+    @Test func errorsAreReadByTheirDetails() {
+        func verdict(_ status: UInt16, _ code: String?, _ more: String? = nil) -> Verdict {
+            let own = code.map {
+                #"{"@type":"type.googleapis.com/google.firebase.fcm.v1.FcmError","errorCode":"\#($0)"}"#
+            }
+            let body =
+                #"{"error":{"status":"GENERAL","details":[\#([own, more].compactMap(\.self).joined(separator: ","))]}}"#
+            return FCMClassifier.classify(
+                FCMClassifier.read(status: status, body: Array(body.utf8), retryAfterMilliseconds: nil))
+        }
+        func field(_ name: String) -> String {
+            #"{"@type":"x/google.rpc.BadRequest","fieldViolations":[{"field":"\#(name)"}]}"#
+        }
+        func quota(_ name: String) -> String {
+            #"{"@type":"x/google.rpc.QuotaFailure","violations":[{"subject":"\#(name)"}]}"#
+        }
+        let drop = Reaction.dropToken(sinceMilliseconds: nil)
+        #expect(verdict(404, "UNREGISTERED").reaction == drop && verdict(404, nil).reaction == .configuration(.topic))
+        #expect(verdict(400, "INVALID_ARGUMENT", field("message.token")).reaction == drop)
+        #expect(verdict(400, "INVALID_ARGUMENT", field("message.data")).reaction == .fix)
+        #expect(
+            verdict(403, "SENDER_ID_MISMATCH").reaction == drop && verdict(403, nil).reaction == .configuration(.topic))
+        #expect(verdict(401, "THIRD_PARTY_AUTH_ERROR").reaction == drop && verdict(401, nil).reaction == .signAgain)
+        #expect(verdict(429, "QUOTA_EXCEEDED").reaction == .later(milliseconds: 60_000))
+        #expect(verdict(429, "QUOTA_EXCEEDED", quota("device:abc")).response.text == FCMClassifier.deviceQuota)
+        #expect(
+            verdict(429, "QUOTA_EXCEEDED", quota("project:my-device-app")).response.text == FCMClassifier.projectQuota)
+        #expect(verdict(500, "INTERNAL").pace == .serverError && verdict(503, "UNSPECIFIED_ERROR").pace == .serverError)
+    }
+}
