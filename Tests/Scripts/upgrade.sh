@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Upgrades three nodes from a 0.2 binary under load, rolls one back on the way, and then starts an activity by topic.
+# Upgrades three nodes from a 0.3 binary during a match, rolls one back on the way, and then turns on Android.
 # CARILLON_BINARY names the new program, otherwise a release build is made.
-old="$(realpath -e "${1:?usage: upgrade.sh BINARY_OF_0.2}")" || exit 2
+old="$(realpath -e "${1:?usage: upgrade.sh BINARY_OF_0.3}")" || exit 2
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
 need_packages "${build_packages[@]}" gcc openssl python3

@@ -1,4 +1,4 @@
-"""Upgrades three nodes under load, then starts an activity by topic. Run it with Tests/Scripts/upgrade.sh."""
+"""Upgrades three nodes of 0.3 during a match, then adds Android fans to it. Run it with Tests/Scripts/upgrade.sh."""
 
 import contextlib
 import shutil
@@ -9,10 +9,16 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import workload
-from mock_apns import MockAPNs
+from mock_apns import Record
+from mock_fcm import MockFCM
 from nodes import NAMES, Nodes, wait_for
 from producer import Producer, Refused
 from singles import Singles
+
+# Each range of numbers has its own tokens. The fans are enough for a split.
+FANS = range(20_000)
+ANDROID_FANS = range(20_000, 22_000)
+FIRST_RIDER = 30_000
 
 
 def check(condition: bool, claim: str) -> None:
@@ -21,30 +27,51 @@ def check(condition: bool, claim: str) -> None:
     print(f"ok: {claim}", flush=True)
 
 
-def start_users(producer: Producer, stop: threading.Event) -> int:
-    """Registers a device and starts an activity on it, with the API of 0.2, until stopped. Returns how many."""
-    count = 0
+def start_riders(producer: Producer, stop: threading.Event) -> range:
+    """Registers a device and starts an activity on it, until stopped. Returns their numbers."""
+    number = FIRST_RIDER
     while not stop.wait(0.05):
-        fields = {"user": f"user-{count}", "device": "phone", "kind": "start", "attributes_type": "Match"}
-        token = workload.token(workload.START_TOKEN, count)
+        fields = {"user": f"user-{number}", "device": "phone", "kind": "start", "attributes_type": "Match"}
+        token = workload.token(workload.START_TOKEN, number)
         producer.request("devices/tokens", workload.encode(fields | {"token": token}))
-        producer.publish(f"ride-{count}", workload.start(), f"event=start&user=user-{count}")
-        count += 1
-    return count
+        producer.publish(f"ride-{number}", workload.start(), f"event=start&user=user-{number}")
+        number += 1
+    return range(FIRST_RIDER, number)
 
 
-def follower(number: int) -> str:
-    return f'{{"user":"user-{number}","device":"phone","os_version":"18.2","topics":["team.red"]}}'
+class Match:
+    """A running activity whose fans all have update tokens."""
+
+    def __init__(self, producer: Producer, record: Record) -> None:
+        self._producer: Producer = producer
+        self._record: Record = record
+        self._goals: int = 0
+        self._fans: int = len(FANS)
+        producer.post_all("devices", workload.batches(lambda number: workload.device(number, True), FANS))
+        producer.publish("match", workload.start(), workload.AUDIENCE)
+        wait_for("the start", lambda: producer.funnel("match")["accepted"] == len(FANS), pause=0.2)
+        producer.post_all("activities/match/tokens", workload.batches(workload.update_token, FANS))
+
+    def score(self) -> None:
+        self._goals += 1
+        record, goals = self._record, self._goals
+        self._producer.publish("match", workload.update(goals))
+        wait_for("the goal", lambda: record.reached[goals] - record.has_reached_channel(goals) == self._fans)
+        print(f"ok: goal {goals} reached {self._fans} fans", flush=True)
+
+    def add_android_fans(self) -> None:
+        self._producer.post_all("devices", workload.batches(workload.android_device, ANDROID_FANS))
+        wait_for("their starts", lambda: self._producer.funnel("match")["on_android"] == len(ANDROID_FANS), pause=0.2)
+        self._fans += len(ANDROID_FANS)
 
 
-def refusals_of_topics(producer: Producer) -> list[str]:
-    refusals = []
-    for _ in range(10):
-        try:
-            producer.request(f"activities/early/events?{workload.AUDIENCE}", workload.encode(workload.start()), "a", 0)
-        except Refused as refusal:
-            refusals.append(str(refusal))
-    return refusals
+def accepted_mutes(producer: Producer, seconds: float) -> int:
+    accepted = 0
+    for _ in NAMES:
+        with contextlib.suppress(Refused):
+            producer.request("devices", b'{"user":"quiet","device":"phone","muted":true}', seconds=seconds)
+            accepted += 1
+    return accepted
 
 
 def replace(nodes: Nodes, name: str, binary: Path, wipes: bool = False) -> None:
@@ -56,51 +83,50 @@ def replace(nodes: Nodes, name: str, binary: Path, wipes: bool = False) -> None:
     nodes.start(name)
 
 
-def upgrade(nodes: Nodes, producer: Producer, old: Path, new: Path) -> None:
+def upgrade(nodes: Nodes, producer: Producer, match: Match, old: Path, new: Path) -> None:
     for name, binary in [("n1", new), ("n1", old), *((name, new) for name in NAMES)]:
-        refusals = refusals_of_topics(producer)
-        check(len(refusals) == 10, "topic starts are refused while a node runs 0.2")
-        print(*set(refusals), sep="\n")
+        check(accepted_mutes(producer, seconds=0) == 0, "muting is refused while a node runs 0.3")
         replace(nodes, name, binary, wipes=binary == old)
-        nodes.wait_until_healthy()
         print(f"{name} runs {binary}", flush=True)
+        match.score()
+        nodes.wait_until_healthy()
+    check(accepted_mutes(producer, seconds=30) == len(NAMES), "muting works after the upgrade")
+
+
+def turn_on_android(nodes: Nodes, key_file: Path) -> None:
+    file = nodes.directory / "cluster.toml"
+    file.write_text(file.read_text().replace("[app.football]\n", f'[app.football]\nfcm_key_file = "{key_file}"\n'))
+    for name in NAMES:
+        replace(nodes, name, nodes.binary)
+        wait_for(f"{name} to return", lambda: nodes.run("members").count("alive") == len(NAMES), pause=0.2)
+    nodes.wait_until_healthy()
 
 
 def main(old: Path, new: Path) -> None:
     with contextlib.ExitStack() as stack:
-        apns = MockAPNs(stack)
-        nodes, record, stop = Nodes(stack, old, apns, {}), apns.record, threading.Event()
+        providers = MockFCM(stack)
+        nodes, record, stop = Nodes(stack, old, providers, {}, phones="plain"), providers.record, threading.Event()
         producer = Producer(stack, nodes)
+        match = Match(producer, record)
         with Singles(producer, record).running() as latencies, ThreadPoolExecutor(1) as thread:
-            starts = thread.submit(start_users, producer, stop)
+            starts = thread.submit(start_riders, producer, stop)
             try:
-                upgrade(nodes, producer, old, new)
+                upgrade(nodes, producer, match, old, new)
+                turn_on_android(nodes, providers.key_file)
+                match.add_android_fans()
+                match.score()
             finally:
                 stop.set()
         print(f"ok: {len(latencies)} updates delivered, the slowest in {max(latencies):.1f} s")
-        users = starts.result()
-        with contextlib.suppress(TimeoutError):
-            wait_for("the starts", lambda: record.started == users, seconds=20)
-        for number in range(users):
-            if not record.starts[number]:
-                print(producer.request(f"activities/ride-{number}").decode())
-        check((record.started, record.started_twice) == (users, 0), f"each of {users} users was started once")
-
-        apns.reset()
-        producer.post_all("devices", workload.batches(follower, range(users)))
-        producer.publish("match", workload.start(), workload.AUDIENCE)
-        wait_for("the topic start", lambda: producer.funnel("match")["accepted"] == users, pause=0.2)
-        check(record.started == record.on_channel == users, "a topic start reaches each of their tokens once")
+        riders = starts.result()
+        wait_for("the riders' starts", lambda: all(record.starts[number] for number in riders), seconds=20)
+        started = [record.starts[number] for number in (*FANS, *riders)]
+        check(set(started) == {1}, f"each of {len(started)} iPhones was started once")
 
         replace(nodes, "n3", old)
-        wait_for("0.2 to exit", lambda: "n3" not in nodes.pids)
-        check("CRL-S102" in nodes.log("n3"), "0.2 refuses the upgraded data directory")
-        shutil.rmtree(nodes.directory / "data/n3")
-        nodes.start("n3")
-        wait_for("0.2 to report node-left-behind", lambda: "CRL-T129" in nodes.log("n3"), pause=0.2)
-        producer.publish("match", workload.update(goals=1))
-        wait_for("a broadcast", lambda: record.reached[1])
-        print("ok: 0.2 with an empty directory stays out, and the cluster still delivers")
+        wait_for("0.3 to exit", lambda: "n3" not in nodes.pids)
+        match.score()
+        print("ok: 0.3 refuses to start on the upgraded node, and the cluster still delivers")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 /// A version of the program.
 public struct ProgramVersion: Hashable, Sendable, CustomStringConvertible {
     /// This program.
-    public static let current = ProgramVersion(0, 3, 0)
+    public static let current = ProgramVersion(0, 4, 0)
 
     var major: UInt8
     var minor: UInt8
