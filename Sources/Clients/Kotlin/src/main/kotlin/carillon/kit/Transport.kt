@@ -1,0 +1,39 @@
+package carillon.kit
+
+/** Carries requests to Carillon: a [DirectConnection], or your own relay through your backend. */
+public fun interface Transport {
+    /** Is called on a background thread, one request at a time. Throw `IOException` if the network fails. */
+    public fun send(request: CarillonRequest): CarillonResponse
+}
+
+/** A POST to Carillon. */
+public class CarillonRequest internal constructor(
+    /** The percent-encoded path below `/v1/apps/APP/`, such as `activities/order%2F9/cards/check`. */
+    public val path: String,
+    /** A JSON object. */
+    public val body: String,
+    internal val user: String,
+    internal val device: String,
+)
+
+/** Carillon's HTTP status and body, and the seconds of its `Retry-After` header. */
+public class CarillonResponse(
+    public val status: Int,
+    public val body: String,
+    public val retryAfterSeconds: Long? = null,
+) {
+    internal val isPermanentFailure: Boolean get() = status in 400..499 && status !in setOf(401, 408, 429)
+
+    internal fun check(request: CarillonRequest) {
+        if (status in 200..299) return
+        val fields = Json.parseOrNull(body)
+        val problem = listOf("code", "title", "detail").mapNotNull { fields?.get(it)?.string }.joinToString(" ")
+        throw CarillonException("POST ${request.path} failed with status $status. $problem".trim(), status)
+    }
+}
+
+internal fun String.toPathSegment(): String = toByteArray().joinToString("") { byte ->
+    val code = byte.toInt() and 0xFF
+    val isPlain = code < 128 && (code.toChar().isLetterOrDigit() || code.toChar() in "-_")
+    if (isPlain) code.toChar().toString() else "%" + code.toString(16).uppercase().padStart(2, '0')
+}
