@@ -1,0 +1,271 @@
+package carillon.tests
+
+import carillon.kit.Card
+import carillon.kit.CarillonException
+import carillon.kit.Json
+import java.util.UUID
+import kotlin.test.assertEquals
+import kotlin.test.assertNotNull
+import kotlin.test.assertNull
+import kotlin.test.assertTrue
+
+/** The library against a real node. Every message is one that the node has sent to the simulator. */
+class NodeTests {
+    private val id = UUID.randomUUID().toString().take(8)
+    private val anna = "anna-$id"
+    private val ben = "ben-$id"
+    private val topic = "team.$id"
+    private val match = "match/$id"
+    private val path = "activities/match%2F$id"
+
+    private val SimulatedPhone.card: Card? get() = app.shade[match]
+
+    private fun publish(event: String, goals: Int, vararg fields: Pair<String, Any>, query: String = "") {
+        val aps = mapOf("event" to event, "content-state" to mapOf("goals" to goals)) + fields
+        Node.api("POST", "$path/events$query", mapOf("aps" to aps))
+    }
+
+    private fun alert(title: String): Pair<String, Any> = "alert" to mapOf("title" to title, "body" to "Red v Blue")
+
+    private fun start(audience: String = "topic=$topic", vararg fields: Pair<String, Any>) {
+        val type = arrayOf("attributes-type" to "Match", "attributes" to mapOf("home" to "Red"))
+        publish("start", 0, *type, alert("Kick-off"), *fields, query = "?$audience")
+    }
+
+    private fun fan(user: String = anna): SimulatedPhone = SimulatedPhone(user).apply { carillon.follow(topic).await() }
+
+    private fun watchingFan(user: String = anna): SimulatedPhone = fan(user).apply {
+        start()
+        runUntilScore(0)
+    }
+
+    private fun SimulatedPhone.runUntilScore(goals: Int) = runUntil("score $goals") { card?.state == score(goals) }
+
+    private fun SimulatedPhone.alertTitles(): List<String?> = app.alerts.map { Json.parse(it)["title"]?.string }
+
+    private fun devices(user: String): List<Json> = Node.api("GET", "devices?user=$user")["devices"]?.list.orEmpty()
+
+    private fun waitForStartState(state: String) = Node.waitFor("the start to be $state", {
+        Node.api("GET", path).text
+    }) {
+        Node.api("GET", path)["starts"]?.list.orEmpty().any { it["state"]?.string == state }
+    }
+
+    private fun acceptedByFcm(): Long = checkNotNull(Node.simulator("fcm-counters")["accepted"]?.long)
+
+    /** Returns once FCM has accepted the message that [action] causes. */
+    private fun sendToFcm(action: () -> Unit) {
+        val before = acceptedByFcm()
+        action()
+        Node.waitFor("FCM to accept a message") { acceptedByFcm() > before }
+    }
+
+    fun theDeviceRegistersWithItsSettingsAndTopics() {
+        val phone = fan()
+        phone.carillon.setMuted(true, topic).await()
+        val device = devices(anna).single()
+        val fields = listOf("device", "platform", "language").map { device[it]?.string }
+        assertEquals(listOf(phone.carillon.deviceId, "android", "de-AT"), fields)
+        assertEquals(true, device["activities_enabled"]?.boolean)
+        for (list in listOf("topics", "muted_topics")) {
+            assertEquals(
+                listOf(topic),
+                device[list]?.list?.map {
+                    it.string
+                },
+            )
+        }
+        assertEquals(emptyList(), phone.app.errors)
+        phone.carillon.follow("staff")
+        phone.carillon.unfollow(topic).await()
+        assertEquals(403, (phone.app.errors.single() as CarillonException).status)
+        assertEquals(emptyList(), devices(anna).single()["topics"]?.list.orEmpty())
+    }
+
+    fun aMatchRunsFromItsStartToItsDismissalDate() {
+        val phone = fan()
+        start(fields = arrayOf("localized-alerts" to mapOf("de" to mapOf("title" to "Anpfiff", "body" to "Los"))))
+        phone.runUntilScore(0)
+        assertEquals("Match" to """{"home":"Red"}""", phone.card?.run { type to attributes })
+        publish("update", 1, alert("Goal"))
+        phone.runUntilScore(1)
+        publish("update", 2, "stale-date" to phone.app.now / SECOND + 600)
+        phone.runUntilScore(2)
+        phone.app.pass(600 * SECOND)
+        assertEquals(true, phone.card?.isStale)
+        val dismissal = phone.app.now / SECOND + 600
+        publish("end", 3, "dismissal-date" to dismissal)
+        phone.runUntilScore(3)
+        assertEquals(dismissal * SECOND, phone.card?.dismissalTime)
+        phone.app.pass(600 * SECOND)
+        phone.deliver(phone.received.toList())
+        assertNull(phone.card)
+        assertEquals(listOf("Anpfiff", "Goal"), phone.alertTitles())
+        assertEquals(emptyList(), phone.app.errors)
+    }
+
+    fun anInstallationIdWorksLikeAToken() {
+        val phone = SimulatedPhone(anna, usesInstallationId = true)
+        start("user=$anna")
+        phone.runUntilScore(0)
+        assertEquals(listOf("Kick-off"), phone.alertTitles())
+    }
+
+    fun aMutedCardUpdatesSilently() {
+        val phone = watchingFan()
+        for ((index, scope) in listOf(topic, null).withIndex()) {
+            for (isMuted in listOf(true, false)) {
+                val goals = 2 * index + if (isMuted) 1 else 2
+                phone.carillon.setMuted(isMuted, scope).await()
+                publish("update", goals, alert("Goal $goals"))
+                phone.runUntilScore(goals)
+            }
+        }
+        assertEquals(listOf("Kick-off", "Goal 2", "Goal 4"), phone.alertTitles())
+    }
+
+    fun reversedAndRepeatedMessagesShowTheNewestStateAndAlertOnce() {
+        val phone = fan()
+        start()
+        val messages = phone.takeUntil(score(0)) + (1..3).flatMap { goals ->
+            if (goals == 1) publish("update", goals, alert("Goal")) else publish("update", goals)
+            phone.takeUntil(score(goals))
+        }
+        phone.deliver(messages.reversed())
+        phone.app.restartProcess()
+        phone.deliver(messages)
+        assertEquals(listOf(score(3), score(3)), phone.app.posts.map { it.state })
+        assertEquals(listOf("Goal"), phone.alertTitles())
+    }
+
+    fun aSwipedCardReturnsOnlyAfterARestart() {
+        val phone = watchingFan()
+        publish("update", 1, alert("Goal"))
+        val inFlight = phone.takeUntil(score(1))
+        phone.app.swipe(match)
+        phone.app.restartProcess()
+        phone.deliver(inFlight)
+        waitForStartState("dismissed")
+        publish("update", 2)
+        phone.carillon.refresh().await()
+        phone.deliver(phone.take())
+        assertEquals(1, phone.app.posts.size)
+        phone.carillon.restart(match).await()
+        phone.runUntilScore(2)
+        publish("update", 3)
+        phone.runUntilScore(3)
+        assertEquals(listOf("Kick-off"), phone.alertTitles())
+    }
+
+    fun aCardThatTheAppEndedReturnsAfterARestart() {
+        val phone = watchingFan()
+        phone.carillon.end(match).await()
+        assertNull(phone.card)
+        waitForStartState("ended")
+        phone.carillon.restart(match).await()
+        phone.runUntilScore(0)
+    }
+
+    fun anEndedTopicsCardGoesUntilItIsFollowedAgain() {
+        val phone = watchingFan()
+        phone.carillon.unfollow(topic, endingCards = true).await()
+        phone.runUntil("the card to go") { phone.card == null }
+        publish("update", 1)
+        phone.carillon.follow(topic).await()
+        phone.runUntilScore(1)
+        phone.deliver(phone.received.reversed())
+        assertNotNull(phone.card)
+    }
+
+    fun aPhoneCatchesUpAfterDeletedMessages() {
+        val phone = watchingFan()
+        phone.control("android-offline")
+        for (goals in 1..101) sendToFcm { publish("update", goals) }
+        phone.control("android-online")
+        assertTrue(null in phone.take(), "FCM has deleted no messages")
+        phone.deliver(listOf(null))
+        assertEquals(score(101), phone.card?.state)
+    }
+
+    fun aLostEndIsFetchedWhenTheAppOpens() {
+        val phone = watchingFan()
+        publish("end", 1)
+        phone.takeUntil(score(1))
+        phone.carillon.refresh().await()
+        assertEquals(score(1) to true, phone.card?.run { state to isEnded })
+    }
+
+    fun aLostStartIsRepeatedQuietlyWhenTheAppOpens() {
+        val phone = fan()
+        start()
+        phone.takeUntil(score(0))
+        waitForStartState("joined")
+        phone.carillon.refresh().await()
+        phone.runUntilScore(0)
+        assertEquals(emptyList(), phone.alertTitles())
+    }
+
+    fun aCardKeepsUpdatingWithANewToken() {
+        val phone = watchingFan()
+        phone.rotateToken()
+        publish("update", 1)
+        phone.runUntilScore(1)
+        publish("update", 2, alert("Goal"))
+        phone.runUntilScore(2)
+        assertEquals(listOf("Kick-off", "Goal"), phone.alertTitles())
+        assertEquals(1, devices(anna).single()["tokens"]?.list?.size)
+    }
+
+    fun aGuestsCardKeepsUpdatingAfterTheSignIn() {
+        val phone = watchingFan(user = "")
+        phone.signIn(anna)
+        assertNotNull(phone.card)
+        publish("update", 1)
+        phone.runUntilScore(1)
+        publish("update", 2, alert("Goal"))
+        phone.runUntilScore(2)
+        assertEquals(listOf("Kick-off", "Goal"), phone.alertTitles())
+    }
+
+    fun theNextUserNeverSeesAStoredMessageOfTheFormer() {
+        val phone = SimulatedPhone(anna)
+        start("user=$anna")
+        val stored = phone.takeUntil(score(0))
+        // Anna's JWT is lost, so that only the token's registration can sign her out.
+        phone.app.restartProcess()
+        phone.signIn(ben)
+        phone.deliver(stored + phone.take())
+        assertEquals(emptyList(), phone.app.posts)
+        assertEquals(emptyList(), devices(anna).flatMap { it["tokens"]?.list.orEmpty() })
+        assertEquals(1, devices(ben).size)
+    }
+
+    fun theNextUserGetsTheSameMatchDespiteTheFormersMessages() {
+        val phone = watchingFan()
+        phone.carillon.signOut().await()
+        assertNull(phone.card)
+        assertEquals(emptyList(), devices(anna))
+        phone.signIn(ben)
+        phone.carillon.follow(topic).await()
+        publish("update", 1)
+        phone.runUntilScore(1)
+        phone.deliver(phone.received.reversed())
+        publish("update", 2)
+        phone.runUntilScore(2)
+    }
+
+    fun aChoiceWaitsForANodeThatIsDown() {
+        val phone = watchingFan()
+        Node.run("stop_node")
+        try {
+            phone.carillon.setMuted(true).await()
+            phone.app.restartProcess()
+        } finally {
+            Node.run("start_node")
+        }
+        phone.runUntil("the retry") { devices(anna).single()["muted"]?.boolean == true }
+        publish("update", 1, alert("Goal"))
+        phone.runUntilScore(1)
+        assertEquals(listOf("Kick-off"), phone.alertTitles())
+    }
+}

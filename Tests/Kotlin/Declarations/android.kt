@@ -1,0 +1,9 @@
+@file:Suppress("ktlint:standard:class-naming", "ktlint:standard:property-naming")
+
+package android
+
+public object R {
+    public object drawable {
+        public val ic_dialog_info: Int external get
+    }
+}
