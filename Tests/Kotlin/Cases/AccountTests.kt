@@ -135,6 +135,39 @@ class AccountTests {
         assertEquals(listOf(score(1) to "1"), app.posts.map { it.state to it.alert })
     }
 
+    fun aRemovalThatMayBeAFormerUsersHidesTheCardUntilACheckKeepsIt() {
+        val app = switchedApp()
+        app.receive("remove", 0)
+        app.receive("start", 0, "alert" to "1")
+        assertEquals(score(0), app.state)
+        server.respond = { throw IOException("offline") }
+        app.receive("remove", 0)
+        assertNull(app.state)
+        server.respond = { null }
+        app.pass(2 * SECOND)
+        assertEquals(score(0), app.state)
+        server.answerChecks("""{"keep":false}""")
+        app.receive("remove", 0)
+        app.receive("start", 0, "alert" to "1")
+        assertNull(app.state)
+        assertEquals(listOf("1"), app.alerts)
+    }
+
+    fun aVerdictFromBeforeARemovalDoesNotShowTheCard() {
+        val app = switchedApp()
+        server.respond = {
+            server.answerChecks("""{"keep":false}""")
+            // Interrupted, `receive` does not wait for the check that this thread is answering.
+            Thread.currentThread().interrupt()
+            app.receive("remove", 0)
+            check(Thread.interrupted())
+            null
+        }
+        app.receive("start", 0)
+        assertEquals(2, server.take().size)
+        assertEquals(emptyList(), app.posts + app.errors)
+    }
+
     fun newCardsAreCheckedForADayAfterASignOut() {
         val app = switchedApp()
         app.pass(24 * HOUR - 1)

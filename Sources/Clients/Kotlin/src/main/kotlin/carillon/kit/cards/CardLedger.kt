@@ -33,6 +33,19 @@ internal class CardLedger(saved: List<CardRecord> = emptyList()) {
         byName[message.activity] = new.copy(changedAt = now, reportedAt = reportedAt)
     }
 
+    /**
+     * Takes in a removal that may have been meant for a former user, whose generations overlap with the present one's.
+     * It hides the card and leaves the rest to a check.
+     */
+    fun doubt(removal: Message) {
+        val record = byName[removal.activity] ?: return
+        val age = record.ageAgainst(removal)
+        if (age > 0) byName.remove(record.activity)
+        if (age == 0 && record.generation <= removal.generation) {
+            byName[record.activity] = record.copy(isConfirmed = false)
+        }
+    }
+
     /** Returns whether a running card has stopped, which the server must be told. */
     fun refuse(record: CardRecord, generation: Long, isClosed: Boolean, now: Long): Boolean {
         if (record.isRefused) return false

@@ -32,6 +32,11 @@ internal class State(
         if (user == null) return
         val mayBeStray = outbox.reports.any { it.kind == Kind.SIGN_OUT } ||
             signedOutAt?.let { now - it < STORED_MESSAGE_MILLISECONDS } == true
+        if (mayBeStray && message.kind == Message.Kind.REMOVE) {
+            // Replaces a check that is under way, whose verdict may be from before the removal.
+            outbox.put(Report(Kind.CHECK, message.activity))
+            return cards.doubt(message)
+        }
         val old = cards[message.activity]
         cards.receive(message, mayBeStray, now)
         val new = cards[message.activity] ?: return
