@@ -13,7 +13,7 @@ output=.build/android
 app_lines_max=20
 
 stage "tools"
-need_packages python3
+need_packages python3 curl openssl
 need_conda java 'openjdk=21'
 export CONDA_PREFIX="$libraries/java" JAVA_HOME="$libraries/java/lib/jvm"
 if [ ! -x "$CONDA_PREFIX/bin/kotlinc" ] || [ ! -x "$CONDA_PREFIX/bin/ktlint" ]; then

@@ -7,7 +7,6 @@ import java.util.UUID
 import kotlin.test.assertEquals
 import kotlin.test.assertNotNull
 import kotlin.test.assertNull
-import kotlin.test.assertTrue
 
 /** The library against a real node. Every message is one that the node has sent to the simulator. */
 class NodeTests {
@@ -41,7 +40,8 @@ class NodeTests {
 
     private fun SimulatedPhone.runUntilScore(goals: Int) = runUntil("score $goals") { card?.state == score(goals) }
 
-    private fun SimulatedPhone.alertTitles(): List<String?> = app.alerts.map { Json.parse(it)["title"]?.string }
+    private fun SimulatedPhone.assertAlerts(vararg titles: String) =
+        assertEquals(titles.toList(), app.alerts.map { Json.parse(it)["title"]?.string }, "Received: $received")
 
     private fun devices(user: String): List<Json> = Node.api("GET", "devices?user=$user")["devices"]?.list.orEmpty()
 
@@ -49,15 +49,6 @@ class NodeTests {
         Node.api("GET", path).text
     }) {
         Node.api("GET", path)["starts"]?.list.orEmpty().any { it["state"]?.string == state }
-    }
-
-    private fun acceptedByFcm(): Long = checkNotNull(Node.simulator("fcm-counters")["accepted"]?.long)
-
-    /** Returns once FCM has accepted the message that [action] causes. */
-    private fun sendToFcm(action: () -> Unit) {
-        val before = acceptedByFcm()
-        action()
-        Node.waitFor("FCM to accept a message") { acceptedByFcm() > before }
     }
 
     fun theDeviceRegistersWithItsSettingsAndTopics() {
@@ -100,7 +91,7 @@ class NodeTests {
         phone.app.pass(600 * SECOND)
         phone.deliver(phone.received.toList())
         assertNull(phone.card)
-        assertEquals(listOf("Anpfiff", "Goal"), phone.alertTitles())
+        phone.assertAlerts("Anpfiff", "Goal")
         assertEquals(emptyList(), phone.app.errors)
     }
 
@@ -108,7 +99,7 @@ class NodeTests {
         val phone = SimulatedPhone(anna, usesInstallationId = true)
         start("user=$anna")
         phone.runUntilScore(0)
-        assertEquals(listOf("Kick-off"), phone.alertTitles())
+        phone.assertAlerts("Kick-off")
     }
 
     fun aMutedCardUpdatesSilently() {
@@ -121,7 +112,7 @@ class NodeTests {
                 phone.runUntilScore(goals)
             }
         }
-        assertEquals(listOf("Kick-off", "Goal 2", "Goal 4"), phone.alertTitles())
+        phone.assertAlerts("Kick-off", "Goal 2", "Goal 4")
     }
 
     fun reversedAndRepeatedMessagesShowTheNewestStateAndAlertOnce() {
@@ -135,7 +126,7 @@ class NodeTests {
         phone.app.restartProcess()
         phone.deliver(messages)
         assertEquals(listOf(score(3), score(3)), phone.app.posts.map { it.state })
-        assertEquals(listOf("Goal"), phone.alertTitles())
+        phone.assertAlerts("Goal")
     }
 
     fun aSwipedCardReturnsOnlyAfterARestart() {
@@ -154,7 +145,7 @@ class NodeTests {
         phone.runUntilScore(2)
         publish("update", 3)
         phone.runUntilScore(3)
-        assertEquals(listOf("Kick-off"), phone.alertTitles())
+        phone.assertAlerts("Kick-off")
     }
 
     fun aCardThatTheAppEndedReturnsAfterARestart() {
@@ -180,11 +171,16 @@ class NodeTests {
     fun aPhoneCatchesUpAfterDeletedMessages() {
         val phone = watchingFan()
         phone.control("android-offline")
-        for (goals in 1..101) sendToFcm { publish("update", goals) }
+        publish("update", 1)
+        Node.waitFor("FCM to accept the update") {
+            Node.api("GET", "$path/state")["outcome"]?.string == "apns_accepted"
+        }
+        Node.run("send_own_messages", phone.token, 100)
         phone.control("android-online")
-        assertTrue(null in phone.take(), "FCM has deleted no messages")
-        phone.deliver(listOf(null))
-        assertEquals(score(101), phone.card?.state)
+        val messages = phone.take()
+        assertEquals(listOf(null), messages)
+        phone.deliver(messages)
+        assertEquals(score(1), phone.card?.state)
     }
 
     fun aLostEndIsFetchedWhenTheAppOpens() {
@@ -202,7 +198,7 @@ class NodeTests {
         waitForStartState("joined")
         phone.carillon.refresh().await()
         phone.runUntilScore(0)
-        assertEquals(emptyList(), phone.alertTitles())
+        phone.assertAlerts()
     }
 
     fun aCardKeepsUpdatingWithANewToken() {
@@ -212,7 +208,7 @@ class NodeTests {
         phone.runUntilScore(1)
         publish("update", 2, alert("Goal"))
         phone.runUntilScore(2)
-        assertEquals(listOf("Kick-off", "Goal"), phone.alertTitles())
+        phone.assertAlerts("Kick-off", "Goal")
         assertEquals(1, devices(anna).single()["tokens"]?.list?.size)
     }
 
@@ -224,7 +220,7 @@ class NodeTests {
         phone.runUntilScore(1)
         publish("update", 2, alert("Goal"))
         phone.runUntilScore(2)
-        assertEquals(listOf("Kick-off", "Goal"), phone.alertTitles())
+        phone.assertAlerts("Kick-off", "Goal")
     }
 
     fun theNextUserNeverSeesAStoredMessageOfTheFormer() {
@@ -266,6 +262,6 @@ class NodeTests {
         phone.runUntil("the retry") { devices(anna).single()["muted"]?.boolean == true }
         publish("update", 1, alert("Goal"))
         phone.runUntilScore(1)
-        assertEquals(listOf("Kick-off"), phone.alertTitles())
+        phone.assertAlerts("Kick-off")
     }
 }

@@ -4,6 +4,8 @@ import java.lang.reflect.InvocationTargetException
 import java.lang.reflect.Modifier
 import kotlin.system.exitProcess
 
+private const val FAILURES_MAX: Int = 3
+
 private val suites: List<Class<*>> = listOf(
     JsonTests::class.java,
     CardTests::class.java,
@@ -21,13 +23,15 @@ fun main(filters: Array<String>) {
         .filter { Modifier.isPublic(it.modifiers) && !it.isSynthetic }
         .associateBy { "${it.declaringClass.simpleName}.${it.name}" }
         .filterKeys { name -> filters.isEmpty() || filters.any { it in name } }
-    val failures = tests.count { (name, test) ->
+    val failed = tests.asSequence().filter { (name, test) ->
         val began = System.nanoTime()
         val error = runCatching { test.invoke(test.declaringClass.getConstructor().newInstance()) }.exceptionOrNull()
         println("${if (error == null) "ok" else "FAILED"} $name (${(System.nanoTime() - began) / 1_000_000} ms)")
         ((error as? InvocationTargetException)?.cause ?: error)?.printStackTrace(System.out)
         error != null
     }
-    println("${tests.size} tests, $failures failed")
+    // With a broken node, each further test would wait until its deadline.
+    val failures = failed.take(FAILURES_MAX).count()
+    println("${tests.size} tests, $failures failed${if (failures == FAILURES_MAX) " before the run stopped" else ""}")
     exitProcess(if (failures == 0 && tests.isNotEmpty()) 0 else 1)
 }

@@ -24,17 +24,17 @@ internal object Node {
         )
     }
 
-    /** Calls a method of `Backend` in Tests/Kit/backend.py. */
+    /** Calls a method of `AndroidBackend` in node.py. */
     @Synchronized
-    fun run(vararg call: Any): Json? {
+    fun run(vararg call: Any?): Json? {
         requests.append(Json.write(call.toList())).append('\n').flush()
         val response = Json.parse(responses.readLine() ?: fail("the node's backend has exited"))
         response["error"]?.let { fail(it.string) }
         return response["result"]
     }
 
-    fun api(method: String, path: String, vararg body: Any): Json =
-        checkNotNull(run("call", "$method /v1/apps/$APP/$path", *body))
+    fun api(method: String, path: String, body: Any? = null): Json =
+        checkNotNull(run("call", "$method /v1/apps/$APP/$path", body?.let(Json::write)))
 
     fun simulator(command: String, vararg fields: Pair<String, Any>): Json =
         checkNotNull(run("simulator", command, fields.toMap()))
