@@ -2,6 +2,7 @@
 
 import json
 import sys
+import time
 import unittest
 from pathlib import Path
 from typing import Any
@@ -38,6 +39,12 @@ class AndroidNodes(Nodes):
 
     def expect(self, token: str, scores: dict[str, Any]) -> None:
         wait_for(f"the scores {scores}", lambda: self.scores(token) == scores)
+
+    def expect_end(self, token: str) -> None:
+        wait_for(
+            "the end",
+            lambda: [card["ongoing"] for card in self.control("android-phone", token=token)["shade"]] == [False],
+        )
 
     def alerts(self, token: str) -> list[str]:
         return [parsed(alert["alert"])["title"] for alert in self.control("android-phone", token=token)["alerts"]]
@@ -98,6 +105,8 @@ class OneNodeTests(unittest.TestCase):
         self.assertIn("too-large-for-fcm", [warning["rule"] for warning in response["warnings"]])
         nodes.score(name, 3)
         nodes.expect(token, {name: 3})
+        nodes.score(name, "9" * 4000, "end")
+        nodes.expect_end(token)
 
     def test_dead_and_foreign_tokens_are_taken_out_of_use(self) -> None:
         nodes = self.nodes
@@ -152,6 +161,67 @@ class ClusterTests(unittest.TestCase):
         wait_for("the iOS starts", lambda: accepted("second") == (300, 0))
         wait_for("the health condition", lambda: "cannot send to FCM" in nodes.health())
 
+    def test_an_important_event_that_waits_for_fcm_costs_ios_no_alert(self) -> None:
+        nodes = self.enterContext(AndroidNodes())
+        nodes.start()
+        android = nodes.android("ann", "red")
+        nodes.begin("red", "red")
+        nodes.expect(android, {"red": 1})
+        iphone = nodes.subscribe("red")
+        nodes.control("fcm-fault", status=503)
+
+        def unreached() -> int:
+            outcome = nodes.call(f"GET {APP}/activities/red/events/event-2")
+            return outcome.get("destinations", 0) - outcome.get("reached", 0)
+
+        def card() -> dict[str, Any]:
+            return nodes.control("device", token=iphone)["activities"][0]
+
+        nodes.send("red", {"aps": {"event": "update", "content-state": {"score": 2}}}, "?important=true")
+        wait_for("APNs' responses", lambda: unreached() == 1)
+        nodes.score("red", 3, alert={"title": "Goal", "body": "1:0"})
+        nodes.score("red", 4)
+        wait_for("the last update", lambda: parsed(card()["state"]) == {"score": 4})
+        self.assertEqual(card()["rings"], 1)
+        later = f"?not_before_ms={int(time.time() + 60) * 1000}"
+        nodes.send("red", {"aps": {"event": "update", "content-state": {"score": 5}}}, later)
+
+    def test_no_card_is_left_without_updates_by_a_limit_or_a_crash(self) -> None:
+        nodes = self.enterContext(AndroidNodes())
+        nodes.set(CARILLON_LIMITS_TOKENS_PER_ACTIVITY="2")
+        nodes.start()
+        tokens = [nodes.android(f"fan{number}", "red") for number in range(3)]
+        nodes.begin("red", "red")
+        nodes.score("red", 2)
+        for token in tokens:
+            nodes.expect(token, {"red": 2})
+        wait_for("the subscribers", lambda: nodes.call(f"GET {APP}/activities/red")["token_count"] == 3)
+        nodes.android("late", "red")
+        wait_for(
+            "the refusal", lambda: nodes.call(f"GET {APP}/activities/red")["funnel"]["failed"] == {"token-limit": 1}
+        )
+
+        token = nodes.android("ann", "blue")
+        nodes.control("fcm-fault", delay_ms=60_000)
+        nodes.begin("blue", "blue")
+        nodes.expect(token, {"blue": 1})
+        nodes.score("blue", 2, "end")
+        nodes.stop(["n1"], kill=True)
+        nodes.control("fcm-fault", clear=True)
+        nodes.start_nodes()
+        nodes.expect_end(token)
+
+    def test_an_end_follows_a_new_token(self) -> None:
+        nodes = self.enterContext(AndroidNodes())
+        nodes.start()
+        token = nodes.android("flo", "pink")
+        nodes.begin("pink", "pink")
+        nodes.expect(token, {"pink": 1})
+        token = nodes.control("android-rotate-token", token=token)["token"]
+        nodes.post("activities/pink/events", {"aps": {"event": "end", "content-state": {"score": 2}}})
+        nodes.call(f"POST {APP}/devices", {"user": "flo", "device": "pixel", "fcm_token": token})
+        nodes.expect_end(token)
+
     def test_cards_survive_a_failover_and_a_restore_but_not_an_erasure(self) -> None:
         nodes = self.enterContext(AndroidNodes(3))
         nodes.start()
@@ -170,11 +240,13 @@ class ClusterTests(unittest.TestCase):
         nodes.expect(kept, dict.fromkeys(matches, 2))
         self.assertEqual((len(nodes.alerts(kept)), nodes.scores(erased)), (6, dict.fromkeys(matches, 1)))
 
+        nodes.control("android-swipe", token=kept, activity=matches.pop())
         backup = nodes.run("export")
         nodes.stop(["n1", "n3"], kill=True)
         nodes.set(**{f"CARILLON_NODE_{name.upper()}_DATA_DIR": f"restored/{name}" for name in nodes.names})
         nodes.start_nodes()
         nodes.run("import -", stdin=backup)
+        nodes.post("activities/m5/events", {"aps": {"event": "update", "content-state": {"score": 3}}})
         nodes.score("m0", 3)
         nodes.expect(kept, dict.fromkeys(matches, 2) | {"m0": 3})
         self.assertEqual(len(nodes.alerts(kept)), 6)

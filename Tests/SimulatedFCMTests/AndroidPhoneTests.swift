@@ -36,13 +36,16 @@ import Testing
     }
 
     @Test func theNewerInstanceWins() {
-        scene.send("start", 10, ["instance": "2", "began": "100"])
+        scene.send("start", 10, ["instance": "2", "began": "10000"])
         scene.send("update", 20, ["instance": "1"])
-        scene.send("update", 21, ["instance": "3", "began": "99"])
+        scene.send("update", 9, ["instance": "3", "began": "5000"])
         #expect(scene.card?.state == "10")
+        // Another start of the same instance may have been accepted earlier.
+        scene.send("update", 11, ["instance": "2", "began": "8000"])
+        #expect(scene.card?.state == "11")
         #expect(scene.swipe())
-        scene.send("update", 5, ["instance": "1", "began": "101"])
-        #expect(scene.card?.instance == 1 && scene.card?.state == "5")
+        scene.send("update", 30, ["instance": "1", "began": "25000"])
+        #expect(scene.card?.instance == 1 && scene.card?.state == "30")
     }
 
     @Test func aLateAlertSoundsOnceAndKeepsTheNewestState() {

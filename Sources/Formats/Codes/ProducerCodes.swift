@@ -159,7 +159,7 @@ extension Code {
     /// A warning: the event fits into an APNs push, but not into an FCM message.
     public static let tooLargeForFCM: Code = Code(
         "CRL-P139", "too-large-for-fcm",
-        "Android devices will not get this event, because it exceeds FCM's 4,096 bytes. iOS devices will.",
+        "Android devices will not get this state, because it exceeds FCM's 4,096 bytes. iOS devices will.",
         "Shorten the state or the alert.")
 
     /// Area P: what the producer protocol may answer.

@@ -38,7 +38,7 @@ import Wire
                     item, destinations[0], .gone(status: 400, reason: "BadDeviceToken", sinceMilliseconds: nil))
             }
         }
-        #expect((1...80).contains(driver.core.events.rejections.trials[0]?.queuedCount ?? 0))
+        #expect((1...80).contains(driver.core.events.rejections.trials.values.first?.queuedCount ?? 0))
     }
 
     /// Each start is remembered for every device of its user, also when it could not be sent. It goes to all of

@@ -57,6 +57,18 @@ func fcmItem(_ payload: String, start: String = "", event: EventKind = .update, 
         #expect(shapes == [8, 6, 0])
     }
 
+    @Test func anEndAlwaysFitsAndOutlastsItsCard() {
+        let payload = #"{"aps":{"content-state":"\#(String(repeating: "x", count: 4_060))"}}"#
+        let end = FCMMessage(fcmItem(payload, event: .end), nowSeconds: 1_000)
+        #expect(end?.data.map(\.key) == ["carillon", "activity", "instance", "generation", "timestamp"])
+        #expect(end?.ttlSeconds == 172_800)
+        #expect(!FCMMessage.fits(Array(payload.utf8), activity: [], event: .end))
+    }
+
+    @Test func anUpdateThatHasWaitedIsStoredForLong() {
+        #expect(FCMMessage(fcmItem("{}", isFleeting: true), nowSeconds: 1_050)?.ttlSeconds == 3_550)
+    }
+
     @Test func errorsAreReadByTheirDetails() {
         func verdict(_ status: UInt16, _ code: String?, _ more: String? = nil) -> Verdict {
             let own = code.map {

@@ -190,10 +190,16 @@ class CardTests {
         assertEquals(3, app.shade[MATCH]?.generation)
     }
 
+    fun anEarlierStartOfTheSameInstanceUpdatesTheCard() {
+        app.receive("start", 10, "began" to (EPOCH + 10) * 1000)
+        app.receive("update", 11, "began" to EPOCH * 1000)
+        assertEquals(score(11), app.state)
+    }
+
     fun aVerdictDoesNotApplyToALaterUseOfTheName() {
-        app.receive("start", 0, "began" to 1)
+        app.receive("start", 0, "began" to EPOCH * 1000)
         server.respond = {
-            if (it.isCheck) app.receive("start", 1, "began" to 2)
+            if (it.isCheck) app.receive("start", 1, "began" to (EPOCH + 1) * 1000)
             CarillonResponse(200, """{"keep":false}""")
         }
         app.carillon.refresh().await()

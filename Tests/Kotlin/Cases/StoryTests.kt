@@ -93,6 +93,7 @@ private class Story(private val activity: String, private val random: Random) {
     val events: MutableList<Event> = mutableListOf()
     private val reusesInstance = random.nextBoolean()
     private var run = 0
+    private var began = 0L
     private var life = 0
     private var generation = 0
     private var floor = 0
@@ -105,6 +106,7 @@ private class Story(private val activity: String, private val random: Random) {
 
     private fun tellRun() {
         run++
+        began = (EPOCH + second + 1) * 1000L
         generation = 1
         floor = 0
         change("start")
@@ -149,7 +151,7 @@ private class Story(private val activity: String, private val random: Random) {
             second,
             "activity" to activity,
             "instance" to if (reusesInstance) 1 else run,
-            "began" to run.takeIf { reusesInstance || random.nextBoolean() },
+            "began" to began.takeIf { reusesInstance || random.nextBoolean() },
             "generation" to generation,
             "floor" to floor.takeIf { it > 0 },
             "attributes" to "$run".takeIf { hasAttributes },

@@ -61,7 +61,8 @@ enum ActivityCommand {
             let details = [token.token, token.attributesType, token.environment?.rawValue ?? "", token.quarantine]
                 .filter { !$0.isEmpty }
             return [
-                .init("\(token.kind.rawValue) token"), .init(token.user), .init(token.device), .init(state),
+                .init("\(token.isAndroid ? "FCM" : token.kind.rawValue) token"), .init(token.user), .init(token.device),
+                .init(state),
                 .init(age(token.registeredAtMilliseconds)), .init(details.joined(separator: ", ")),
             ]
         }
@@ -101,7 +102,7 @@ enum ActivityCommand {
                         "attributes_type": .string($0.attributesType), "user": .string($0.user),
                         "device": .string($0.device), "registered_at_ms": .integer($0.registeredAtMilliseconds),
                         "behind": .bool($0.isBehind), "quarantine": .string($0.quarantine),
-                        "environment": .string($0.environment?.rawValue ?? ""),
+                        "environment": .string($0.environment?.rawValue ?? ""), "android": .bool($0.isAndroid),
                     ]
                 }),
         ]

@@ -5,7 +5,7 @@ package final class CardEnvelope: Hashable, Sendable {
         package var instance: UInt32
         package var generation: UInt16
         package var floor: UInt16
-        /// When the instance was first started, in milliseconds since 1970.
+        /// When the card's start was accepted, in milliseconds since 1970.
         package var began: Int64?
         /// The payload of the start, which has the attributes; empty if that is no longer known.
         package var start: [UInt8] = []

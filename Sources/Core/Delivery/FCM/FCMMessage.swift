@@ -6,6 +6,10 @@ package struct FCMMessage {
     /// FCM's limit on all keys and values together.
     package static let bytesMax: Int = 4_096
     package static let fleetingSeconds: Int64 = 60
+    /// An update that has waited this long in its lane may miss its reminder, so it is not fleeting.
+    private static let fleetingAgeSecondsMax: Int64 = 45
+    /// For how long a phone keeps a card that gets no message.
+    private static let cardSeconds: Int64 = 48 * 3_600
     private static let storedSecondsMax: Int64 = 2_419_200
     /// More than all keys and numbers need.
     private static let additionsMax: Int = 250
@@ -13,15 +17,16 @@ package struct FCMMessage {
     package private(set) var data: [(key: String, value: String)] = []
     package let isHighPriority: Bool
     package let ttlSeconds: Int64
+    private var isWhole: Bool = true
 
-    /// Nil if the item has no envelope, or is too large. Only a start must have room for the attributes.
+    /// Nil if the item has no envelope, or is too large. Only a start must have room for the attributes, and
+    /// an end does without its state and alert if it has to.
     package init?(_ item: PushItem, nowSeconds: Int64) {
         guard let card = item.envelope?.content else { return nil }
         let aps: RawObject? = Self.aps(of: item.payload)
         let alert: [UInt8]? = item.quiet ? nil : aps?["alert"]
         isHighPriority = item.priority == 10 || item.event != .update || alert != nil
-        ttlSeconds = min(
-            max(0, item.expirationSeconds - nowSeconds), card.isFleeting ? Self.fleetingSeconds : Self.storedSecondsMax)
+        ttlSeconds = Self.ttl(of: item, isFleeting: card.isFleeting, nowSeconds)
         let isRemoval: Bool = item.offer.subject == .dismissal
         data = [("carillon", isRemoval ? "remove" : item.event.name)]
         add("activity", card.activity)
@@ -40,6 +45,10 @@ package struct FCMMessage {
             add("attributes", start["attributes"])
         }
         if size > Self.bytesMax, item.event != .start { data.removeLast(data.count - essential) }
+        for key in ["state", "alert"] where size > Self.bytesMax && item.event == .end {
+            data.removeAll { $0.key == key }
+            isWhole = false
+        }
         guard size <= Self.bytesMax else { return nil }
     }
 
@@ -53,7 +62,7 @@ package struct FCMMessage {
             priority: 5, expirationSeconds: 0, expiresAtMilliseconds: nil, payload: payload,
             layout: PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace))
         item.envelope = CardEnvelope(card)
-        return FCMMessage(item, nowSeconds: 0) != nil
+        return FCMMessage(item, nowSeconds: 0)?.isWhole == true
     }
 
     /// The request's JSON from the quote that closes its target.
@@ -69,6 +78,12 @@ package struct FCMMessage {
     private mutating func add(_ key: String, _ value: [UInt8]?) {
         guard let value, key == "activity" || !value.elementsEqual("null".utf8) else { return }
         data.append((key, String(decoding: value, as: UTF8.self)))
+    }
+
+    private static func ttl(of item: PushItem, isFleeting: Bool, _ now: Int64) -> Int64 {
+        let own: Int64 = min(max(0, item.expirationSeconds - now), storedSecondsMax)
+        if item.event == .end, item.expiresAtMilliseconds == nil, own > 0 { return max(own, cardSeconds) }
+        return isFleeting && now - item.timestampSeconds < fleetingAgeSecondsMax ? min(own, fleetingSeconds) : own
     }
 
     private static func aps(of payload: [UInt8]) -> RawObject? { RawObject(payload)?["aps"].flatMap { RawObject($0) } }

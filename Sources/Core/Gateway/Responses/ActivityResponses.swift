@@ -1,3 +1,4 @@
+import CarillonPrimitives
 import CarillonActivityTypes
 import CarillonDelivery
 import LiveActivity
@@ -37,6 +38,7 @@ extension TokenView {
             registeredAtMilliseconds: token.registeredAtMilliseconds, isBehind: token.isBehind,
             quarantine: token.fault?.name ?? "")
         environment = TokenEnvironment(token.destination.environment)
+        isAndroid = token.destination.provider == .fcm
     }
 }
 

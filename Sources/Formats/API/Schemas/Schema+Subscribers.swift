@@ -21,7 +21,7 @@ extension Schema {
         ["kind": .text.meaning("`update`, `start`, `ordinary` or `fcm`."), "token": .text.meaning("Abbreviated.")],
         optional: [
             "attributes_type": .text, "user": .text, "device": .text, "quarantine": .text, "environment": .text,
-            "registered_at_ms": .integer, "behind": .flag,
+            "registered_at_ms": .integer, "behind": .flag, "android": .flag,
         ])
     private static var device: Schema {
         var fields: [(key: String, value: Schema)] = [

@@ -87,6 +87,8 @@ public struct TokenView: Hashable, Sendable {
     public var quarantine: String
     /// The APNs environment that the token was registered with, if any.
     public var environment: TokenEnvironment?
+    /// Whether it is an FCM token. Its kind is then `update` for a card, and `start` for the device.
+    public var isAndroid: Bool = false
 
     /// Makes a view.
     public init(
@@ -113,6 +115,7 @@ public struct TokenView: Hashable, Sendable {
         isBehind = try header.flag("behind")
         quarantine = try header.text("quarantine", limit: 64)
         environment = try header.environment()
+        isAndroid = try header.flag("android")
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -125,6 +128,7 @@ public struct TokenView: Hashable, Sendable {
         header.flag("behind", isBehind)
         header.text("quarantine", quarantine)
         header.text("environment", environment?.rawValue ?? "")
+        header.flag("android", isAndroid)
     }
 }
 

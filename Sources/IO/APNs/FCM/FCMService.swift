@@ -41,6 +41,7 @@ package final class FCMService: Sendable {
 
     /// How long requests must have failed before that is reported.
     private static let failureMilliseconds: Int64 = 15_000
+    private static let foreignTokensMin: UInt64 = 3
 
     package let budget: LockedSendBudget
     private let state: Lock<State>
@@ -170,6 +171,10 @@ package final class FCMService: Sendable {
         }
         if let problem = app.problem, problem.milliseconds > failureMilliseconds || problem.reason.contains("refuses") {
             return problem.reason.replacing("APNs", with: "FCM")
+        }
+        let foreign: UInt64 = app.refused.filter { $0.reason == "SENDER_ID_MISMATCH" }.reduce(0) { $0 + $1.count }
+        if app.accepted == 0, foreign >= foreignTokensMin {
+            return "FCM answers SENDER_ID_MISMATCH for every token; the service account may be of another project"
         }
         return app.refusals.flatMap {
             $0.isWide && $0.milliseconds > failureMilliseconds ? "FCM answers \($0.reason)" : nil

@@ -4,9 +4,7 @@ internal import LiveActivity
 internal import Loops
 
 /// A Firebase service account's key file. It signs the requests for access tokens.
-///
-/// Threads: any; OpenSSL never changes a key that is only signed with.
-final class ServiceAccount: @unchecked Sendable {
+final class ServiceAccount: @unchecked Sendable {  // OpenSSL never changes a key that is only signed with.
     private static let scope: String = "https://www.googleapis.com/auth/firebase.messaging"
     private static let audience: String = "https://\(FCMApp.tokenHost)/token"
 

@@ -28,6 +28,10 @@ package struct AndroidPhone: Hashable, Sendable {
     package mutating func receive(_ data: [String: String], at now: Int64) -> Bool {
         guard let message: CardMessage = CardMessage(data) else { return false }
         guard isSignedIn else { return true }
+        guard message.kind != .remove || now >= checksNewCardsUntil else {
+            doubt(message, at: now)
+            return true
+        }
         var record: CardRecord = CardRecord(instance: message.instance, awaitsCheck: now < checksNewCardsUntil)
         if let known: CardRecord = self.record(message.activity, at: now) {
             let age: CardRecord.Age = known.age(of: message)
@@ -50,6 +54,7 @@ package struct AndroidPhone: Hashable, Sendable {
     /// Applies the response to a check of `card`, unless another instance has replaced the card meanwhile.
     package mutating func apply(_ check: CardCheck, to card: ListedCard, at now: Int64) {
         guard var record: CardRecord = record(card.activity, at: now), record.instance == card.instance else { return }
+        guard check != .remove || !record.awaitsCheck else { return entries[card.activity] = nil }
         record.apply(check, generation: card.generation)
         store(record, card.activity, at: now)
     }
@@ -100,6 +105,17 @@ package struct AndroidPhone: Hashable, Sendable {
     }
 
     // MARK: Records
+
+    private mutating func doubt(_ removal: CardMessage, at now: Int64) {
+        guard var record: CardRecord = record(removal.activity, at: now) else { return }
+        switch record.age(of: removal) {
+        case .older: break
+        case .newer: entries[removal.activity] = nil
+        case .same:
+            record.doubt(generation: removal.generation)
+            store(record, removal.activity, at: now)
+        }
+    }
 
     private static func isKept(_ entry: Entry, at now: Int64) -> Bool { now - entry.changedAt < 2 * dayMilliseconds }
 

@@ -20,7 +20,7 @@ struct CardRecord: Hashable, Sendable {
     private var removedGeneration: Int = -1
     /// When the ended card leaves the shade, in seconds since 1970; nil until the end.
     private var leavesAt: Int64?
-    private var awaitsCheck: Bool
+    private(set) var awaitsCheck: Bool
 
     init(instance: UInt64, awaitsCheck: Bool) {
         self.instance = instance
@@ -38,7 +38,10 @@ struct CardRecord: Hashable, Sendable {
 
     /// How the instance of a message relates to this one.
     func age(of message: CardMessage) -> Age {
-        if let began, let other: Int64 = message.began, began != other { return other > began ? .newer : .older }
+        if let began, let other: Int64 = message.began {
+            if other / 1_000 > max(timestamp, began / 1_000) { return .newer }
+            if other < began, message.timestamp < began / 1_000 { return .older }
+        }
         if message.instance == instance { return .same }
         return message.instance > instance ? .newer : .older
     }
@@ -70,6 +73,9 @@ struct CardRecord: Hashable, Sendable {
         awaitsCheck = false
         if case .state(let state, let timestamp, let staleDate) = check { show(state, timestamp, staleDate) }
     }
+
+    /// Hides the card until a check, after a removal that may have been meant for a former user.
+    mutating func doubt(generation removed: Int) { awaitsCheck = awaitsCheck || removed >= generation }
 
     mutating func swipe() {
         if leavesAt == nil { dismissedGeneration = generation } else { leavesAt = .min }

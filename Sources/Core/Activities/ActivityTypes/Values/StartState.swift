@@ -55,4 +55,6 @@ package enum StartState: UInt8, Hashable, Sendable {
 
     /// The reason in the record of a device that has Live Activities turned off.
     package static let activitiesOff: String = "activities-off"
+    /// The reason of a start that is not sent, because its card would exceed a limit on update tokens.
+    package static let tokenLimit: String = "token-limit"
 }

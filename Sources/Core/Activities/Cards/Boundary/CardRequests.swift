@@ -43,7 +43,9 @@ package final class CardRequests {
         }
         let keyState: KeyState? = events.keys.states[input.key]
         if case .check(let generation) = input.operation {
-            return keyState.map { check(generation, input, $0) } ?? .keep(nil)
+            if let keyState { return check(generation, input, keyState) }
+            // Nothing else would take away the card of a forgotten activity.
+            return registry.table.provider(of: input.name).limitsCardLifetime ? .keep(nil) : .remove(.activityEnded)
         }
         guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard input.operation == .end || context.settings.cardPolicies[input.name.app] != nil else {

@@ -74,8 +74,6 @@ final class StartPlan {
     }
 
     var instance: UInt32 { ledger.instance }
-    /// About when the instance got its first start, in milliseconds since 1970. It survives a failover.
-    var createdAt: Int64 { Int64(id >> 20) }
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 

@@ -31,7 +31,7 @@ final class Audiences {
         plan.topics.formUnion(request.targets.topics)
         events.mutes.setTopics(plan.topics, of: plan.keyState)
         guard context.settings.androidApps.contains(plan.ledger.app) else { return }
-        events.envelopes.add(request.storedEvent, began: plan.createdAt, in: plan.keyState)
+        events.envelopes.add(request.storedEvent, in: plan.keyState)
         if request.loadedAt != nil { events.reminders.noteAdoption(of: plan.keyState) }
     }
 

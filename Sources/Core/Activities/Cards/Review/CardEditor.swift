@@ -24,6 +24,8 @@ final class CardEditor {
         (self.records, self.sender, self.overdue) = (records, sender, overdue)
     }
 
+    var subscriptions: StartSubscriptions { sender.subscriptions }
+
     func confirm(_ facts: CardFacts, at place: Int, in plan: StartPlan) {
         guard var card = facts.sent.card else { return }
         (card.hasPredecessor, card.attempts, card.repeats) = (card.isReplacing, 0, 0)
@@ -45,7 +47,7 @@ final class CardEditor {
         }
         if sendsEnd { endToken(at: place, in: plan) }
         // A sign-out ends the subscriber itself.
-        if state != .signedOut { sender.subscriptions.cancel(at: place, in: plan) }
+        if state != .signedOut { subscriptions.cancel(at: place, in: plan) }
         records.set(state, at: place, in: plan)
         if fate != .unchanged { retire(as: fate, at: place, in: plan) }
         guard state == .dismissed, former != .dismissed, context.settings.emitsFeedback else { return }
@@ -107,7 +109,7 @@ final class CardEditor {
         } else if former.isVacant {
             former.card = former.card.map { Self.withdrawn($0, above: own) }
         }
-        sender.subscriptions.cancel(at: place, in: plan)
+        subscriptions.cancel(at: place, in: plan)
         records.set(.ended, at: place, in: plan)
         records.setCard(vacated, at: place, in: plan)
         let status: StartLedger.Status = StartLedger.Status(

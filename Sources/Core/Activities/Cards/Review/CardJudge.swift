@@ -112,11 +112,16 @@ final class CardJudge {
             seen = Seen(reportedAt: entry.reportedAt, cards: entry.generation > 0 ? [card] : [])
         }
         seen.provider = device?.token?.destination.provider ?? (sent.status.marks.contains(.onAndroid) ? .fcm : .apns)
-        if plan.keyState.tokenCount > 0 {
-            let token: Destination? = tokens.reportedToken(of: name, instance: plan.instance, plan.keyState)
+        let token: Destination? =
+            plan.keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, plan.keyState) : nil
+        if seen.provider.subscribesAtStart, let own = device?.token?.destination {
+            wanted.hasUpdate = plan.keyState.current?.isStart == false
+            wanted.hasRoom = token != nil || tokens.hasRoom(for: own, plan.keyState, plan.instance)
+        }
+        if let token {
             // A subscriber that a start has registered is of no use once the device has another token.
-            if token?.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
-                seen.tokenSince = token.flatMap { tokens.active[$0] }?.followsSinceMilliseconds
+            if token.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
+                seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
             if let request, seen.hasToken, sent.isVacant {
                 seen.startedItself = runsAlready(on: name, request, wanted.isFirstPass)

@@ -117,7 +117,9 @@ final class CardReviewer {
     /// Returns how many records it has looked at.
     @discardableResult
     private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
-        guard !places.isEmpty, !plan.hasEnded(now: context.now) else { return 0 }
+        // An Android card has no time limit, so it may still need a subscriber for the end.
+        let hasEnded: Bool = plan.hasEnded(now: context.now)
+        guard !places.isEmpty, !hasEnded || plan.isCurrent && registry.table.hasAndroid else { return 0 }
         let isFull: ByProvider<Bool> = ByProvider { plan.attemptCounts[$0] >= Self.inFlightMax }
         let hasRoom: Bool = !isFull[.apns] || registry.table.hasAndroid && !isFull[.fcm]
         guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
@@ -130,6 +132,7 @@ final class CardReviewer {
         let rules: CardRules = judge.rules(for: plan)
         var due: LargeMap<UInt64, [Due]> = LargeMap()
         for place in places where plan.ledger.status(at: place).state != .wanted || plan.ledger.card(at: place) != nil {
+            if hasEnded, !registry.table.provider(of: plan.ledger.device(at: place)).subscribesAtStart { continue }
             guard let start = review(place, in: plan, by: rules), let request = start.facts.request else { continue }
             if start.facts.sent.isVacant, request.closure == nil {
                 reconciler.admit(start.facts.name, to: request)
@@ -165,6 +168,7 @@ final class CardReviewer {
                 }
                 if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
                 return nil
+            case .subscribe: editor.subscriptions.resume(facts, at: place, in: plan)
             case .confirm where !facts.sent.isVacant: editor.confirm(facts, at: place, in: plan)
             case .end(let state, let fate, let sendsEnd):
                 // Older nodes could not store that the card is to return.

@@ -10,6 +10,8 @@ struct CardDecision: Equatable {
         case fail(StartState, detail: String)
         /// Records that the card is on the phone.
         case confirm
+        /// Sends the activity's events to a card that the phone may have, without another start.
+        case subscribe
         /// Records that the card is gone or must go. With `sendsEnd`, its token gets an end.
         case end(StartState, Card.Fate, sendsEnd: Bool)
     }

@@ -41,6 +41,10 @@ struct Wanted {
     /// Whether a start token that APNs has refused may be tried again.
     var mayTryToken: Bool = false
     var isLimited: Bool = false
+    /// Whether an update or an end has followed the start.
+    var hasUpdate: Bool = false
+    /// False if the subscriber that a start would add exceeds a limit on tokens.
+    var hasRoom: Bool = true
 }
 
 /// What Carillon has done for the device: its stored record.

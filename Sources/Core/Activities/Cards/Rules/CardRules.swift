@@ -26,7 +26,9 @@ struct CardRules {
     let lateStartMilliseconds: Int64
 
     func decide(_ wanted: Wanted, _ sent: Sent, _ seen: Seen, now: Int64) -> CardDecision {
-        if wanted.phase == .ended { return .wait(.activityEnded) }
+        if wanted.phase == .ended {
+            return CardDecision(lacksSubscriber(wanted, sent, seen) ? .subscribe : .wait(until: nil), .activityEnded)
+        }
         if sent.fate.isRevoked || wanted.isRevoked && sent.card == nil { return .wait(.endedByProducer) }
         if sent.state == .sending || sent.isInLane { return .wait(.starting, until: now + 1_000) }
         var decision: CardDecision
@@ -125,11 +127,14 @@ struct CardRules {
         -> CardDecision
     {
         if wanted.activitiesEnabled == false { return .wait(.activitiesOff) }
+        if wanted.hasUpdate || wanted.audience == .left, lacksSubscriber(wanted, sent, seen) {
+            return CardDecision(.subscribe, .tokenLost)
+        }
         guard wanted.audience == .member else { return .wait(wanted.audience.reason) }
         let present: CardReason = condition(sent, seen, sighting, now)
         guard let policy, let card = sent.card, card.generation < .max - 1 else { return .wait(present) }
         if card.fate == .restarted { return start(.replacement, .replacing, wanted, now) }
-        // Only a start subscribes such a phone, so it needs another after a crash, or with a new token or name.
+        // Without an update, only another start can create a card that the phone may lack.
         if seen.provider.subscribesAtStart, !seen.hasToken, !wanted.isClosed || sent.state == .joined {
             let time: Int64 = card.sentAt + (card.repeats < Self.quickRepeatsMax ? 0 : Self.repeatPauseMilliseconds)
             return time <= now ? start(.repeated, .startLost, wanted, now) : .wait(.startLost, until: time)
@@ -149,6 +154,15 @@ struct CardRules {
         guard card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.state != .joined
         else { return .wait(present) }
         return start(.renewal(attempt: card.attempts + 1), .renewing, wanted, now)
+    }
+
+    /// Whether a card that its start subscribes is cut off, as after a crash or with a new token or name.
+    private func lacksSubscriber(_ wanted: Wanted, _ sent: Sent, _ seen: Seen) -> Bool {
+        guard seen.provider.subscribesAtStart, !seen.hasToken, wanted.hasRoom, let token = wanted.startToken,
+            token.fault == nil, let card = sent.card, card.generation > 0, card.fate == .unchanged
+        else { return false }
+        return sent.state.mayHaveCard && sent.state != .sending && !sent.isInLane
+            && (wanted.audience == .member || wanted.audience == .left)
     }
 
     private func repeatTime(of card: Card, _ wanted: Wanted, _ seen: Seen) -> Int64? {
@@ -224,6 +238,7 @@ struct CardRules {
         guard wanted.activitiesEnabled != false else { return (.refused, StartState.activitiesOff) }
         guard let token = wanted.startToken else { return (.tokenless, "") }
         if let fault = token.fault, !wanted.mayTryToken { return (.refused, fault.name) }
+        guard wanted.hasRoom else { return (.refused, StartState.tokenLimit) }
         return wanted.isLimited ? (.limited, "") : nil
     }
 

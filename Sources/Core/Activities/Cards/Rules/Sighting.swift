@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonPrimitives
 import Wire
 
 /// What the phone's list says about the latest start.
@@ -50,7 +51,9 @@ enum Sighting: Equatable {
         if current.contains(where: { $0.status == .running }) { return .running }
         if current.contains(where: { $0.status == nil }) { return .arrived }
         if stopped.contains(where: { $0.generation == card.generation }) { return .gone(atTimeLimit: isOld) }
-        let hasNewerToken: Bool = !card.isReplacing && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
+        let hasNewerToken: Bool =
+            !card.isReplacing && !seen.provider.subscribesAtStart
+            && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
         return seen.reportedAt > card.sentAt && seen.isComplete && !hasNewerToken && card.generation > 0
             ? .missing : .unknown
     }

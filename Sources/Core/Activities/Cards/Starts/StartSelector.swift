@@ -161,7 +161,7 @@ final class StartSelector {
                 fallbacks.add(place, of: request)
             else { break }
             limits.count(facts.name, producer, for: request)
-        case .wait, .end: break
+        case .wait, .end, .subscribe: break
         }
         return nil
     }

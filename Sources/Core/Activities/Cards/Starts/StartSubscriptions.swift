@@ -30,66 +30,101 @@ final class StartSubscriptions {
         var content: CardEnvelope.Content = CardEnvelope.Content(
             activity: Array(request.keyState.stem.ownNameBytes), instance: request.plan.instance,
             generation: card.generation, floor: card.floor)
-        (content.start, content.began) = (Array(request.storedEvent.record.payload), request.plan.createdAt)
+        let start: EventRecord = request.storedEvent.record
+        (content.start, content.began) = (Array(start.payload), start.acceptedAtMilliseconds)
         return CardEnvelope(content)
     }
 
     /// Call it when a start may have reached the device, after its record has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
         let (plan, place): (StartPlan, Int) = (attempt.request.plan, attempt.place)
+        let wasSubscribed: Bool = subscriber(at: place, in: plan)?.destination.deviceToken == device
+        guard let address = attempt.card, let sentAt = plan.ledger.card(at: place)?.sentAt,
+            let token = add(address, of: device, at: place, in: plan, start: attempt.request),
+            let newest = plan.keyState.newest, !newest.isStart
+        else { return }
+        // A phone that has had the card may know the start's timestamp with an older state, and then drops the start's.
+        guard newest.born != attempt.state || !newest.isReleased || address.generation > 1 else {
+            return plan.keyState.catchUp(token, hasSettled: true)
+        }
+        // No other message can have brought the alert of an event that came after the start.
+        if !wasSubscribed, newest.born != attempt.state, newest.record.acceptedAtMilliseconds >= sentAt {
+            token.allowAlerts()
+        }
+        events.settler.welcome(token)
+    }
+
+    /// Subscribes a device that may have its card already. It gets the newest event, which can also create the card.
+    func resume(_ facts: CardFacts, at place: Int, in plan: StartPlan) {
+        guard let card = facts.sent.card, let device = facts.device?.token?.destination,
+            let start = plan.requests[card.request] ?? plan.anchor,
+            registry.table.isServed(facts.name, by: plan.keyState)
+        else { return }
+        let address: CardAddress = CardAddress(
+            start: CardEnvelopes.id(ofStart: card.request, instance: plan.instance, in: plan.keyState),
+            generation: card.generation, floor: card.floor)
+        guard let token = add(address, of: device, at: place, in: plan, start: start) else { return }
+        if plan.keyState.newest?.isStart == false { events.settler.welcome(token) }
+    }
+
+    /// Replaces the record's subscriber. The limits were checked before the start, so the starts in flight can exceed
+    /// them. Nil if the card is no longer wanted.
+    private func add(
+        _ address: CardAddress, of device: Destination, at place: Int, in plan: StartPlan, start: StartRequest
+    ) -> TokenEntry? {
         let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: place))
-        guard name.isNamed, let address = attempt.card, var card = plan.ledger.card(at: place) else { return }
+        guard name.isNamed, var card = plan.ledger.card(at: place) else { return nil }
         cancel(at: place, in: plan)
         let destination: Destination = address.subscriber(of: device)
-        guard events.tokens.active[destination] == nil, events.tokens.hasRoom(for: destination, keyState, plan.instance)
-        else { return context.outbox.counters.startsDropped += 1 }
+        guard events.tokens.active[destination] == nil else {
+            context.outbox.counters.startsDropped += 1
+            return nil
+        }
         // A token that has left its device keeps the time of the start, so that a sign-out since then covers it.
         let isCurrent: Bool = registry.table.owner(of: device) == name
         var row: TokenRow = TokenRow(
             activity: keyState.rowKey, instance: plan.instance,
             registeredAtMilliseconds: isCurrent ? registry.timeAfterSignOut(of: name) : card.sentAt, user: name.user,
             device: name.device)
-        row.producer = attempt.request.storedEvent.record.producer
+        row.producer = start.storedEvent.record.producer
         // The card may have been ended while its start was under way.
         let state: StartState = plan.ledger.status(at: place).state
         row.isReplaced = !state.mayHaveCard || address.generation < card.floor && card.fate != .restarted
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         token.setServed(true)
         context.buffer.write(keyState.shard, token.stored)
-        guard !row.isReplaced else { return }
+        guard !row.isReplaced else { return nil }
         if state != .joined { records.set(.joined, adding: .onAndroid, at: place, in: plan) }
         if card.confirmed < card.generation {
             card.confirm(card.generation)
             records.setCard(card, at: place, in: plan)
         }
         if !isCurrent { records.schedule.check(place, in: plan, at: context.now.wallMilliseconds) }
-        welcome(token, after: attempt, sentAt: card.sentAt)
+        return token
     }
 
     /// Stops the updates of a card that has gone, without telling the phone. A token that an app has registered stays.
     func cancel(at place: Int, in plan: StartPlan) {
-        guard plan.keyState.tokenCount > 0 || events.tokens.quarantine.count > 0 else { return }
-        let name: DeviceName = plan.ledger.device(at: place)
-        let owner: TokenOwner = TokenOwner(
-            keyState: plan.keyState, instance: plan.instance, user: name.user, device: name.device)
-        for held in events.tokens.quarantine.count > 0 ? events.tokens.quarantine.destinations(of: owner) : []
-        where held.provider.subscribesAtStart {
-            events.tokens.removeQuarantined(held)
+        if events.tokens.quarantine.count > 0 {
+            for held in events.tokens.quarantine.destinations(of: owner(at: place, in: plan))
+            where held.provider.subscribesAtStart {
+                events.tokens.removeQuarantined(held)
+            }
         }
-        guard let token = events.tokens.active[owner], token.destination.provider.subscribesAtStart else { return }
+        guard let token = subscriber(at: place, in: plan) else { return }
         context.buffer.recall(from: token, of: plan.keyState)
         events.settler.removeToken(token.destination)
     }
 
-    /// Gives the subscriber what its start did not carry.
-    private func welcome(_ token: TokenEntry, after attempt: StartPlan.Attempt, sentAt: Int64) {
-        let keyState: KeyState = token.keyState
-        guard let newest = keyState.newest, !newest.isStart else { return }
-        guard newest.born != attempt.state || !newest.isReleased else {
-            return keyState.catchUp(token, hasSettled: true)
+    private func subscriber(at place: Int, in plan: StartPlan) -> TokenEntry? {
+        guard plan.keyState.tokenCount > 0, let token = events.tokens.active[owner(at: place, in: plan)] else {
+            return nil
         }
-        // No earlier message can have brought the alert of an event that came after the first start.
-        if attempt.purpose == .first, newest.record.acceptedAtMilliseconds >= sentAt { token.allowAlerts() }
-        events.settler.welcome(token)
+        return token.destination.provider.subscribesAtStart ? token : nil
+    }
+
+    private func owner(at place: Int, in plan: StartPlan) -> TokenOwner {
+        let name: DeviceName = plan.ledger.device(at: place)
+        return TokenOwner(keyState: plan.keyState, instance: plan.instance, user: name.user, device: name.device)
     }
 }

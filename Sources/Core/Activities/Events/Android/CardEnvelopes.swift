@@ -5,21 +5,20 @@ import Wire
 
 /// Knows the starts whose attributes go into each message for an Android card.
 package final class CardEnvelopes {
-    private struct Start {
-        let event: StoredEvent
-        let began: Int64
-    }
-
     /// By `CardAddress.start`.
-    private var starts: [KeyState: [UInt64: Start]] = [:]
+    private var starts: [KeyState: [UInt64: StoredEvent]] = [:]
 
     /// `CardAddress.start` of the cards that this start creates. It is stored, so it must never change.
-    package static func id(of start: StoredEvent, in keyState: KeyState) -> UInt64 {
-        SipHash.hash(keyState.stem.ownNameBytes, seed: (start.record.eventMark, UInt64(start.record.instance)))
+    package static func id(ofStart eventMark: UInt64, instance: UInt32, in keyState: KeyState) -> UInt64 {
+        SipHash.hash(keyState.stem.ownNameBytes, seed: (eventMark, UInt64(instance)))
     }
 
-    package func add(_ start: StoredEvent, began: Int64, in keyState: KeyState) {
-        starts[keyState, default: [:]][Self.id(of: start, in: keyState)] = Start(event: start, began: began)
+    package static func id(of start: StoredEvent, in keyState: KeyState) -> UInt64 {
+        id(ofStart: start.record.eventMark, instance: start.record.instance, in: keyState)
+    }
+
+    package func add(_ start: StoredEvent, in keyState: KeyState) {
+        starts[keyState, default: [:]][Self.id(of: start, in: keyState)] = start
     }
 
     package func remove(_ start: StoredEvent, in keyState: KeyState) {
@@ -34,7 +33,7 @@ package final class CardEnvelopes {
             activity: Array(keyState.stem.ownNameBytes), instance: instance, generation: card.generation,
             floor: card.floor)
         if let start = starts[keyState]?[card.start] {
-            (content.start, content.began) = (Array(start.event.record.payload), start.began)
+            (content.start, content.began) = (Array(start.record.payload), start.record.acceptedAtMilliseconds)
         }
         return content
     }

@@ -57,8 +57,7 @@ package final class StateReminders {
         for _ in 0..<context.settings.releasesPerTurn {
             guard let keyState = checks.takeDue(now) else { return }
             guard let pace = paces.removeValue(forKey: keyState), keyState.isUsed else { continue }
-            let isBusy: Bool =
-                keyState.newest.map { $0.inLanes > 0 } == true || !context.shards.releases(keyState.shard)
+            let isBusy: Bool = !context.shards.releases(keyState.shard)
             if now < (pace.fleetingAt ?? pace.storedAt) + Self.minute || pace.fleetingAt != nil && isBusy {
                 watch(keyState, pace)
             } else if pace.fleetingAt != nil, let state = keyState.current {
@@ -79,6 +78,7 @@ package final class StateReminders {
             !state.isExpired(now: context.now)
         else { return }
         var cards: LargeMap<CardAddress, [Destination]> = LargeMap()
+        // A message that is still in its lane is too old to be fleeting when it leaves.
         for subscriber in keyState.audience(of: state) where subscriber.underWay == nil && !subscriber.lacks(state) {
             guard let card = CardAddress(subscriber.destination) else { continue }
             cards.change(card, from: []) { $0.append(subscriber.destination) }

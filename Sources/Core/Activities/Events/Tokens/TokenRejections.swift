@@ -15,8 +15,18 @@ package final class TokenRejections {
     /// How long a phone shows an activity at most (Docs/APNs.md 5.7), in milliseconds: then all its tokens die.
     private static let activityMilliseconds: Int64 = 8 * 3_600_000
 
-    /// The retry schedule of refused tokens, by app.
-    private(set) var trials: [UInt16: TokenTrials] = [:]
+    /// One provider's refusals say nothing about the other's tokens.
+    struct Scope: Hashable, Comparable {
+        let app: UInt16
+        let provider: PushProvider
+
+        static func < (left: Scope, right: Scope) -> Bool {
+            (left.app, left.provider.rawValue) < (right.app, right.provider.rawValue)
+        }
+    }
+
+    /// The retry schedules of refused tokens.
+    private(set) var trials: [Scope: TokenTrials] = [:]
     private var suspended: SuspendedTokens = SuspendedTokens()
 
     private let context: OwnerContext
@@ -40,12 +50,14 @@ package final class TokenRejections {
     private func refused(_ destination: Destination, _ fault: TokenFault) {
         guard let token = registry.table.token(destination) else { return }
         registry.noteRefusal(of: token, fault)
-        trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+        trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 
     /// How many device tokens were part of a recent mass refusal and have not been accepted since.
     package func startTokensDoubted(app: UInt16, now: Moment) -> Int {
-        guard trials[app]?.haveManyDied(now: now.bootMilliseconds) == true else { return 0 }
+        guard trials[Scope(app: app, provider: .apns)]?.haveManyDied(now: now.bootMilliseconds) == true else {
+            return 0
+        }
         return registry.doubtedCount(app: app)
     }
 
@@ -82,7 +94,7 @@ package final class TokenRejections {
             fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
         doubt.wasServed = entry.wasServed
         if let former = entry.doubt, former.fault != .environmentUnavailable {
-            _ = trials[destination.app]?.tried(isTaken: false, now: now.bootMilliseconds)
+            _ = trials[destination.scope]?.tried(isTaken: false, now: now.bootMilliseconds)
             doubt.tries = min(former.tries, .max - 1) + 1
             if fault == .dead, former.fault == .dead { doubt.sinceMilliseconds = former.sinceMilliseconds }
         }
@@ -106,18 +118,19 @@ package final class TokenRejections {
         guard doubt.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
         // A producer that registers one bad token again and again must not fill the queues. There are five of them.
-        if trials[destination.app]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
-            trials[destination.app]?.dropObsolete { tokens.quarantine[$0] != nil }
+        if trials[destination.scope]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
+            trials[destination.scope]?.dropObsolete { tokens.quarantine[$0] != nil }
         }
         if doubt.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
-            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot, until: end)
+            trials[destination.scope, default: TokenTrials()].retrySoon(
+                destination, after: pause, now: boot, until: end)
         } else if doubt.appChecksum != appChecksum(destination) {
-            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
+            trials[destination.scope, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
         } else if doubt.wasServed, doubt.tries < Self.servedTries {
-            trials[destination.app, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
+            trials[destination.scope, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
         } else {
-            trials[destination.app, default: TokenTrials()].wait(
+            trials[destination.scope, default: TokenTrials()].wait(
                 for: destination, tries: Int(doubt.tries), age: age, now: boot)
         }
     }
@@ -156,19 +169,19 @@ package final class TokenRejections {
             if tokens.quarantine[destination]?.doubt.fault == .environmentUnavailable { putOnTrial(destination) }
         }
         guard !trials.isEmpty else { return }
-        for app in trials.keys.sorted() where trials[app]!.isDue(now: now.bootMilliseconds) {
-            if trials[app]!.judgeDeaths(now: now.bootMilliseconds) {
-                registry.forgetDoubts(app: app)
-                context.outbox.emit(.notice(.tokensDied(app: app)))
+        for scope in trials.keys.sorted() where trials[scope]!.isDue(now: now.bootMilliseconds) {
+            if trials[scope]!.judgeDeaths(now: now.bootMilliseconds), scope.provider == .apns {
+                registry.forgetDoubts(app: scope.app)
+                context.outbox.emit(.notice(.tokensDied(app: scope.app)))
             }
-            for destination in trials[app]!.takeDoubted() { registry.doubt(ofDevice: destination) }
-            for destination in trials[app]!.takeDead(now: now.bootMilliseconds) {
+            for destination in trials[scope]!.takeDoubted() { registry.doubt(ofDevice: destination) }
+            for destination in trials[scope]!.takeDead(now: now.bootMilliseconds) {
                 if tokens.quarantine[destination]?.doubt.fault == .dead { tokens.removeQuarantined(destination) }
                 registry.removeIfStillDead(deviceToken: destination)
             }
-            var due = trials[app]!
+            var due = trials[scope]!
             let chosen = due.takeDue(now: now.bootMilliseconds) { tokens.quarantine[$0] != nil }
-            trials[app] = due
+            trials[scope] = due
             for destination in chosen { putOnTrial(destination) }
         }
     }
@@ -194,7 +207,7 @@ package final class TokenRejections {
     func noteServed(_ destination: Destination, _ entry: TokenEntry?) {
         guard destination.kind != .channel else { return }
         if !trials.isEmpty, !context.settings.isInOtherEnvironment(destination) {
-            trials[destination.app]?.noteServed(now: now.bootMilliseconds)
+            trials[destination.scope]?.noteServed(now: now.bootMilliseconds)
             registry.noteServed(app: destination.app)
         }
         // `StartSender` does this for start tokens, most of which need no lookup.
@@ -206,7 +219,9 @@ package final class TokenRejections {
         entry.doubt = nil
         guard doubt.fault != .environmentUnavailable else { return }
         context.outbox.counters.tokensRevived += 1
-        if trials[destination.app]?.tried(isTaken: true, now: now.bootMilliseconds) == true {
+        if trials[destination.scope]?.tried(isTaken: true, now: now.bootMilliseconds) == true,
+            destination.provider == .apns
+        {
             context.outbox.emit(.notice(.tokensRevived(app: destination.app)))
         }
     }
@@ -222,12 +237,14 @@ package final class TokenRejections {
             let doubt = takeOut(destination, .dead)
         else { return settler.removeToken(destination) }
         guard doubt.tries == 0 else { return wait(for: destination, doubt) }
-        trials[destination.app, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
+        trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 
     /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
     package func tokensDoubted(app: UInt16, now: Moment) -> Int {
-        guard let trials = trials[app], let kept = tokens.quarantine.deadCounts[app] else { return 0 }
+        guard let trials = trials[Scope(app: app, provider: .apns)], let kept = tokens.quarantine.deadCounts[app] else {
+            return 0
+        }
         let goesOn = trials.areAllScoutsRefused && kept >= TokenTrials.deathsMin
         return goesOn || trials.haveManyDied(now: now.bootMilliseconds) ? kept : 0
     }
@@ -314,4 +331,8 @@ package final class TokenRejections {
         guard isFromCurrentHost(token), let doubt = takeOut(token, .environmentUnavailable) else { return }
         wait(for: token, doubt)
     }
+}
+
+extension Destination {
+    fileprivate var scope: TokenRejections.Scope { TokenRejections.Scope(app: app, provider: provider) }
 }

@@ -1,4 +1,5 @@
 package import CarillonActivityTypes
+import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
@@ -47,6 +48,18 @@ extension KeyState {
         return protected.isUnsent
     }
 
+    /// Whether the record in the place has reached one provider's subscribers, and waits only in the other's lanes. It
+    /// then gives way, so that a slow provider costs the other no event.
+    private func waitsForOneProvider(now: Moment) -> Bool {
+        guard let protected, !holdsUnsent(now: now) else { return false }
+        var isDone: ByProvider<Bool?> = ByProvider { _ in nil }
+        for subscriber in audience(of: protected) where isDone[subscriber.destination.provider] != false {
+            isDone[subscriber.destination.provider] = !subscriber.hasUnderWay(protected)
+        }
+        return PushProvider.allCases.contains { isDone[$0] == true }
+            && PushProvider.allCases.allSatisfy { isDone[$0] != nil }
+    }
+
     /// What becomes of the newest record when another event arrives.
     package enum Fate {
         case replaced
@@ -65,7 +78,11 @@ extension KeyState {
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update && next.audience == nil
         guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
-        if old.yieldsPlace, !stands, next.replacesAlert(old, now) || protected?.isImportant == true { return .replaced }
+        if old.yieldsPlace, !stands,
+            next.replacesAlert(old, now) || protected?.isImportant == true && !waitsForOneProvider(now: now)
+        {
+            return .replaced
+        }
         if let protected, !protected.yieldsPlace {
             let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
             guard takesPlace, !holdsEnd(now: now) else { return .replaced }
@@ -98,7 +115,8 @@ extension KeyState {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
         if event.waits(now), newest.record.event == .update, newest.isDue(now: now), !protected.stands,
-            holdsEnd(now: now) || isAwaited(protected) && !protected.isExpired(now: now)
+            holdsEnd(now: now)
+                || isAwaited(protected) && !protected.isExpired(now: now) && !waitsForOneProvider(now: now)
         {
             return "an event cannot be scheduled while two earlier ones are waiting to be sent"
         }

@@ -66,9 +66,13 @@ internal data class CardRecord(
     private val isWithdrawn: Boolean get() = isRefused || generation <= removedGeneration
 
     /** Positive if the message is of a newer instance, and negative if it is of an older one. */
-    fun ageAgainst(message: Message): Int = when {
-        began != null && message.began != null && began != message.began -> message.began.compareTo(began)
-        else -> message.instance.compareTo(instance)
+    fun ageAgainst(message: Message): Int {
+        // The instances of a forgotten name begin again, and the starts of one instance differ in `began`.
+        if (began != null && message.began != null) {
+            if (message.began / 1000 > maxOf(timestamp, began / 1000)) return 1
+            if (message.began < began && message.timestamp < began / 1000) return -1
+        }
+        return message.instance.compareTo(instance)
     }
 
     /** Takes in a message of the same instance. */
