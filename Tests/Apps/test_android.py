@@ -222,6 +222,23 @@ class ClusterTests(unittest.TestCase):
         nodes.call(f"POST {APP}/devices", {"user": "flo", "device": "pixel", "fcm_token": token})
         nodes.expect_end(token)
 
+    def test_a_start_that_a_node_without_the_key_has_failed_is_sent_later(self) -> None:
+        nodes = self.enterContext(AndroidNodes())
+        nodes.start()
+        token = nodes.android("ann", "red")
+
+        def restart(key_file: str) -> None:
+            nodes.stop(["n1"], kill=False)
+            nodes.set(CARILLON_APP_CRICKET_FCM_KEY_FILE=key_file)
+            nodes.start_nodes()
+
+        restart("")
+        nodes.begin("red", "red")
+        outcome = f"GET {APP}/activities/red/events/event-1"
+        wait_for("the failure", lambda: nodes.call(outcome).get("reason") == "fcm-not-configured")
+        restart("data/simulator/service-account.json")
+        nodes.expect(token, {"red": 1})
+
     def test_cards_survive_a_failover_and_a_restore_but_not_an_erasure(self) -> None:
         nodes = self.enterContext(AndroidNodes(3))
         nodes.start()

@@ -207,8 +207,8 @@ extension Code {
     public static let budgetShort = condition(
         134, "budget-short",
         "Updates have been pending for more than 15 s because their app has exhausted its send budget.",
-        "Publish less often, or raise the rates in [budget.app] if APNs allows it. For Android, ask Google for a higher "
-            + "quota and set fcm_per_minute.")
+        "Publish less often, or raise the rates in [budget.app] if APNs allows it. For Android, ask Google for a "
+            + "higher quota and set fcm_per_minute.")
     /// APNs did not serve the requests on this connection, but served others.
     public static let connectionReplaced = condition(
         135, "connection-replaced", "A degraded APNs connection was replaced in the last 5 minutes.",
@@ -230,7 +230,7 @@ extension Code {
     /// iOS devices are not affected.
     public static let fcmFailing: Code = condition(
         177, "fcm-failing", "A node cannot send to an app's Android devices.",
-        "Run carillon doctor, which checks the service account, the project and the connection to FCM.")
+        "Run carillon doctor with the node's variables, to check the service account, project and connection.")
 
     /// The refusals are doubted, because thousands of people do not delete an app within a minute.
     public static let tokensDied = condition(

@@ -195,8 +195,11 @@ class NodeTests {
         val phone = fan()
         start()
         phone.takeUntil(score(0))
-        waitForStartState("joined")
-        phone.carillon.refresh().await()
+        // A list that comes just after the start may have been made before it, and so proves nothing.
+        Node.waitFor("a list to show the loss", { Node.api("GET", path).text }) {
+            phone.carillon.refresh().await()
+            Node.api("GET", path)["starts"]?.list.orEmpty().any { it["card"]?.string == "start-lost" }
+        }
         phone.runUntilScore(0)
         phone.assertAlerts()
     }

@@ -13,9 +13,9 @@ enum DoctorCommand {
         "doctor", "Check the setup, from the configuration to APNs.",
         details: """
             Checks the configuration, keys, DNS, TLS, APNs credentials, clock, Broadcast capability, Firebase \
-            service account and cluster, and prints one line for each with the remedy. Run it on a node's machine: it reads the provider key and \
-            connects to APNs itself. Without --token, no request reaches a phone. Exits with status 0 if no check \
-            failed, 78 if the configuration is invalid, and 1 if another check failed.
+            service account and cluster, and prints one line for each with the remedy. Run it on a node's machine: it \
+            reads the provider key and connects to APNs itself. Without --token, no request reaches a phone. Exits \
+            with status 0 if no check failed, 78 if the configuration is invalid, and 1 if another check failed.
             """,
         options: [
             .text("app", "APP", "Check only this app.").variable("CARILLON_APP"),

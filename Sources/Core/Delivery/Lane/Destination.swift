@@ -46,7 +46,7 @@ public struct Destination: Hashable, Sendable {
         set { if provider == .apns { tag = tag & 0xF | (newValue?.rawValue ?? 0) << 4 } }
     }
 
-    /// FCM's addresses begin with `@`. A device's is of kind `startToken`, and that of one of its cards of kind `token`.
+    /// FCM's addresses begin with `@`. A device's is of kind `startToken`, and a card's of kind `token`.
     package var provider: PushProvider { tag & 0x80 == 0 ? .apns : .fcm }
 
     /// The kind of a token in listings and webhooks.

@@ -177,7 +177,8 @@ package final class FCMService: Sendable {
             return "FCM answers SENDER_ID_MISMATCH for every token; the service account may be of another project"
         }
         return app.refusals.flatMap {
-            $0.isWide && $0.milliseconds > failureMilliseconds ? "FCM answers \($0.reason)" : nil
+            $0.isWide && $0.milliseconds > failureMilliseconds && $0.reason != FCMClassifier.tooLarge
+                ? "FCM answers \($0.reason)" : nil
         }
     }
 

@@ -116,6 +116,8 @@ final class CardJudge {
             plan.keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, plan.keyState) : nil
         if seen.provider.subscribesAtStart, let own = device?.token?.destination {
             wanted.hasUpdate = plan.keyState.current?.isStart == false
+            wanted.hasGainedKey =
+                sent.status.reason == FCMClassifier.notConfigured && context.settings.androidApps.contains(name.app)
             wanted.hasRoom = token != nil || tokens.hasRoom(for: own, plan.keyState, plan.instance)
         }
         if let token {

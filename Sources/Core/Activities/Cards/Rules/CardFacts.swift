@@ -45,6 +45,8 @@ struct Wanted {
     var hasUpdate: Bool = false
     /// False if the subscriber that a start would add exceeds a limit on tokens.
     var hasRoom: Bool = true
+    /// Whether the last start failed because its node lacked the provider's key, which this one has.
+    var hasGainedKey: Bool = false
 }
 
 /// What Carillon has done for the device: its stored record.

@@ -78,6 +78,7 @@ struct CardRules {
     private func mayRetry(_ wanted: Wanted, _ sent: Sent, _ seen: Seen, _ now: Int64) -> Bool {
         let since: Int64 = sent.status.since
         guard let failure = sent.status.failure, !wanted.isFirstPass || since >= wanted.dueAt else { return true }
+        if wanted.hasGainedKey { return true }
         if failure == .activitiesOff { return wanted.activitiesEnabled == true }
         guard let token = wanted.startToken, token.fault == nil else { return false }
         let hasNewToken: Bool =
