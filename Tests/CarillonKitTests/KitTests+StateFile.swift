@@ -21,6 +21,30 @@ extension KitTests {
         #expect(try app.devices().first?.topics.array.map(\.string) == ["team.blue"])
     }
 
+    /// With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing.
+    @Test func aStateFileOfRelease04OpensWhole() async throws {
+        let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        let fixture = tests.appendingPathComponent("Fixtures/releases/0.4/kit-state.json")
+        let app = try await TestApp()
+        if ProcessInfo.processInfo.environment["CARILLON_WRITE_GOLDEN"] != nil, (try? Data(contentsOf: fixture)) == nil
+        {
+            app.kit.setMuted(true, topic: app.topic)
+            try await app.startLocally()
+            app.kit.follow("team.blue")
+            await app.advance(5)
+            try Data(contentsOf: app.file).write(to: fixture)
+        }
+        await app.terminate()
+        try Data(contentsOf: fixture).write(to: app.file)
+        let texts = try [
+            Data(contentsOf: fixture), JSONEncoder().encode(Store(file: JSONStateFile(url: app.file)).state),
+        ]
+        .map {
+            try JSONSerialization.data(withJSONObject: JSONSerialization.jsonObject(with: $0), options: .sortedKeys)
+        }
+        #expect(texts[0] == texts[1])
+    }
+
     @Test(arguments: [false, true]) func rule14ACopiedFileMakesASecondDevice(isLocked: Bool) async throws {
         let first = try await TestApp()
         first.kit.setNotificationToken(Data(UUID().uuidString.utf8))

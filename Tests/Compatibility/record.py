@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import lzma
 import re
 import subprocess
 import time
@@ -34,6 +35,13 @@ def record_data(binary: Path, release: Path, nodes: int) -> None:
     (release / f"stored-{nodes}.json").write_text(json.dumps({"time": now, "checks": checks}, indent=1) + "\n")
 
 
+def record_export(binary: Path, release: Path) -> None:
+    with Cluster(binary, release, 1) as cluster:
+        recorded_at = json.loads((release / "stored-1.json").read_text())["time"]
+        stored_data.resume(cluster, release / "stored-1.tar.xz", recorded_at)
+        (release / "export.ndjson.xz").write_bytes(lzma.compress(cluster.run("export").encode()))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("release", help="for example 0.2")
@@ -46,11 +54,13 @@ def main() -> None:
     release.mkdir(exist_ok=True)
     for nodes, read in ((1, surface.one_node), (3, surface.three_nodes)):
         text = subprocess.check_output([binary, "config", "default", "--nodes", str(nodes)], text=True)
+        text = text.replace('fcm_key_file = ""', 'fcm_key_file = "data/simulator/service-account.json"')
         (release / f"cluster-{nodes}.toml").write_text(re.sub(r"(?m)^(#.*)?\n", "", text))
         with Cluster(binary, release, nodes) as cluster:
             cluster.start()
             write_lines(release / f"surface-{nodes}.txt", read(cluster))
         record_data(binary, release, nodes)
+    record_export(binary, release)
     write_lines(release / "swift-api.txt", swift_api.read(arguments.modules))
 
 

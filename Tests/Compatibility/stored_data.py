@@ -1,5 +1,6 @@
 """The contents of a recorded data directory: how they are written, and how they are read back."""
 
+import json
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,18 @@ def payload(counter: int, event: str = "update") -> dict[str, Any]:
 def deliver(cluster: Cluster, path: str, query: str, body: Any, key: str) -> None:
     cluster.call(f"POST {path}/events?{query}", body, key)
     wait_for(f"delivery of {key}", lambda: cluster.call(f"GET {path}/events/{key}")["outcome"] == "apns_accepted")
+
+
+def write_match(cluster: Cluster) -> list[str]:
+    """Stores a split activity with a muted Android card. Returns the paths that show it."""
+    match = f"{APP}/activities/final"
+    token = json.loads(cluster.run('apns-simulator control {"command":"android-add"}'))
+    lines = [{"device": f"d{number}", "topics": ["all"]} for number in range(10_000)]
+    lines.append({"user": "bob", "device": "pixel", "fcm_token": token["tokens"][0], "topics": ["all"], "muted": True})
+    cluster.call(f"POST {APP}/devices", "\n".join(map(json.dumps, lines)))
+    deliver(cluster, match, "topic=all", payload(0, "start"), "kick-off")
+    deliver(cluster, match, "", payload(1), "goal")
+    return [f"{match}/state", f"{match}/events/goal", f"{APP}/devices?user=bob", match]
 
 
 def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
@@ -44,6 +57,7 @@ def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
     deliver(cluster, ORDERS[4], "event=start&user=ann", payload(0, "start"), "started")
     cluster.call(f"POST {ORDERS[5]}/events?not_before_ms={(now + 3600) * 1000}", payload(5), "later")
     paths = [f"{APP}/channels", f"{CHANNEL}/events/goal", *ORDERS, *(f"{path}/state" for path in [CHANNEL, *ORDERS])]
+    paths += write_match(cluster)
     repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
     return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
 

@@ -4,6 +4,7 @@ CARILLON_BINARY and CARILLON_MODULES select the build to test; the default is th
 """
 
 import json
+import lzma
 import os
 import re
 import unittest
@@ -77,6 +78,24 @@ class Release02(unittest.TestCase):
 
 class Release03(Release02):
     release: Path = RELEASES / "0.3"
+
+    def test_export(self) -> None:
+        def records(export: str) -> list[tuple[str, ...]]:
+            lines = [json.loads(line) for line in export.splitlines()]
+            names = ("type", "activity", "user", "device", "token", "fcm_token", "fcm_card")
+            return sorted(tuple(line.get(name, "") for name in names) for line in lines if "channel" not in line)
+
+        export = lzma.decompress((self.release / "export.ndjson.xz").read_bytes()).decode()
+        cluster = self.enterContext(Cluster(BINARY, self.release, 1))
+        cluster.set_clock(json.loads(export.partition("\n")[0])["exported_at_ms"] // 1000 + 60)
+        cluster.start()
+        # A new simulator does not have the export's channels, so those lines are refused.
+        cluster.run("import -", stdin=export, statuses=(65,))
+        self.assertEqual(records(cluster.run("export")), records(export))
+
+
+class Release04(Release03):
+    release: Path = RELEASES / "0.4"
 
 
 class Release01(unittest.TestCase):

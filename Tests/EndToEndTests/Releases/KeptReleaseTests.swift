@@ -24,7 +24,9 @@ extension EndToEnd {
         }
 
         /// With CARILLON_WRITE_GOLDEN=1 this also packs the data directory of a release that has none yet.
-        @Test(.timeLimit(.minutes(1)), arguments: ["0.2", "0.3"]) func itsSessionGetsTheSameResponses(release: String)
+        @Test(.timeLimit(.minutes(1)), arguments: ["0.2", "0.3", "0.4"]) func itsSessionGetsTheSameResponses(
+            release: String
+        )
             throws
         {
             let trial = try Trial()
@@ -37,7 +39,9 @@ extension EndToEnd {
             _ = try run("/bin/tar", ["-czf", archive] + options + ["n1"], trial)
         }
 
-        @Test(.timeLimit(.minutes(1)), arguments: [("0.2", "data"), ("0.2", "data-layout-4"), ("0.3", "data")])
+        @Test(
+            .timeLimit(.minutes(1)),
+            arguments: [("0.2", "data"), ("0.2", "data-layout-4"), ("0.3", "data"), ("0.4", "data")])
         func aNodeGoesOnFromItsDirectory(release: String, archive: String) throws {
             let trial = try Trial(startsNode: false)
             defer { trial.end() }

@@ -1,8 +1,10 @@
 package carillon.tests
 
 import carillon.kit.FileStorage
+import java.io.File
 import java.io.IOException
 import java.nio.file.Files
+import kotlin.test.assertContains
 import kotlin.test.assertEquals
 import kotlin.test.assertFalse
 import kotlin.test.assertNotEquals
@@ -26,6 +28,22 @@ class StorageTests {
         } finally {
             directory.deleteRecursively()
         }
+    }
+
+    /** With CARILLON_WRITE_GOLDEN=1 this first records the file if it is missing. */
+    fun aStateOfRelease04Opens() {
+        val fixture = File("Tests/Fixtures/releases/0.4/android-state.json")
+        if (System.getenv("CARILLON_WRITE_GOLDEN") != null && !fixture.exists()) {
+            val app = server.signedInApp(storage)
+            app.carillon.follow("team.red").await()
+            app.receive("start", 5, "attributes" to "\"Köln\"")
+            fixture.writeText("${storage.text}\n")
+        }
+        storage.text = fixture.readText()
+        val app = TestApp(server, storage)
+        app.receive("update", 6, "attributes" to null)
+        assertEquals("\"Köln\"" to score(6), app.shade.getValue(MATCH).run { attributes to state })
+        assertContains(fixture.readText(), app.carillon.deviceId)
     }
 
     fun aDeviceIdIsSavedBeforeTheAppSeesIt() {
