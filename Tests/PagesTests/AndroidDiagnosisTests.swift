@@ -1,5 +1,4 @@
 import CarillonAPI
-import CarillonAPI
 import CarillonOverview
 import LiveActivity
 import Testing

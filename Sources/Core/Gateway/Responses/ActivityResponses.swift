@@ -1,6 +1,6 @@
-import CarillonPrimitives
 import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
 import LiveActivity
 import Wire
 
