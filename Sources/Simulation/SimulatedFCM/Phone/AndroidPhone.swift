@@ -54,7 +54,9 @@ package struct AndroidPhone: Hashable, Sendable {
     /// Applies the response to a check of `card`, unless another instance has replaced the card meanwhile.
     package mutating func apply(_ check: CardCheck, to card: ListedCard, at now: Int64) {
         guard var record: CardRecord = record(card.activity, at: now), record.instance == card.instance else { return }
-        guard check != .remove || !record.awaitsCheck else { return entries[card.activity] = nil }
+        if check == .remove, record.awaitsCheck, record.listing(card.activity)?.generation == card.generation {
+            return entries[card.activity] = nil
+        }
         record.apply(check, generation: card.generation)
         store(record, card.activity, at: now)
     }
