@@ -201,7 +201,7 @@ class Webhooks(unittest.TestCase):
         node.call(f"POST {APP}/activities/over/tokens/remove", {"token": ended, "reason": "dismissed"})
         node.publish("d", f"?expires_at_ms={int(time.time() * 1000) + 1000}")
         node.stop(["n1"], kill=False)
-        dismissal = anna | {"user": user, "activity": "c", "instance": 1}
+        dismissal = anna | {"user": user, "activity": "c", "instance": 1, "platform": "ios"}
         self.assertEqual(receiver.data("activity.dismissed", 1), [dismissal])
         outcomes = {data["activity"]: data["outcome"] for data in receiver.data("event.failed", 3)}
         self.assertEqual(outcomes, {"a": "failed", "b": "failed", "d": "expired"})

@@ -57,7 +57,8 @@ def write(cluster: Cluster, now: int) -> list[dict[str, Any]]:
     deliver(cluster, ORDERS[4], "event=start&user=ann", payload(0, "start"), "started")
     cluster.call(f"POST {ORDERS[5]}/events?not_before_ms={(now + 3600) * 1000}", payload(5), "later")
     paths = [f"{APP}/channels", f"{CHANNEL}/events/goal", *ORDERS, *(f"{path}/state" for path in [CHANNEL, *ORDERS])]
-    paths += write_match(cluster)
+    if "fcm_key_file" in (cluster.directory / "cluster.toml").read_text():
+        paths += write_match(cluster)
     repeat = {"line": f"POST {ORDERS[0]}/events?revision=7", "body": payload(0), "key": "placed-0"}
     return [*({"line": f"GET {path}"} for path in paths), *checks, repeat]
 

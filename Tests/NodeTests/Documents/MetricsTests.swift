@@ -66,8 +66,9 @@ import Testing
         let bytes = try await client.nodeStatus()
         await client.close()
         let document = try JSONValue(parsing: bytes.span, limits: JSONLimits(bytesMax: 1 << 20))
-        // A node that is alone has no planes.
-        for group in Metrics.all where !["mesh.control", "mesh.data"].contains(title(group.path)) {
+        // A node that is alone has no planes, and this one has no Android app.
+        for group in Metrics.all
+        where !["mesh.control", "mesh.data"].contains(title(group.path)) && group.path.first?.member != "android" {
             var objects = [document]
             for step in group.path {
                 let found = try objects.map { try #require($0[step.member], "\(title(group.path))") }

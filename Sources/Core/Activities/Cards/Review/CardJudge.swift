@@ -217,8 +217,9 @@ final class CardJudge {
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
     /// After a restore, records may merely be missing.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
-        plan.ledger.place(of: name) == nil
-            && plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device)) == nil
+        // A guest's card may be about to pass to this user, unless it has passed to another.
+        let guest: Int? = plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device))
+        return plan.ledger.place(of: name) == nil && guest.map { plan.ledger.sent(at: $0).fate == .withdrawn } != false
             && plan.anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } == true
             && audiences.request(including: name, card: nil, in: plan) == nil
     }
