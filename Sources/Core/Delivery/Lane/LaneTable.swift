@@ -86,6 +86,11 @@ public final class LaneTable {
         return outlets[outlet.index].ready.count
     }
 
+    /// Those of `readyCount` that are not of a large audience.
+    func smallReadyCount(_ outlet: Outlet) -> Int {
+        outlet.index < outlets.count ? outlets[outlet.index].ready.smallCount : 0
+    }
+
     /// When `tick` is due, in milliseconds since boot.
     public var nextDeadline: Int64? {
         var next = resting.first?.key ?? .max

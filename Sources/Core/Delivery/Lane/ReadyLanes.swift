@@ -14,7 +14,7 @@ struct ReadyLanes {
         /// line, because most of a large audience may come back at once with a fresh stamp.
         var isAgain: Bool = false
 
-        fileprivate var line: Int { (isUrgent ? 0 : 4) + (isBulk ? 2 : 0) + (isAgain ? 0 : 1) }
+        fileprivate var line: Int { (isUrgent ? 0 : 4) + (isBulk ? bulkBit : 0) + (isAgain ? 0 : 1) }
     }
 
     private struct Line {
@@ -47,6 +47,7 @@ struct ReadyLanes {
     }
 
     private static let queues: Int = 4
+    private static let bulkBit: Int = 2
     private static let urgentBulkLine: Int = Place(isBulk: true, isUrgent: true, isAgain: true).line
     private static let plainBulkLine: Int = Place(isBulk: true, isAgain: true).line
     /// How many turns in a row plain updates for large audiences give up.
@@ -57,6 +58,13 @@ struct ReadyLanes {
     private var nextQueue: Int = 0
     private var yields: Int = 0
     private(set) var count: Int = 0
+
+    /// How many are not of a large audience.
+    var smallCount: Int {
+        var sum: Int = 0
+        for line in lines.indices where line & Self.bulkBit == 0 { sum += lines[line].count }
+        return sum
+    }
 
     mutating func append(_ slot: Int32, at place: Place) {
         lines[place.line].append(slot)

@@ -46,6 +46,7 @@ public final class ConnectionPool {
     private var earnNotBefore = Int64.min
     private var isChurnReported = false
     private var circuit = Circuit()
+    private var spare: SpareConnection = SpareConnection()
     /// Sick connections replaced since one served well.
     private var fruitless = 0
     private var replaceNotBefore = Int64.min
@@ -79,6 +80,11 @@ public final class ConnectionPool {
         let hasHealthy = hasHealthy
         let sum = connections.reduce(0) { $0 + (hasHealthy && $1.sickness != nil ? 0 : $1.room(settings)) }
         return circuit.isTrying ? min(sum, max(0, 1 - openInUse)) : sum
+    }
+
+    /// The part of `room` that large audiences may use.
+    var bulkRoom: Int {
+        max(0, room - (spare.index(in: connections, settings).map { connections[$0].room(settings) } ?? 0))
     }
 
     /// Sick connections get requests only while there is no other.
@@ -119,13 +125,15 @@ public final class ConnectionPool {
 
     /// The connection for the next request: the least loaded one with room; nil when there is none. Among equals
     /// one that still has to prove itself goes first, because only an answer opens it to more than one stream.
-    public func choose() -> ConnectionID? {
+    /// A request that `isBulk` gets the spare connection only if no other has room.
+    public func choose(isBulk: Bool = false) -> ConnectionID? {
         guard !circuit.isOpen, !circuit.isTrying || openInUse == 0 else { return nil }
         let hasHealthy = hasHealthy
+        let avoided: Int? = isBulk ? spare.index(in: connections, settings) : nil
         var best: (load: Int, at: Int)?
         for (at, connection) in connections.enumerated() where connection.room(settings) > 0 {
             if hasHealthy, connection.sickness != nil { continue }
-            let load = connection.inUse * 2 + (connection.isProven ? 1 : 0)
+            let load = at == avoided ? .max : connection.inUse * 2 + (connection.isProven ? 1 : 0)
             if best == nil || load < best!.load { best = (load, at) }
         }
         return best.map { connections[$0.at].id }
@@ -168,6 +176,7 @@ public final class ConnectionPool {
     /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
     /// request until the peer sends something. It is pinged if no other connection has room.
     public func wake(now: Moment) {
+        spare.expire(now: now.bootMilliseconds)
         for at in connections.indices { connections[at].noteSilence(now, settings) }
         if room == 0 { pingQuiet(now) }
     }
@@ -183,6 +192,9 @@ public final class ConnectionPool {
         isStarted = true
         grow(now)
     }
+
+    /// Notes that the pool also carries pushes that are not for large audiences.
+    func noteSmallPush(now: Moment) { spare.noteSmallPush(now: now.bootMilliseconds) }
 
     /// A request was handed to a connection that `choose` named.
     public func requestStarted(_ id: ConnectionID, now: Moment) {

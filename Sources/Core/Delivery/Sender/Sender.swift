@@ -139,7 +139,14 @@ public final class Sender {
 
     /// Whether `dispatch` would make a request on the route, or ask its pool for a connection.
     public func canDispatch(_ route: Route) -> Bool {
-        route.budgetRetryAt == nil && waiting(for: route) > 0 && (!route.knowsOfNeed || route.pool.room > 0)
+        route.budgetRetryAt == nil && waiting(for: route) > 0
+            && (!route.knowsOfNeed || route.outlets.contains { room(for: $0, of: route) > 0 })
+    }
+
+    /// How many of an outlet's ready lanes the pool can take.
+    private func room(for outlet: Outlet, of route: Route) -> Int {
+        let ready: Int = lanes.readyCount(outlet)
+        return ready == 0 ? 0 : min(ready, route.pool.room, route.pool.bulkRoom + lanes.smallReadyCount(outlet))
     }
 
     /// Whether APNs is reached. Only proven routes count: the others use the same hosts but connect only on demand.
@@ -207,7 +214,7 @@ public final class Sender {
             for offset in route.outlets.indices where route.pool.room > 0 {
                 let outlet = route.outlets[(route.turn + offset) % route.outlets.count]
                 let sentBefore: Int = lanes.counters.sent
-                chooseRequests(outlet, of: route, room: min(batchSize, route.pool.room), now)
+                chooseRequests(outlet, of: route, room: min(batchSize, room(for: outlet, of: route)), now)
                 sendChosen(lanes.counters.sent - sentBefore, on: index, departure, now)
             }
             route.need(waiting: streamsNeeded(by: route, now), now: now)
@@ -223,7 +230,7 @@ public final class Sender {
     /// streams hears only that something waits.
     private func streamsNeeded(by route: Route, _ now: Moment) -> Int {
         let waiting = route.budgetRetryAt == nil ? waiting(for: route) : 0
-        if waiting > 1, route.pool.room > 0 { return 1 }
+        if waiting > 1, route.pool.bulkRoom > 0 { return 1 }
         guard waiting > 1, let budget else { return waiting }
         let usage = budget.withBudget { $0.usage(of: route.app, now: now.bootMilliseconds) }
         return min(waiting, max(1, Int(usage.limitPerSecond)))
@@ -232,7 +239,7 @@ public final class Sender {
     /// Lets an outlet's lanes make the requests that the budget pays for.
     private func chooseRequests(_ outlet: Outlet, of route: Route, room: Int, _ now: Moment) {
         let (ready, boot) = (lanes.readyCount(outlet), now.bootMilliseconds)
-        guard ready > 0 else { return }
+        guard room > 0 else { return }
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
             claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room), waiting: ready)
@@ -251,13 +258,16 @@ public final class Sender {
     private func sendChosen(_ count: Int, on route: Int, _ departure: Departure, _ now: Moment) {
         let pool: ConnectionPool = routes[route].pool
         let runLength: Int = count < Self.runLength ? 1 : Self.runLength
-        var (connection, left): (ConnectionID?, Int) = (nil, 0)
+        var (connection, left, isBulk): (ConnectionID?, Int, Bool) = (nil, 0, false)
         effects.reserveCapacity(effects.count + count)
         for effect in lanes.takeEffects() {
             switch effect {
             case .report(let report): reports.append(report)
             case .send(let id, let destination, let item):
-                if left == 0 || connection.map(pool.hasRoom) != true { (connection, left) = (pool.choose(), runLength) }
+                if !item.isBulk { pool.noteSmallPush(now: now) }
+                if left == 0 || item.isBulk != isBulk || connection.map(pool.hasRoom) != true {
+                    (connection, left, isBulk) = (pool.choose(isBulk: item.isBulk), runLength, item.isBulk)
+                }
                 left -= 1
                 send(id, destination, item, connection.map { LinkID(route: route, connection: $0) }, departure, now)
             }

@@ -1,0 +1,27 @@
+/// Keeps one connection of a busy pool clear of large audiences, so that other pushes do not queue behind their
+/// requests in socket buffers. Times are in milliseconds since boot.
+struct SpareConnection {
+    /// A pool that has had no other push for so long uses all its connections.
+    private static let keepMilliseconds: Int64 = 60_000
+    /// Large audiences keep at least this many, and so four fifths of the streams.
+    private static let othersMin: Int = 4
+
+    private var keptUntil: Int64?
+
+    mutating func noteSmallPush(now: Int64) { keptUntil = now + Self.keepMilliseconds }
+
+    mutating func expire(now: Int64) { if keptUntil ?? .max <= now { keptUntil = nil } }
+
+    /// Each of the others takes requests, or will when one of its own ends.
+    func index(in connections: [PooledConnection], _ settings: PoolSettings) -> Int? {
+        guard keptUntil != nil, connections.count > Self.othersMin,
+            let first = connections.firstIndex(where: \.isServing)
+        else { return nil }
+        let others: Int = connections[(first + 1)...].count { $0.isServing && $0.inUse + $0.room(settings) > 0 }
+        return others >= Self.othersMin ? first : nil
+    }
+}
+
+extension PooledConnection {
+    fileprivate var isServing: Bool { isOpen && isProven && sickness == nil && !isDistrusted }
+}
