@@ -59,4 +59,19 @@ import Wire
         let relays: [Bool] = (0..<6).map { link.noteSent(PartitionMessage.Feed(), now: $0) }
         #expect(relays == [false, false, false, true, false, true])
     }
+
+    @Test func changingCountsArePolledLessOftenThanChangingOutcomes() {
+        var link = PartitionLink(shard: 1, isNew: false, PartitionSettings())
+        var report = PartitionMessage.Report()
+        report.position = .zero
+        func pause(after change: (inout PartitionMessage.Report) -> Void) -> Int64 {
+            change(&report)
+            _ = link.take(report, isRelayed: false, last: .zero, now: 0)
+            return link.sendAt
+        }
+        let event = EventReference(mark: 1, instance: 1)
+        #expect(pause { $0.results[event] = EventResult(.active, .accepted) } == 50)
+        #expect([1, 2, 3].map { count in pause { $0.totals.tokenCount = count } } == [200, 200, 200])
+        #expect(pause { $0.results[event] = EventResult(.active, .apnsAccepted) } == 50)
+    }
 }

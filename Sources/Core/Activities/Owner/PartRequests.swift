@@ -43,7 +43,7 @@ final class PartRequests {
         guard let (origin, key) = request.deviceSubject else { return false }
         if let keyState = keys.states[key], let share = keyState.share {
             if !activities.isOver(keyState), homes(in: request).allSatisfy(share.includes) {
-                if !request.isQuestion { keys.splits.noteChange(of: keyState) }
+                if !request.isQuestion { keys.splits.noteCounts(of: keyState) }
                 return true
             }
         } else if key.partitionShard == nil {

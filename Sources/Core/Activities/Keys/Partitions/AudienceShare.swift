@@ -11,6 +11,8 @@ package final class AudienceShare {
     package private(set) var results: [EventReference: EventResult] = [:]
     /// Whether the key is among `SplitTable.takeChanged`.
     var hasChanged: Bool = false
+    /// Whether more has changed since then than its counts of tokens and cards.
+    var hasNews: Bool = false
 
     /// The activity's starts that have settled here, which its feed may not be watching yet.
     private var settledStarts: [StoredEvent] = []

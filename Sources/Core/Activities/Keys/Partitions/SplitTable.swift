@@ -41,14 +41,23 @@ package final class SplitTable {
 
     /// Notes that a part has something new to report.
     package func noteChange(of keyState: KeyState) {
+        keyState.share?.hasNews = true
+        noteCounts(of: keyState)
+    }
+
+    /// Notes that a part's counts of tokens and cards may have changed.
+    package func noteCounts(of keyState: KeyState) {
         guard let share = keyState.share, !share.hasChanged else { return }
         share.hasChanged = true
         changed.append(keyState)
     }
 
-    package func takeChanged() -> [KeyState] {
+    package func takeChanged() -> [(keyState: KeyState, isOnlyCounts: Bool)] {
         defer { changed = [] }
-        for keyState in changed { keyState.share?.hasChanged = false }
-        return changed
+        return changed.map { keyState in
+            guard let share = keyState.share else { return (keyState, false) }
+            defer { (share.hasChanged, share.hasNews) = (false, false) }
+            return (keyState, !share.hasNews)
+        }
     }
 }

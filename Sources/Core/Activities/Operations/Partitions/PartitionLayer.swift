@@ -58,8 +58,12 @@ package final class PartitionLayer {
             activities.noteUnused(keyState)
             partitions.noteUnused(keyState)
         }
-        for keyState in keys.splits.hasChanges ? keys.splits.takeChanged() : [] where keyState.isUsed {
-            if keyState.stem.isOfPartition { partitions.noteChange(of: keyState) } else { activities.review(keyState) }
+        for (keyState, isOnlyCounts) in keys.splits.hasChanges ? keys.splits.takeChanged() : [] where keyState.isUsed {
+            if keyState.stem.isOfPartition {
+                partitions.noteChange(of: keyState, isOnlyCounts: isOnlyCounts)
+            } else {
+                activities.review(keyState)
+            }
         }
         activities.endTurn()
         partitions.reportDue()
@@ -76,7 +80,7 @@ package final class PartitionLayer {
             guard !keyState.stem.isOfPartition else {
                 partitions.open(keyState, at: rows.progress.position)
                 // The activity responds with the events that it wants reports on.
-                partitions.noteChange(of: keyState)
+                partitions.noteChange(of: keyState, isOnlyCounts: false)
                 continue
             }
             var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)

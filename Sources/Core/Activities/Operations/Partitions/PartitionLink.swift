@@ -3,6 +3,8 @@ import CarillonActivityTypes
 /// What an activity knows of one of its partitions, and when it sends to it next. One message is under way at a time.
 /// Times are in milliseconds since boot.
 struct PartitionLink {
+    /// How often counts are reported that phones' requests keep changing.
+    static let countsMilliseconds: Int64 = 200
     /// The pause between two messages grows while the reports stay the same.
     private static let pauseMin: Int64 = 50
     private static let quickPauseMax: Int64 = 800
@@ -44,7 +46,12 @@ struct PartitionLink {
     /// `last` is the activity's latest change. Returns false for a report that is older than an earlier one.
     mutating func take(_ new: PartitionMessage.Report, isRelayed: Bool, last: Version, now: Int64) -> Bool {
         guard new.position ?? position >= position else { return false }
-        pause = new != report ? Self.pauseMin : pause < Self.quickPauseMax ? 4 * pause : pauseMax
+        if new == report {
+            pause = pause < Self.quickPauseMax ? 4 * pause : pauseMax
+        } else {
+            let isOnlyCounts: Bool = new.position == report?.position && new.results == report?.results
+            pause = isOnlyCounts ? Self.countsMilliseconds : Self.pauseMin
+        }
         (report, position, isMissing) = (new, new.position ?? position, new.position == nil)
         (unanswered, wasRelayed) = (0, isRelayed)
         if position < sentUpTo || isMissing {

@@ -18,6 +18,8 @@ final class PartitionReceiver {
         var isRelayed: Bool = false
         var heardAt: Int64
         var reportAt: Int64
+        /// Before this, changed counts alone cause no report.
+        var countsDueAt: Int64 = .min
     }
 
     /// How long news gathers before it is reported unasked.
@@ -78,8 +80,9 @@ final class PartitionReceiver {
         deadline = now
     }
 
-    func noteChange(of keyState: KeyState) {
-        let time: Int64 = now + Self.gatherMilliseconds
+    func noteChange(of keyState: KeyState, isOnlyCounts: Bool) {
+        guard let partition = partitions[keyState] else { return }
+        let time: Int64 = max(now + Self.gatherMilliseconds, isOnlyCounts ? partition.countsDueAt : .min)
         partitions.change(keyState) { $0.reportAt = min($0.reportAt, time) }
         deadline = min(deadline, time)
     }
@@ -96,7 +99,8 @@ final class PartitionReceiver {
             if next <= now {
                 if context.mayExchange(in: keyState.shard) { report(on: keyState, partition) }
                 next = now + silenceMilliseconds
-                partitions.change(keyState) { $0.reportAt = next }
+                let countsDueAt: Int64 = now + PartitionLink.countsMilliseconds
+                partitions.change(keyState) { ($0.reportAt, $0.countsDueAt) = (next, countsDueAt) }
             }
             deadline = min(deadline, next)
         }
