@@ -232,6 +232,7 @@ import Wire
         if let splitThreshold {
             (owner.partitions.threshold, owner.partitions.countMin, owner.partitions.ownersMin) = (splitThreshold, 3, 1)
             owner.partitions.pollMilliseconds = 4 * Time.hour
+            owner.subscribersPerTurn = splitThreshold
         }
         var settings = NodeCoreSettings(core: owner, clusterName: "story", voters: ["n1"])
         settings.coordinator.placedOnly = shards

@@ -110,6 +110,24 @@ import Wire
         #expect(turns == [3, 3, 1, 0])
     }
 
+    @Test func largeAudiencesAreReleasedInTurnsOfTheirOwn() {
+        var settings = OwnerSettings(apps: ["shop"])
+        settings.subscribersPerTurn = 150
+        var driver = CoreDriver(settings: settings)
+        for (number, size) in [160, 110, 110, 1, 1].enumerated() {
+            let key = CoreDriver.activity("match\(number)")
+            for token in 0..<size { driver.register("t\(number)-\(token)", key) }
+            driver.publishDurably(CoreDriver.event("e\(number)", key))
+        }
+        driver.restart()
+        let turns = (0..<4).map { _ in
+            defer { driver.send(.tick) }
+            return driver.effects.offers.map(\.destinations.count)
+        }
+        #expect(turns.joined().sorted() == [1, 1, 110, 110, 160])
+        #expect(turns.allSatisfy { $0.dropLast().reduce(0, +) < 150 })
+    }
+
     @Test func settledRecordIsNotSentAgain() {
         var driver = following()
         let (item, destinations) = driver.publishDurably(CoreDriver.event("a")).offers[0]

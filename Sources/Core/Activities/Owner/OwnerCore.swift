@@ -137,9 +137,11 @@ package final class OwnerCore {
         case .storeFailed(let batch): context.buffer.storeFailed(batch)
         case .storeRecovered: context.buffer.storeRecovered()
         case .report(let batch):
-            for report in batch {
+            for (index, report) in batch.enumerated() {
                 switch report.offer.subject {
-                case .event: if let ofDevice = events.reports.settle(report) { cards.settle(ofDevice) }
+                case .event:
+                    let isInRun: Bool = index + 1 < batch.count && batch[index + 1].continuesRun(of: report)
+                    if let ofDevice = events.reports.settle(report, isInRun: isInRun) { cards.settle(ofDevice) }
                 case .dismissal: events.signOutEnds.settle(report)
                 case .reminder: break
                 }

@@ -12,6 +12,8 @@ extension Admission {
         let ticket: UInt64
         var account: Account
         private(set) var payer: UInt32 = 0
+        /// The size of the audience, whatever it costs.
+        var destinations: Int32 = 0
         private(set) var cost = 1
         private(set) var urgent = false
         var charge: ChannelCharge = .broadcast

@@ -107,6 +107,7 @@ public struct Admission: Sendable {
         let keepsPlace =
             entries[slot].isQueued(urgent: urgent, notBefore: notBeforeMilliseconds) && entries[slot].charge == charge
         entries[slot].charge = charge
+        entries[slot].destinations = Int32(clamping: max(cost, 0))
         let cost = settings.cost(ofAudience: cost, app: account.app)
         entries[slot].ask(payer: payer, cost: cost, urgent: urgent, notBefore: notBeforeMilliseconds)
         if keepsPlace { return true }
@@ -129,11 +130,15 @@ public struct Admission: Sendable {
     }
 
     /// Appends the tickets that may send now, and debits their budgets.
-    /// - Parameter atMost: the most keys to release. The rest stay due, and the next call starts with the next app.
-    public mutating func release(now: Moment, atMost: Int = .max, into released: inout [UInt64]) {
+    /// - Parameters:
+    ///   - atMost: the most keys to release. The rest stay due, and the next call starts with the next app.
+    ///   - destinations: it also stops after the key with which their audiences together reach this size.
+    public mutating func release(
+        now: Moment, atMost: Int = .max, destinations: Int = .max, into released: inout [UInt64]
+    ) {
         advance(now)
         takeDue(now)
-        var left = atMost
+        var (left, destinationsLeft): (Int, Int) = (atMost, destinations)
         let first = firstApp
         firstApp = 0
         for place in apps.indices {
@@ -145,7 +150,8 @@ public struct Admission: Sendable {
             }
             apps[app].refill(bootMilliseconds: clock)
             while left > 0, let slot = next(app) {
-                left -= 1
+                destinationsLeft -= Int(entries[slot].destinations)
+                left = destinationsLeft > 0 ? left - 1 : 0
                 released.append(entries[slot].ticket)
                 settle(slot)
             }

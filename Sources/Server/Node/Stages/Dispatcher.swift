@@ -16,6 +16,8 @@ final class Dispatcher {
     private static let piecesPerTurn = 16
     /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
     private static let largeOffersMax: Int = 16_384
+    /// A turn takes no further batch of reports once it has had this many: some milliseconds of work.
+    private static let reportsPerTurn: Int = 2_048
 
     private let apns: APNsService
     /// Where the sending threads post their results.
@@ -29,6 +31,9 @@ final class Dispatcher {
     /// Withdrawn tickets that could not be passed to the APNs loops yet.
     private var withdrawn: [UInt64] = []
     private var reportBatch: [[LaneReport]] = []
+    /// How many batches of `reportBatch` have been passed on.
+    private var reportsTaken: Int = 0
+    private var hadReports: Bool = false
     private var channelBatch: [ChannelResult] = []
     /// The reachability of APNs as last reported to the core.
     private var reach = Reach.idle
@@ -44,7 +49,7 @@ final class Dispatcher {
     }
 
     /// Whether the last turn took no result from APNs.
-    var isIdle: Bool { reportBatch.isEmpty && channelBatch.isEmpty }
+    var isIdle: Bool { !hadReports && channelBatch.isEmpty }
 
     /// Whether offers wait for the sending threads.
     var hasOffers: Bool { !(offers.isEmpty && released.isEmpty) }
@@ -116,10 +121,21 @@ final class Dispatcher {
         }
     }
 
-    /// Passes on what the lanes report, one batch at a time.
+    /// Passes on what the lanes report, one batch at a time. If some are left, the next turn starts at once.
     func takeReports(_ handle: ([LaneReport]) -> Void) {
-        reports.take(into: &reportBatch)
-        for batch in reportBatch { handle(batch) }
+        var left: Int = Self.reportsPerTurn
+        while left > 0 {
+            if reportsTaken == reportBatch.count {
+                reports.take(into: &reportBatch)
+                reportsTaken = 0
+                if reportBatch.isEmpty { break }
+            }
+            left -= reportBatch[reportsTaken].count
+            handle(reportBatch[reportsTaken])
+            reportsTaken += 1
+        }
+        hadReports = left < Self.reportsPerTurn
+        if left <= 0 { reports.wakeup.signal() }
     }
 
     /// Gives the core what APNs said about channels.

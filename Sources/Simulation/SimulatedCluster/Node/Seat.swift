@@ -65,6 +65,7 @@ struct Seat: Sendable {
         core.mutant = mutant
         if let splitThreshold {
             (core.partitions.threshold, core.partitions.countMin, core.partitions.ownersMin) = (splitThreshold, 4, 1)
+            core.subscribersPerTurn = splitThreshold
         }
         var settings = NodeCoreSettings(
             core: core, clusterName: "world", voters: (0..<Self.voters(of: nodes)).map(Self.name),

@@ -43,6 +43,9 @@ package struct OwnerSettings: Hashable, Sendable {
     /// Most releases in one turn, some milliseconds' work, so that pings are answered between two; the others go in the
     /// next turn, which follows at once.
     package var releasesPerTurn = 1_000
+    /// A turn's releases also end once they have this many subscribers, because the partitions of a large audience
+    /// become due together.
+    package var subscribersPerTurn: Int = 4_096
     /// Most receipts in one turn for the unsettled events of shards that leave; the others are lost.
     package var lastReceiptsPerTurn = 4_096
     /// Most channels of one app: 100 below what APNs allows, so that an operator can still act.

@@ -57,7 +57,9 @@ package final class SendScheduler {
 
     /// Appends the tickets of the keys whose turn has come, and charges their budgets.
     package func takeDue(into due: inout [UInt64]) {
-        admission.release(now: now, atMost: context.settings.releasesPerTurn, into: &due)
+        admission.release(
+            now: now, atMost: context.settings.releasesPerTurn, destinations: context.settings.subscribersPerTurn,
+            into: &due)
     }
 
     /// Asks for the budget of a chunk of starts.

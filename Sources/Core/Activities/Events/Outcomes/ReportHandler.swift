@@ -30,8 +30,9 @@ package final class ReportHandler {
 
     private var now: Moment { context.now }
 
-    /// Returns a report about a device token, whose start or notification the caller settles.
-    package func settle(_ report: LaneReport) -> LaneReport? {
+    /// Returns a report about a device token, whose start or notification the caller settles. A key is reviewed only
+    /// after the last report of a run, so the next must follow at once if this one `isInRun`.
+    package func settle(_ report: LaneReport, isInRun: Bool) -> LaneReport? {
         context.outbox.counters.reports += 1
         guard let keyState = keys.states[ticket: report.ticket] else {
             context.outbox.counters.reportsUnmatched += 1
@@ -62,7 +63,7 @@ package final class ReportHandler {
         }
         if let subscriber, event?.isPassedOn == true { handoff.noteUnalerted(subscriber, of: keyState) }
         handoff.putBack(keyState)
-        settler.review(keyState)
+        if !isInRun { settler.review(keyState) }
         return nil
     }
 
@@ -122,5 +123,16 @@ package final class ReportHandler {
             context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), nil)
         }
         if isNewest { monitor.noteTokensBehind(keyState) }
+    }
+}
+
+extension LaneReport {
+    /// Whether both say that the same event was accepted for an update token.
+    package func continuesRun(of earlier: LaneReport) -> Bool {
+        guard case .accepted = outcome, case .accepted = earlier.outcome, case .event = offer.subject else {
+            return false
+        }
+        return ticket == earlier.ticket && offer.event == earlier.offer.event && destination.kind == .token
+            && earlier.destination.kind == .token
     }
 }
