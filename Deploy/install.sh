@@ -149,13 +149,15 @@ check_benchmarks() { # checks their types against the modules of the debug build
 build_optimised() { # PRODUCT. Tables of lines are all that backtraces and addr2line need
     # Debug builds, and so the tests, check at run time that accesses to an object do not overlap, and that an
     # actor's closures run on its thread.
-    swift_build -c release --static-swift-stdlib --product "$1" -Xswiftc -cross-module-optimization \
-        -Xswiftc -enforce-exclusivity=unchecked -Xswiftc -disable-dynamic-actor-isolation \
-        -debug-info-format none -Xswiftc -gline-tables-only
+    # SwiftPM locks its directory, so this one has its own and can run beside a debug build.
+    swift_build -c release --scratch-path .build/optimised --static-swift-stdlib --product "$1" \
+        -Xswiftc -cross-module-optimization -Xswiftc -enforce-exclusivity=unchecked \
+        -Xswiftc -disable-dynamic-actor-isolation -debug-info-format none -Xswiftc -gline-tables-only
+    ln -sfn optimised/release .build/release
 }
 
 build_release() { # builds the carillon command as it is shipped
     build_optimised carillon
-    carillon="$PWD/$(swift build -c release --show-bin-path | sed "s|^$PWD/||")/carillon"
+    carillon="$PWD/.build/release/carillon"
     export carillon
 }

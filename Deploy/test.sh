@@ -9,6 +9,15 @@ need_packages "${build_packages[@]}" "${test_packages[@]}"
 need_python
 need_promtool
 
+# The release build is mostly a chain of modules, which leaves a CPU to the stages before the tests.
+release_log=.build/release.log
+mkdir -p .build
+set -m # a group of its own, which can be ended as a whole
+build_release >"$release_log" 2>&1 </dev/null &
+release=$!
+set +m
+trap 'kill -- "-$release" 2>/dev/null || true' EXIT
+
 stage "format"
 swift format lint --strict --recursive Package.swift Sources Tests
 echo "format: $(git ls-files '*.swift' | wc -l) Swift files"
@@ -32,10 +41,14 @@ stage "an app that depends on the package"
 python3 Tests/Kit/dependent.py
 
 stage "release build"
-build_release
+status=0
+wait "$release" || status=$?
+trap - EXIT
+cat "$release_log"
+if [ "$status" -ne 0 ]; then exit "$status"; fi
 
 stage "tests"
-export CARILLON_BINARY="$carillon"
+export CARILLON_BINARY="$PWD/.build/release/carillon"
 log=.build/tests.log
 logs=()
 runs=()

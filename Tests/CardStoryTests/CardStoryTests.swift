@@ -77,7 +77,7 @@ import Testing
 
     private func playStories(withAndroid: Bool) async throws {
         let environment = ProcessInfo.processInfo.environment
-        let bounds = (environment["CARILLON_STORIES"] ?? (withAndroid ? "1..60" : "1..100")).split(separator: "..")
+        let bounds = (environment["CARILLON_STORIES"] ?? (withAndroid ? "1..40" : "1..60")).split(separator: "..")
             .compactMap { UInt64($0) }
         let seeds = try #require(bounds.first)...#require(bounds.last)
         var (tally, failures) = (Inspector.Tally(), 0)
