@@ -16,7 +16,7 @@ set -m # a group of its own, which can be ended as a whole
 build_release >"$release_log" 2>&1 </dev/null &
 release=$!
 set +m
-trap 'kill -- "-$release" 2>/dev/null || true' EXIT
+trap 'kill -INT -- "-$release" 2>/dev/null || true' EXIT
 
 stage "format"
 swift format lint --strict --recursive Package.swift Sources Tests

@@ -14,13 +14,14 @@ private final class BusySender {
         var settings = PoolSettings()
         (settings.connectionsMax, settings.streamsMax) = (connections, 50)
         settings.lateAfterMilliseconds = 1_000_000
+        settings.churn = Budget(capacity: 100, refillPerSecond: 1)
         sender.addApp(0, pool: settings, broadcastsApart: false, now: moment(0))
     }
 
     var route: Route { sender.routes[0] }
 
     func offer(_ count: Int, isBulk: Bool) {
-        var push = item(1)
+        var push = item(1, at: moment(time))
         push.isBulk = isBulk
         for _ in 0..<count {
             tokens += 1
@@ -36,6 +37,8 @@ private final class BusySender {
             let effects = sender.takeEffects()
             for effect in effects {
                 if case .request(let request) = effect { inFlight.append(request) }
+                if case .close(let link, _) = effect { sender.closed(link, .transient, now: moment(time)) }
+                if case .ping(let link) = effect { route.pool.pong(link.connection, now: moment(time)) }
                 if case .connect(let link) = effect {
                     route.pool.opened(link.connection, limit: nil, now: moment(time))
                 }
@@ -53,10 +56,20 @@ private final class BusySender {
         try run()
     }
 
+    func refuseCredentials() throws {
+        let refusal = APNsResponse(status: 403, reason: Reason("InvalidProviderToken"))
+        for request in inFlight.prefix(4) { sender.answered(request.id, refusal, now: moment(time)) }
+        for request in inFlight.dropFirst(4) {
+            sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: moment(time))
+        }
+        inFlight = []
+        try run()
+    }
+
     /// Sends a large audience until the pool has grown.
     func fill(afterSmallPush: Bool) throws {
         if afterSmallPush { offer(1, isBulk: false) }
-        offer(20_000, isBulk: true)
+        offer(4_000, isBulk: true)
         for _ in 0..<12 { try accept() }
     }
 }
@@ -84,11 +97,48 @@ private final class BusySender {
         try busy.fill(afterSmallPush: true)
         for second in 1...60 {
             busy.time = Int64(second) * 1_000
-            busy.sender.routes[0].pool.heard(ConnectionID(rawValue: 1), now: moment(busy.time))
             #expect(busy.inFlight.count == 250)
+            busy.offer(300, isBulk: true)
             try busy.accept()
         }
         #expect(busy.inFlight.count == 300)
+    }
+
+    @Test func theConnectionStaysAwakeWhileTheOthersHaveRoom() throws {
+        let busy = BusySender(connections: 6)
+        try busy.fill(afterSmallPush: true)
+        while !busy.inFlight.isEmpty { try busy.accept() }
+        for second in 1...8 {
+            busy.time = Int64(second) * 1_000
+            try busy.accept()
+            busy.offer(200, isBulk: true)
+            try busy.run()
+            busy.offer(10, isBulk: true)
+            try busy.run()
+        }
+        busy.offer(1, isBulk: false)
+        try busy.run()
+        let small = try #require(busy.inFlight.first { !$0.item.isBulk })
+        #expect(busy.inFlight.count { $0.link == small.link } == 1)
+    }
+
+    @Test func aLargeAudienceTriesRefusedCredentialsAgain() throws {
+        let busy = BusySender(connections: 6)
+        try busy.fill(afterSmallPush: true)
+        for round in 1...6 {
+            busy.offer(400, isBulk: true)
+            try busy.refuseCredentials()
+            #expect(busy.route.pool.isRefused)
+            for _ in 0..<20 where busy.inFlight.isEmpty {
+                busy.time += 1_000
+                busy.sender.tick(now: moment(busy.time))
+                try busy.run()
+            }
+            try #require(busy.inFlight.count == 1, "round \(round)")
+            // With so few successes the pool keeps its connections at a later refusal.
+            var proven: Set<LinkID> = []
+            for _ in 0..<8 { try busy.accept { proven.insert($0.link).inserted } }
+        }
     }
 
     @Test(arguments: 1...20) func nothingWaitsWithoutAReasonAndEverythingIsSent(seed: UInt64) throws {

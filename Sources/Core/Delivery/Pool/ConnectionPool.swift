@@ -84,8 +84,11 @@ public final class ConnectionPool {
 
     /// The part of `room` that large audiences may use.
     var bulkRoom: Int {
-        max(0, room - (spare.index(in: connections, settings).map { connections[$0].room(settings) } ?? 0))
+        max(0, room - (spareIndex.map { connections[$0].room(settings) } ?? 0))
     }
+
+    /// The one request that tries refused credentials may be of any kind.
+    private var spareIndex: Int? { circuit.isTrying ? nil : spare.index(in: connections, settings) }
 
     /// Sick connections get requests only while there is no other.
     private var hasHealthy: Bool {
@@ -129,7 +132,7 @@ public final class ConnectionPool {
     public func choose(isBulk: Bool = false) -> ConnectionID? {
         guard !circuit.isOpen, !circuit.isTrying || openInUse == 0 else { return nil }
         let hasHealthy = hasHealthy
-        let avoided: Int? = isBulk ? spare.index(in: connections, settings) : nil
+        let avoided: Int? = isBulk ? spareIndex : nil
         var best: (load: Int, at: Int)?
         for (at, connection) in connections.enumerated() where connection.room(settings) > 0 {
             if hasHealthy, connection.sickness != nil { continue }
@@ -174,11 +177,12 @@ public final class ConnectionPool {
     }
 
     /// Call before dispatching requests. A connection that was idle for a while may have died unnoticed, so it gets no
-    /// request until the peer sends something. It is pinged if no other connection has room.
+    /// request until the peer sends something. It is pinged if no other connection has room, or if it is the spare.
     public func wake(now: Moment) {
         spare.expire(now: now.bootMilliseconds)
         for at in connections.indices { connections[at].noteSilence(now, settings) }
         if room == 0 { pingQuiet(now) }
+        if let at = spareIndex, inUse > 0, connections[at].wake(now) { ping(at, now) }
     }
 
     private func pingQuiet(_ now: Moment) {

@@ -16,8 +16,6 @@ final class Dispatcher {
     private static let piecesPerTurn = 16
     /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
     private static let largeOffersMax: Int = 16_384
-    /// A turn takes no further batch of reports once it has had this many: some milliseconds of work.
-    private static let reportsPerTurn: Int = 2_048
 
     private let apns: APNsService
     /// Where the sending threads post their results.
@@ -31,8 +29,7 @@ final class Dispatcher {
     /// Withdrawn tickets that could not be passed to the APNs loops yet.
     private var withdrawn: [UInt64] = []
     private var reportBatch: [[LaneReport]] = []
-    /// How many batches of `reportBatch` have been passed on.
-    private var reportsTaken: Int = 0
+    private var reported: ReportBacklog = ReportBacklog()
     private var hadReports: Bool = false
     private var channelBatch: [ChannelResult] = []
     /// The reachability of APNs as last reported to the core.
@@ -123,19 +120,11 @@ final class Dispatcher {
 
     /// Passes on what the lanes report, one batch at a time. If some are left, the next turn starts at once.
     func takeReports(_ handle: ([LaneReport]) -> Void) {
-        var left: Int = Self.reportsPerTurn
-        while left > 0 {
-            if reportsTaken == reportBatch.count {
-                reports.take(into: &reportBatch)
-                reportsTaken = 0
-                if reportBatch.isEmpty { break }
-            }
-            left -= reportBatch[reportsTaken].count
-            handle(reportBatch[reportsTaken])
-            reportsTaken += 1
-        }
-        hadReports = left < Self.reportsPerTurn
-        if left <= 0 { reports.wakeup.signal() }
+        reports.take(into: &reportBatch)
+        for batch in reportBatch { reported.add(batch) }
+        hadReports = !reported.isEmpty
+        reported.takeTurn(handle)
+        if !reported.isEmpty { reports.wakeup.signal() }
     }
 
     /// Gives the core what APNs said about channels.

@@ -1,0 +1,31 @@
+import CarillonPrimitives
+
+/// The lanes' reports on their way into the core. A burst is spread over several turns, so that requests are served
+/// between them.
+package struct ReportBacklog {
+    /// Some milliseconds of work.
+    private static let perTurnMin: Int = 2_048
+    /// A turn takes at least one part in so many, so the backlog stays within as many turns' arrivals.
+    private static let parts: Int = 4
+
+    private var batches: FIFO<[LaneReport]> = FIFO()
+    private var count: Int = 0
+
+    package init() {}
+
+    package var isEmpty: Bool { batches.isEmpty }
+
+    package mutating func add(_ batch: [LaneReport]) {
+        batches.append(batch)
+        count += batch.count
+    }
+
+    /// Takes out one turn's batches, in order.
+    package mutating func takeTurn(_ body: ([LaneReport]) -> Void) {
+        let rest: Int = count - max(Self.perTurnMin, count / Self.parts)
+        while count > rest, let batch = batches.removeFirst() {
+            count -= batch.count
+            body(batch)
+        }
+    }
+}
