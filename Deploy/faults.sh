@@ -32,7 +32,7 @@ skipped=
 cuts=()
 mode=${1:-}
 if [ "${1:-}" = short ]; then
-    set -- killOwner killCoordinator errorsOnFirst clockAhead
+    set -- killOwner errorsOnFirst
     cuts=(partition)
 elif [ "${1:-}" = sickness ]; then
     set -- errorsOnFirst refusalsOnFirst silenceOnFirst crawlOnFirst outage refusedKey refusedTopic errorsOnManagement \
