@@ -6,6 +6,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
     case release02 = 2
     case release03 = 3
     case release04 = 4
+    case release05 = 5
 
     /// The level of a cluster whose log has no `upgrade` command.
     package static let oldest: FeatureLevel = allCases[0]
@@ -19,6 +20,7 @@ package enum FeatureLevel: UInt8, CaseIterable, Comparable, Sendable {
         case .release02: 1
         case .release03: 2
         case .release04: 4
+        case .release05: 5
         }
     }
 
