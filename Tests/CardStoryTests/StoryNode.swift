@@ -12,11 +12,13 @@ import Wire
 @testable import CarillonGateway
 @testable import CarillonOwner
 
-/// The real core and gateway of a cluster of one, with the settings of `carillon init` and renewal. Its disk is
-/// instant. To get through days, it takes a turn only when it has work or an activity's timer is due.
+/// A story's cluster of real cores and gateways, with an instant mesh. To get through days, a node takes a turn only
+/// when it has work or an activity's timer is due.
 @MainActor final class StoryNode {
     static let app = "shop"
     private static let sleepMax = 20 * Time.minute
+    /// How often nodes probe their links while somebody may depend on it.
+    private static let probeInterval: Int64 = 500
 
     /// Takes a push to APNs, and returns the response.
     var send: (PushItem, Destination) -> LaneReport.Outcome = { _, _ in .accepted }
@@ -25,66 +27,95 @@ import Wire
     private(set) var crashCount = 0
     private let timeline: Timeline
     private let shards: Set<UInt16>
-    private let splitThreshold: Int?
-    private var running: (core: NodeCore, gateway: Gateway)?
-    private var disk: [[UInt8]: StoreWrite] = [:]
-    private var waiting: [Int64: (GatewayMessage?) -> Void] = [:]
-    /// When the last push to each destination is answered. A lane has one request in flight.
-    private var lanes: [Destination: Int64] = [:]
+    private let members: [StoryMember]
+    private var waiting: [Int64: (member: StoryMember, respond: (GatewayMessage?) -> Void)] = [:]
+    private var mesh: [(to: String, deliver: (StoryMember, NodeCore) -> Void)] = []
+    /// Whether the cluster has served since the last crash.
+    private var hasSettled = false
     private var lastNumber: Int64 = 0
     private var alarm: Int64 = .max
-    private var lastTurnAt: Int64 = 0
+    private var lastRoundAt: Int64 = 0
+    private var campaignAt: Int64 = 0
 
-    init(_ timeline: Timeline, activities: Set<String>, splitThreshold: Int?) {
-        (self.timeline, self.splitThreshold) = (timeline, splitThreshold)
+    /// With three nodes, a split activity has a partition on each, and requests enter at random nodes.
+    init(_ timeline: Timeline, activities: Set<String>, splitThreshold: Int?, nodeCount: Int = 1) {
         let keys = activities.compactMap { Key(app: Self.app, kind: .activity, name: $0) }
         let seed: UInt64 = 0x0707_0707_0707_0707
-        let spare: [UInt16] = splitThreshold == nil ? [] : [0, 1, 2]
-        shards = Set(keys.map { Wire.shard(of: $0, seed: (seed, seed)) } + spare + [Shard.registry])
+        let spare: Range<UInt16> = splitThreshold == nil ? 0..<0 : 0..<UInt16(3 * nodeCount)
+        let shards = Set(keys.map { Wire.shard(of: $0, seed: (seed, seed)) } + spare + [Shard.registry])
+        (self.timeline, self.shards) = (timeline, shards)
+        members = (1...nodeCount).map {
+            StoryMember(number: $0, of: nodeCount, shards: shards, splitThreshold: splitThreshold)
+        }
     }
+
+    /// Of the running nodes.
+    var owners: [OwnerCore] { members.compactMap { $0.core?.owner } }
+    /// The rows on all disks.
+    var storedRows: [StoreWrite] { members.flatMap(\.disk.values) }
 
     private var now: Moment {
         Moment(wallMilliseconds: timeline.now, bootMilliseconds: timeline.now - Timeline.epoch + 1_000)
     }
 
     var isServing: Bool {
-        guard let core = running?.core else { return false }
-        return core.maySend(now: now) && shards.allSatisfy { core.route(shard: $0, now: now) == .here }
+        if hasSettled { return true }
+        let cores = members.compactMap(\.core)
+        guard cores.count == members.count, cores.allSatisfy(\.owner.knowsDevices),
+            cores.contains(where: { $0.run?.leadership.coordinator?.isAtRest == true }),
+            Set(cores.map(\.state.placement.version)).count == 1
+        else { return false }
+        return shards.allSatisfy { shard in cores.contains { $0.route(shard: shard, now: now) == .here } }
+    }
+
+    private func draw(from choices: [StoryMember]) -> StoryMember? {
+        choices.count > 1 ? choices[Int(timeline.draw(0...Int64(choices.count - 1)))] : choices.first
     }
 
     // MARK: Life
 
+    /// Starts the nodes that are down.
     func start() {
-        let core = NodeCore(
-            settings: coreSettings, description: NodeDescription(name: "n1", control: "", data: "", producers: ""),
-            random: 1)
-        for (_, row) in disk.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-            core.restore(kind: row.kind.rawValue, key: row.key, value: row.value ?? [])
+        for member in members where member.core == nil {
+            let faults = member.start(now: now)
+            if !faults.isEmpty { timeline.fail("the node cannot read its rows: \(faults)") }
         }
-        let faults = core.finishRestore(randomBytes: Array(repeating: 7, count: 64), now: now)
-        if !faults.isEmpty { timeline.fail("the node cannot read its rows: \(faults)") }
-        running = (core, Gateway(Self.gatewaySettings))
-        turn()
+        round()
     }
 
-    /// Pushes that have not reached APNs are lost, and so are the responses to the others.
+    /// Crashes one node. Its pushes that have not reached APNs are lost, and so are the responses to the others.
     func crash() {
-        (running, lanes, isUp, crashCount) = (nil, [:], false, crashCount + 1)
-        for (_, respond) in waiting.sorted(by: { $0.key < $1.key }) { respond(nil) }
-        waiting = [:]
+        guard let victim = draw(from: members) else { return }
+        victim.crash()
+        (hasSettled, isUp, crashCount) = (false, false, crashCount + 1)
+        for member in members { member.resumeScans() }
+        for (number, request) in waiting.sorted(by: { $0.key < $1.key }) where request.member === victim {
+            waiting[number] = nil
+            request.respond(nil)
+        }
     }
 
-    /// Takes the steps of a planned handoff, and loads the shards again from their rows.
+    /// Crashes all nodes.
+    func stop() {
+        for member in members { member.crash() }
+        (hasSettled, isUp, crashCount) = (false, false, crashCount + 1)
+        let requests = waiting.sorted { $0.key < $1.key }
+        waiting = [:]
+        for (_, request) in requests { request.respond(nil) }
+    }
+
+    /// One node takes the steps of a planned handoff, and loads its shards again from their rows.
     func handOff() async {
-        guard let core = running?.core else { return }
-        let (owner, moved) = (core.owner, shards.subtracting([Shard.registry]).sorted())
+        guard let core = draw(from: members)?.core else { return }
+        let owner = core.owner
+        let moved = shards.subtracting([Shard.registry]).filter(owner.owns).sorted()
         await timeline.run(for: 8 * Time.second) { !moved.contains(where: owner.handoff.isSendingFragile) }
-        turn()
+        round()
         for shard in moved { owner.handoff.pause(shard) }
-        turn()
+        round()
         await timeline.run(for: 4_500) { moved.allSatisfy(owner.handoff.isQuiet) }
         for shard in moved { _ = owner.handoff.passOnAlerts(of: shard) }
-        turn()
+        round()
         await timeline.run(for: 500) { moved.allSatisfy(owner.handoff.isQuiet) }
         owner.handoff.relinquish(moved)
         let adoptions = moved.map {
@@ -93,7 +124,7 @@ import Wire
                 isReassertion: true)
         }
         _ = owner.loader.adopt(adoptions, now: now)
-        turn()
+        round()
     }
 
     // MARK: Requests
@@ -124,128 +155,161 @@ import Wire
         }
     }
 
-    private func ask(_ message: ProducerMessage, as user: String, respond: @escaping (GatewayMessage?) -> Void) {
+    func ask(_ message: ProducerMessage, as user: String, respond: @escaping (GatewayMessage?) -> Void) {
         wake()
-        guard let core = running?.core else { return respond(nil) }
-        waiting[message.sequence] = respond
+        guard let member = draw(from: members.filter { $0.core != nil }), let core = member.core else {
+            return respond(nil)
+        }
+        waiting[message.sequence] = (member, respond)
         let visitor = Visitor(user: user, credential: user, role: .producer)
         let (connection, now) = (Connection(number: user == "backend" ? 1 : 2), now)
-        if running?.gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) == true
-        {
-            running?.gateway.take(.success(message), from: connection, core, now: now) { visitor }
+        if member.gateway.greet(visitor, on: connection, client: "HTTP", sequence: message.sequence, now: now) {
+            member.gateway.take(.success(message), from: connection, core, now: now) { visitor }
         }
-        turn()
+        member.needsTurn = true
+        settle()
     }
 
     // MARK: Turns
 
-    /// Renews the lease, which a real node would have done while this one slept.
-    private func wake() { if timeline.now - lastTurnAt > Time.second { turn() } }
+    /// Probes the links, which real nodes would have done while these slept.
+    private func wake() { if timeline.now - lastRoundAt >= (members.count > 1 ? Self.probeInterval : .max) { round() } }
 
-    private func turn() {
-        guard let core = running?.core else { return }
+    /// Gives each node a turn.
+    private func round() {
+        lastRoundAt = timeline.now
+        if !hasSettled, members.count > 1, timeline.now >= campaignAt, !members.contains(where: \.leads) {
+            campaignAt = timeline.now + 200
+            draw(from: members)?.campaign(now: now)
+        }
+        for member in members { member.needsTurn = true }
+        settle()
+    }
+
+    /// Runs until no node has an input left, and sets the alarm.
+    private func settle() {
         let now = now
-        lastTurnAt = timeline.now
-        _ = carryOut(core)
-        repeat {
-            running?.gateway.watch(core, now: now)
-            core.endTurn(now: now)
-        } while carryOut(core)
-        let isIdle = isServing && waiting.isEmpty
-        let deadlines = [isIdle ? core.owner.nextDeadline : core.nextDeadline, running?.gateway.nextDeadline]
-        let delay = deadlines.compactMap { $0.map { max($0, now.bootMilliseconds + 1) - now.bootMilliseconds } }.min()
-        let time = timeline.now + min(delay ?? .max, Self.sleepMax)
+        while !mesh.isEmpty || members.contains(where: \.needsTurn) {
+            for member in members where member.needsTurn { turn(member, now: now) }
+            let messages = mesh
+            mesh = []
+            for (name, deliver) in messages {
+                guard let member = members.first(where: { $0.name == name }), let core = member.core else { continue }
+                deliver(member, core)
+                member.needsTurn = true
+            }
+        }
+        hasSettled = isServing
+        var deadline = now.bootMilliseconds + Self.sleepMax
+        for member in members {
+            if hasSettled { member.skipScans() }
+            let isIdle = hasSettled && waiting.isEmpty
+            deadline = min(deadline, member.workDeadline, isIdle ? .max : member.core?.nextDeadline ?? .max)
+        }
+        let time = timeline.now + max(deadline, now.bootMilliseconds + 1) - now.bootMilliseconds
         guard time < alarm || alarm <= timeline.now else { return }
         alarm = time
-        timeline.after(time - timeline.now) { [self] in if alarm == time { turn() } }
+        timeline.after(time - timeline.now) { [self] in if alarm == time { round() } }
+    }
+
+    private func turn(_ member: StoryMember, now: Moment) {
+        member.needsTurn = false
+        guard let core = member.core else { return }
+        _ = carryOutEffects(of: member, core)
+        repeat {
+            member.gateway.watch(core, now: now)
+            core.endTurn(now: now)
+        } while carryOutEffects(of: member, core)
     }
 
     /// Returns whether the core has had an input.
-    private func carryOut(_ core: NodeCore) -> Bool {
+    private func carryOutEffects(of member: StoryMember, _ core: NodeCore) -> Bool {
         var hadInput = false
         while true {
             var (effects, wishes): ([NodeEffect], [GatewayEffect]) = ([], [])
-            running?.gateway.takeEffects(into: &wishes)
+            member.gateway.takeEffects(into: &wishes)
             core.takeEffects(into: &effects)
             if effects.isEmpty, wishes.isEmpty { return hadInput }
-            for input in wishes.compactMap(carryOut) + effects.compactMap({ carryOut($0, core) }) {
+            for input in wishes.compactMap({ carryOut($0, core) }) + effects.compactMap({ carryOut($0, member, core) })
+            {
                 core.handle(input, now: now)
                 hadInput = true
             }
         }
     }
 
-    private func carryOut(_ effect: GatewayEffect) -> NodeInput? {
-        if case .input(let input) = effect { return input }
-        if case .response(let response, _) = effect, let number = response.message.sequence {
-            waiting.removeValue(forKey: number)?(response.message)
-        }
-        return nil
-    }
-
-    private func carryOut(_ effect: NodeEffect, _ core: NodeCore) -> NodeInput? {
+    private func carryOut(_ effect: GatewayEffect, _ core: NodeCore) -> NodeInput? {
         switch effect {
-        case .store(let batch, let writes, _):
-            for write in writes { disk[[write.kind.rawValue] + write.key] = write.value == nil ? nil : write }
-            return .stored(batch: batch)
-        case .reply(let origin, let reply): running?.gateway.reply(origin, reply)
-        case .receipt(let receipt): running?.gateway.tell(receipt, now: now)
-        case .offer(let item, let destinations) where !item.isRecall:
-            for destination in destinations { dispatch(item, to: destination, core) }
-        case .manage(let intent, _, let operation):
-            var response = ChannelAnswer.listed([])
-            if case .create = operation { response = .created(channelID: Array("C\(timeline.now)x\(intent)".utf8)) }
-            if case .delete = operation { response = .deleted }
-            tell(.channel(.answered(intent: intent, response: response)), to: core, after: timeline.draw(50...400))
+        case .input(let input): return input
+        case .response(let response, _):
+            let message = response.message
+            if let number = message.sequence { waiting.removeValue(forKey: number)?.respond(message) }
+        case .send(let message, let peer): post(message, from: core, to: peer)
+        case .tell(let response, let call):
+            if let peer = core.member(of: call) { post(.forwarded(response), from: core, to: peer) }
         default: break
         }
         return nil
     }
 
-    private func dispatch(_ item: PushItem, to destination: Destination, _ core: NodeCore) {
-        let arrival = max(timeline.now, lanes[destination] ?? 0) + timeline.draw(10...100)
-        lanes[destination] = arrival + 50
+    private func carryOut(_ effect: NodeEffect, _ member: StoryMember, _ core: NodeCore) -> NodeInput? {
+        switch effect {
+        case .store(let batch, let writes, _):
+            member.store(writes)
+            return .stored(batch: batch)
+        case .sendControl(let message, .member(let peer)): post(message, core.header(to: peer), to: peer.name)
+        case .sendControl(let message, .seed(let name, _)): post(message, core.header(to: nil), to: name)
+        case .sendReplication(let message, let peer): post(.replication(message), from: core, to: peer)
+        case .reply(let origin, let reply): member.gateway.reply(origin, reply)
+        case .receipt(let receipt): member.gateway.tell(receipt, now: now)
+        case .offer(let item, let destinations) where !item.isRecall:
+            for destination in destinations { dispatch(item, to: destination, member, core) }
+        case .manage(let intent, _, let operation):
+            var response = ChannelAnswer.listed([])
+            if case .create = operation { response = .created(channelID: Array("C\(timeline.now)x\(intent)".utf8)) }
+            if case .delete = operation { response = .deleted }
+            let input = NodeInput.channel(.answered(intent: intent, response: response))
+            tell(input, to: member, core, after: timeline.draw(50...400))
+        case .directoryIsOld, .runIsOver: timeline.fail("\(member.name) has stopped: \(effect)")
+        default: break
+        }
+        return nil
+    }
+
+    // MARK: The mesh and APNs
+
+    private func post(_ message: ControlMessage, _ header: MeshHeader, to name: String) {
+        mesh.append((name, { [now] _, core in core.handle(.control(message, header), now: now) }))
+    }
+
+    private func post(_ message: DataMessage, from sender: NodeCore, to peer: Member) {
+        let (header, now) = (sender.header(to: peer), now)
+        func deliver(to member: StoryMember, _ core: NodeCore) {
+            switch message {
+            case .replication(let message): core.handle(.replication(message, header), now: now)
+            case .forward(let request): member.gateway.take(request, header, core, now: now)
+            case .forwarded(let response): member.gateway.take(response, header, core, now: now)
+            }
+        }
+        mesh.append((peer.name, deliver))
+    }
+
+    private func dispatch(_ item: PushItem, to destination: Destination, _ member: StoryMember, _ core: NodeCore) {
+        let arrival = max(timeline.now, member.lanes[destination] ?? 0) + timeline.draw(10...100)
+        member.lanes[destination] = arrival + 50
         timeline.after(arrival - timeline.now) { [self] in
-            guard running?.core === core else { return }
-            tell(.report([LaneReport(item, to: destination, send(item, destination))]), to: core, after: 50)
+            guard member.core === core else { return }
+            tell(.report([LaneReport(item, to: destination, send(item, destination))]), to: member, core, after: 50)
         }
     }
 
-    private func tell(_ input: NodeInput, to core: NodeCore, after delay: Int64) {
+    private func tell(_ input: NodeInput, to member: StoryMember, _ core: NodeCore, after delay: Int64) {
         timeline.after(delay) { [self] in
-            guard running?.core === core else { return }
+            guard member.core === core else { return }
             wake()
             core.handle(input, now: now)
-            turn()
+            member.needsTurn = true
+            settle()
         }
-    }
-
-    // MARK: Settings
-
-    private var coreSettings: NodeCoreSettings {
-        var owner = OwnerSettings(apps: [Self.app])
-        owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 27_000_000)
-        owner.androidApps = [0]
-        owner.lifecycles[0] = LifecycleOptions(
-            staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
-            startExpirationSeconds: 1_800)
-        if let splitThreshold {
-            (owner.partitions.threshold, owner.partitions.countMin, owner.partitions.ownersMin) = (splitThreshold, 3, 1)
-            owner.partitions.pollMilliseconds = 4 * Time.hour
-            owner.subscribersPerTurn = splitThreshold
-        }
-        var settings = NodeCoreSettings(core: owner, clusterName: "story", voters: ["n1"])
-        settings.coordinator.placedOnly = shards
-        return settings
-    }
-
-    private static var gatewaySettings: GatewaySettings {
-        let backend = AccessControl.Grant(apps: [app], prefixes: [""], devices: [""], starts: [""], topics: [""])
-        let phones = AccessControl.Grant(apps: [app], prefixes: [""], devices: [""], starts: [])
-        return GatewaySettings(
-            node: "n1", software: "test", cluster: "story", apps: [app],
-            access: AccessControl(
-                producers: ["backend": backend, ProducerProtocol.phoneCaller: phones], admins: [:], insecure: false),
-            linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
     }
 }

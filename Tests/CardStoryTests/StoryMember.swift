@@ -1,0 +1,111 @@
+import CarillonActivityTypes
+import CarillonCoreTypes
+import CarillonDelivery
+import CarillonMembership
+import CarillonPrimitives
+import LiveActivity
+import Wire
+
+@testable import CarillonCluster
+@testable import CarillonConsensus
+@testable import CarillonCoordination
+@testable import CarillonGateway
+@testable import CarillonOwner
+@testable import CarillonReplication
+
+/// One node of a story's cluster: a real core and gateway, and an instant disk. Its leases, elections and suspicions
+/// never time out, so the cluster can sleep between two requests. Shards therefore stay with a node that has crashed.
+@MainActor final class StoryMember {
+    private static let never = 24 * 24 * Time.hour
+
+    let name: String
+    private(set) var core: NodeCore?
+    var gateway = Gateway(StoryMember.gatewaySettings("none"))
+    private(set) var disk: [[UInt8]: StoreWrite] = [:]
+    /// When the last push to each destination is answered. A lane has one request in flight.
+    var lanes: [Destination: Int64] = [:]
+    /// Whether it has had an input since its last turn.
+    var needsTurn = false
+    private let number: Int
+    private let settings: NodeCoreSettings
+
+    init(number: Int, of count: Int, shards: Set<UInt16>, splitThreshold: Int?) {
+        let (name, names) = ("n\(number)", (1...count).map { "n\($0)" })
+        var settings = NodeCoreSettings(
+            core: Self.ownerSettings(splitThreshold: splitThreshold), clusterName: "story", voters: names,
+            seeds: names.filter { $0 != name }.map { Seed(name: $0, control: $0) })
+        (settings.coordinator.placedOnly, settings.coordinator.leaseMilliseconds) = (shards, Self.never)
+        // The node's side of a lease lasts for a minute at most.
+        settings.mutant = .sendWithoutLease
+        settings.consensus.electionMilliseconds = Self.never...Self.never + 1
+        (settings.membership.suspicionFactor, settings.membership.exchangeMilliseconds) = (1_000_000, Self.never)
+        (settings.markMilliseconds, settings.shards.digestMilliseconds) = (Self.never, Self.never)
+        (self.number, self.name, self.settings) = (number, name, settings)
+    }
+
+    /// Returns the faults of rows that it cannot read.
+    func start(now: Moment) -> [String] {
+        let description = NodeDescription(name: name, control: name, data: name, producers: name)
+        let core = NodeCore(settings: settings, description: description, random: UInt64(number))
+        for (_, row) in disk.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+            core.restore(kind: row.kind.rawValue, key: row.key, value: row.value ?? [])
+        }
+        let id = [UInt8](repeating: UInt8(6 + number), count: 16)
+        let faults = core.finishRestore(randomBytes: id + Array(repeating: 7, count: 48), now: now)
+        (self.core, gateway) = (core, Gateway(Self.gatewaySettings(name)))
+        return faults.map { "\($0)" }
+    }
+
+    func crash() { (core, lanes, needsTurn) = (nil, [:], false) }
+
+    func store(_ writes: [StoreWrite]) {
+        for write in writes { disk[[write.kind.rawValue] + write.key] = write.value == nil ? nil : write }
+    }
+
+    var leads: Bool { core?.log.consensus?.role == .leader }
+
+    /// Stands in for an election timeout.
+    func campaign(now: Moment) { core?.log.consensus?.campaign(isTrial: false, isTransfer: true, now.bootMilliseconds) }
+
+    /// Puts off the periodic scans of all 4,096 shards, which would take most of a story's time.
+    func skipScans() {
+        core?.shards?.sweepAt = .max
+        core?.run?.leadership.coordinator?.nextReconcile = .max
+    }
+
+    func resumeScans() { core?.run?.leadership.coordinator?.nextReconcile = .min }
+
+    /// When an activity, a request or a delayed copy needs a turn, in milliseconds since boot.
+    var workDeadline: Int64 {
+        guard let core else { return .max }
+        let copies = core.shards?.peers.filter { !$0.sections.isEmpty }.map(\.sectionsDue).min()
+        return min(core.owner.nextDeadline ?? .max, gateway.nextDeadline ?? .max, copies ?? .max)
+    }
+
+    /// Those of `carillon init`, with renewal.
+    private static func ownerSettings(splitThreshold: Int?) -> OwnerSettings {
+        var owner = OwnerSettings(apps: [StoryNode.app])
+        owner.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 27_000_000)
+        owner.androidApps = [0]
+        owner.lifecycles[0] = LifecycleOptions(
+            staleAfterSeconds: 3_600, dismissAfterSeconds: -1, endAfterIdleSeconds: 28_800,
+            startExpirationSeconds: 1_800)
+        if let splitThreshold {
+            (owner.partitions.threshold, owner.partitions.countMin, owner.partitions.ownersMin) = (splitThreshold, 3, 1)
+            owner.partitions.pollMilliseconds = 4 * Time.hour
+            owner.subscribersPerTurn = splitThreshold
+        }
+        return owner
+    }
+
+    private static func gatewaySettings(_ name: String) -> GatewaySettings {
+        let apps = [StoryNode.app]
+        let backend = AccessControl.Grant(apps: apps, prefixes: [""], devices: [""], starts: [""], topics: [""])
+        let phones = AccessControl.Grant(apps: apps, prefixes: [""], devices: [""], starts: [])
+        return GatewaySettings(
+            node: name, software: "test", cluster: "story", apps: apps,
+            access: AccessControl(
+                producers: ["backend": backend, ProducerProtocol.phoneCaller: phones], admins: [:], insecure: false),
+            linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
+    }
+}
