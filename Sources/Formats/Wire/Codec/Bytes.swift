@@ -28,7 +28,7 @@ extension [UInt8] {
 
 extension UnsafeRawBufferPointer {
     /// Compares eight bytes at a time, which `elementsEqual` does not.
-    func hasSameBytes(as other: Self) -> Bool {
+    package func hasSameBytes(as other: Self) -> Bool {
         guard count == other.count else { return false }
         let whole = count & ~7
         return stride(from: 0, to: whole, by: 8).allSatisfy {

@@ -4,7 +4,7 @@
 /// instead of keeping copies (Docs/Decisions/0017).
 public struct RowContent: Hashable, Sendable {
     /// The key, followed by the value.
-    public let bytes: [UInt8]
+    public let storage: SplicedBytes
     private let shortKeyCount: UInt16
     /// What the row holds: `StoredKind`'s number.
     public let kind: UInt8
@@ -13,8 +13,13 @@ public struct RowContent: Hashable, Sendable {
 
     /// Takes bytes that are joined already. A key has at most `ShardRow.keyBytesMax`.
     public init(kind: UInt8, bytes: [UInt8], keyCount: Int, hasValue: Bool = true) {
+        self.init(kind: kind, storage: SplicedBytes(bytes), keyCount: keyCount, hasValue: hasValue)
+    }
+
+    /// The same for bytes that may be spliced.
+    public init(kind: UInt8, storage: SplicedBytes, keyCount: Int, hasValue: Bool = true) {
         self.kind = kind
-        self.bytes = bytes
+        self.storage = storage
         self.hasValue = hasValue
         shortKeyCount = UInt16(keyCount)
     }
@@ -27,6 +32,9 @@ public struct RowContent: Hashable, Sendable {
         let bytes = key.withUnsafeBytes { key in (value ?? []).withUnsafeBytes { [UInt8](joining: key, $0) } }
         self.init(kind: kind, bytes: bytes, keyCount: key.count, hasValue: value != nil)
     }
+
+    /// The key, followed by the value. It is a copy only if the row is spliced.
+    @inlinable public var bytes: [UInt8] { storage.array }
 
     /// The length of the key, and so where the value begins.
     public var keyCount: Int { Int(shortKeyCount) }
@@ -42,12 +50,12 @@ public struct RowContent: Hashable, Sendable {
 
     /// Lends the key.
     @inlinable public func withKey<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<keyCount])) }
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<keyCount])) }
     }
 
     /// Lends the value, which is empty in a tombstone.
     @inlinable public func withValue<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[keyCount...])) }
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[keyCount...])) }
     }
 
     /// Whether both have the same kind and key, so that one replaces the other.

@@ -1,0 +1,123 @@
+/// Immutable bytes, of which one run may lie in another array that they keep alive.
+///
+/// Two stored rows that contain the same long token then hold it in memory once. Readers see one run of bytes either
+/// way. A value is as large as an array, and so is the header of its allocation.
+public struct SplicedBytes: Hashable, Sendable {
+    @usableFromInline struct Splice {
+        let lender: [UInt8]
+        /// Where the borrowed run begins in `lender`, and in the whole.
+        let source: UInt16
+        let target: UInt16
+        let borrowedCount: UInt16
+        let ownCount: UInt16
+    }
+
+    @usableFromInline enum Form: @unchecked Sendable {  // the buffer is never changed after init
+        case whole([UInt8])
+        /// The elements are the bytes before and after the borrowed run.
+        case spliced(ManagedBuffer<Splice, UInt8>)
+    }
+
+    @usableFromInline let form: Form
+
+    /// Takes an array as it is.
+    @inlinable public init(_ bytes: [UInt8]) { form = .whole(bytes) }
+
+    private init(form: Form) { self.form = form }
+
+    /// The number of bytes.
+    @inlinable public var count: Int {
+        switch form {
+        case .whole(let bytes): bytes.count
+        case .spliced(let buffer): Self.count(of: buffer)
+        }
+    }
+
+    /// The bytes, which are copied if they are spliced.
+    @inlinable public var array: [UInt8] {
+        switch form {
+        case .whole(let bytes): bytes
+        case .spliced(let buffer): Self.withJoined(buffer) { [UInt8]($0) }
+        }
+    }
+
+    /// Lends the bytes. Spliced ones are joined on the stack.
+    @inlinable public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        switch form {
+        case .whole(let bytes): bytes.withUnsafeBytes(body)
+        case .spliced(let buffer): Self.withJoined(buffer, body)
+        }
+    }
+
+    /// The same bytes, with those from `target` on borrowed from a run of `lender`. Nil if they differ from that run,
+    /// or if either has more than 65,535 bytes.
+    package func borrowing(_ run: Range<Int>, of lender: [UInt8], at target: Int) -> SplicedBytes? {
+        withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> SplicedBytes? in
+            let end: Int = target + run.count
+            guard end <= bytes.count, max(bytes.count, lender.count) <= UInt16.max else { return nil }
+            let copy: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[target..<end])
+            guard lender.withUnsafeBytes({ copy.hasSameBytes(as: UnsafeRawBufferPointer(rebasing: $0[run])) }) else {
+                return nil
+            }
+            let ownCount: Int = bytes.count - run.count
+            let buffer: ManagedBuffer<Splice, UInt8> = .create(minimumCapacity: ownCount) { _ in
+                Splice(
+                    lender: lender, source: UInt16(run.lowerBound), target: UInt16(target),
+                    borrowedCount: UInt16(run.count), ownCount: UInt16(ownCount))
+            }
+            buffer.withUnsafeMutablePointerToElements { elements in
+                let own: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(start: elements, count: ownCount)
+                Self.copy(0..<target, of: bytes, to: own, at: 0)
+                Self.copy(end..<bytes.count, of: bytes, to: own, at: target)
+            }
+            return SplicedBytes(form: .spliced(buffer))
+        }
+    }
+
+    /// Whether the borrowed run lies in this very array, rather than in an equal one.
+    package func borrows(from lender: [UInt8]) -> Bool {
+        guard case .spliced(let buffer) = form else { return false }
+        return buffer.header.lender.withUnsafeBytes { own in
+            lender.withUnsafeBytes { own.baseAddress == $0.baseAddress }
+        }
+    }
+
+    /// Compares the bytes, wherever they lie.
+    public static func == (left: Self, right: Self) -> Bool {
+        left.withUnsafeBytes { own in right.withUnsafeBytes { own.hasSameBytes(as: $0) } }
+    }
+
+    /// Hashes the bytes, wherever they lie.
+    public func hash(into hasher: inout Hasher) {
+        hasher.combine(count)
+        withUnsafeBytes { hasher.combine(bytes: $0) }
+    }
+
+    @usableFromInline static func count(of buffer: ManagedBuffer<Splice, UInt8>) -> Int {
+        Int(buffer.header.ownCount) + Int(buffer.header.borrowedCount)
+    }
+
+    /// It is never inlined, so that readers of whole arrays carry none of its code.
+    @usableFromInline @inline(never) static func withJoined<Result>(
+        _ buffer: ManagedBuffer<Splice, UInt8>, _ body: (UnsafeRawBufferPointer) -> Result
+    ) -> Result {
+        withUnsafeTemporaryAllocation(byteCount: count(of: buffer), alignment: 1) { joined in
+            buffer.withUnsafeMutablePointers { splice, elements in
+                let own: UnsafeRawBufferPointer = .init(start: elements, count: Int(splice.pointee.ownCount))
+                let (source, target): (Int, Int) = (Int(splice.pointee.source), Int(splice.pointee.target))
+                let count: Int = Int(splice.pointee.borrowedCount)
+                copy(0..<target, of: own, to: joined, at: 0)
+                splice.pointee.lender.withUnsafeBytes { copy(source..<source + count, of: $0, to: joined, at: target) }
+                copy(target..<own.count, of: own, to: joined, at: target + count)
+            }
+            return body(UnsafeRawBufferPointer(joined))
+        }
+    }
+
+    private static func copy(
+        _ run: Range<Int>, of bytes: UnsafeRawBufferPointer, to memory: UnsafeMutableRawBufferPointer, at start: Int
+    ) {
+        UnsafeMutableRawBufferPointer(rebasing: memory[start...])
+            .copyMemory(from: UnsafeRawBufferPointer(rebasing: bytes[run]))
+    }
+}
