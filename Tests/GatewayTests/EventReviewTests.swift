@@ -27,6 +27,27 @@ import Wire
         #expect(node.gateway.counters.warnings == ["stale-in-past": 1])
     }
 
+    @Test(arguments: [
+        (#""event":"end","dismissal-date":null"#, ["date-null"]),
+        (#""alert":null,"event":"update","stale-date":null"#, ["aps-null", "date-null"]),
+        (#"START,"input-push-token":null,"localized-alerts":null"#, ["aps-null", "aps-null"]),
+        (#"START,"sound":null,"localized-alerts":{"de":{"title":"b","body":null}}"#, ["aps-null", "aps-null"]),
+    ])
+    func nullFieldsAreNotRouted(aps: String, warnings: [String]) throws {
+        let publish = try event(aps.replacing("START", with: start), user: aps.hasPrefix("START") ? "fan-1" : "")
+        let review = EventReview(publish, app: 0, node.gateway.settings.linters, nowMilliseconds: 0)
+        guard case .accepted(let inspection) = review.verdict else {
+            Issue.record("refused")
+            return
+        }
+        #expect(review.warnings { _ in true }.map(\.rule) == warnings)
+        for json in [review.routed.payload] + inspection.alerts.map(\.json) {
+            #expect(!String(decoding: json, as: UTF8.self).contains("null"))
+            #expect((try? JSONValue(parsing: json.span)) != nil)
+        }
+        #expect(inspection.layout.hasAlert == review.isStart)
+    }
+
     @Test func thePayloadAloneDeclaresAStart() throws {
         #expect(node.take(.publish(try event(start))) == ["1/2 bad-field"])
         #expect(node.take(.publish(try event(start, user: "stranger"))) == ["1/2 not-allowed"])

@@ -70,7 +70,7 @@ struct EventReview {
     }
 
     private func verdict(ofStart layout: PayloadLayout) -> Verdict {
-        let payload: [UInt8] = localized?.payload ?? publish.payload
+        let payload: [UInt8] = rewrittenPayload ?? publish.payload
         let type: [UInt8] = Array(report.attributesTypeRange.map { payload[$0] } ?? [])
         var inspection = Inspection(
             event: .start, layout: layout, attributesType: type, followsChannel: report.followsChannel)
@@ -105,16 +105,16 @@ struct EventReview {
 
     /// The event without the fields that do not apply to it.
     var routed: Publish {
-        if let localized {
-            var start = publish
-            start.payload = localized.payload
-            return start
-        }
-        guard !isStart, audienceField != nil else { return publish }
-        var plain = publish
-        (plain.user, plain.device, plain.fallback) = ("", "", false)
-        return plain
+        let ignoresAudience: Bool = !isStart && audienceField != nil
+        guard ignoresAudience || rewrittenPayload != nil else { return publish }
+        var event: Publish = publish
+        if let rewrittenPayload { event.payload = rewrittenPayload }
+        if ignoresAudience { (event.user, event.device, event.fallback) = ("", "", false) }
+        return event
     }
+
+    /// The payload without translations and null fields; nil if it has neither.
+    private var rewrittenPayload: [UInt8]? { localized?.payload ?? report.payloadWithoutNulls }
 
     /// The warnings for the acknowledgement. `servesChannel` is given an APNs channel ID.
     func warnings(
@@ -141,7 +141,7 @@ struct EventReview {
     }
 
     private func hasLink(in attribute: String) -> Bool {
-        let payload: [UInt8] = localized?.payload ?? publish.payload
+        let payload: [UInt8] = rewrittenPayload ?? publish.payload
         let link: String = (try? JSONValue(parsing: payload.span))?["aps"]?["attributes"]?[attribute]?.string ?? ""
         return !link.allSatisfy(\.isWhitespace)
     }
@@ -151,7 +151,7 @@ struct EventReview {
         let target: Target? = publish.target.name.kind == .activity ? publish.target : publish.activity
         guard let target, let event = report.event else { return true }
         return FCMMessage.fits(
-            localized?.payload ?? publish.payload, activity: Array(target.name.ownNameBytes), event: event)
+            rewrittenPayload ?? publish.payload, activity: Array(target.name.ownNameBytes), event: event)
     }
 
     /// The first field that is set and does not apply to this update or end.

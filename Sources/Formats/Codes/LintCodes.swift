@@ -59,6 +59,9 @@ extension Code {
         "CRL-L205", "event-kind-mismatch",
         "A start needs a push-to-start token; an update or end needs an update token.",
         "Send the event to the other kind of token.")
+    /// A null field in aps or in an alert, other than a date.
+    public static let apsNull: Code = Code(
+        "CRL-L206", "aps-null", "A field of aps is null, so Carillon sends the payload without it.", "Omit the key.")
 
     /// No timestamp.
     public static let timestampMissing = Code(
@@ -177,7 +180,8 @@ extension Code {
     public static let dateType = Code(
         "CRL-L600", "date-type", "A date is not a number.", "Use Unix time in seconds, as a JSON number.")
     /// A date that is null.
-    public static let dateNull = Code("CRL-L601", "date-null", "A date is null.", "Omit the key.")
+    public static let dateNull = Code(
+        "CRL-L601", "date-null", "A date is null, so Carillon sends the payload without it.", "Omit the key.")
     /// A date in milliseconds.
     public static let dateMilliseconds = Code(
         "CRL-L602", "date-milliseconds", "A date looks like milliseconds.", "Use Unix time in seconds.")
@@ -288,7 +292,7 @@ extension Code {
     static let lintCodes: [Code] = [
         bodyEmpty, bodyNotUTF8, bodyNotJSON, bodyNotObject, bodyDuplicateKey, bodyCompressed, bodyTooLarge, bodyTooDeep,
         bodyTooManyKeys, apsMissing, apsUnknownKey, eventMissing, eventUnknown, eventStartOnBroadcast,
-        eventKindMismatch,
+        eventKindMismatch, apsNull,
         timestampMissing, timestampType, timestampMilliseconds, timestampMisplaced, timestampFuture,
         timestampNotNewer, timestampPast,
         contentStateMissing, contentStateType, contentStateMissingOnEnd, contentStateTooLarge, attributesTypeMissing,

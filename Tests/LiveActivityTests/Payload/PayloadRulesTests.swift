@@ -37,7 +37,8 @@ import Testing
         (#""timestamp":null"#, ["timestamp-type@aps.timestamp"]),
         (#""timestamp":99999999999.5"#, ["timestamp-future@aps.timestamp"]),
         (#""timestamp":-1e400"#, ["timestamp-past@aps.timestamp"]),
-        (#""relevance-score":null"#, ["relevance-type@aps.relevance-score"]),
+        (#""relevance-score":null"#, ["aps-null@aps.relevance-score"]),
+        (#""relevance-score":"1""#, ["relevance-type@aps.relevance-score"]),
         (#""relevance-score":-7.25e3"#, []),
         (#""sound":"default""#, ["sound-outside-alert@aps.sound"]),
         (#""attributes":{}"#, ["attributes-on-update@aps.attributes"]),
@@ -56,10 +57,10 @@ import Testing
     }
 
     @Test(arguments: [
-        (#""text""#, ["alert-type@aps.alert"]), ("null", ["alert-type@aps.alert"]),
+        (#""text""#, ["alert-type@aps.alert"]), ("null", ["aps-null@aps.alert"]),
         ("[1,[2]]", ["alert-type@aps.alert"]),
         ("{}", []), (#"{"title":"t","body":"b","sound":"s"}"#, []),
-        (#"{"title":1}"#, ["alert-loc-shape@aps.alert.title"]), (#"{"body":null}"#, ["alert-loc-shape@aps.alert.body"]),
+        (#"{"title":1}"#, ["alert-loc-shape@aps.alert.title"]), (#"{"body":null}"#, ["aps-null@aps.alert.body"]),
         (#"{"body":[]}"#, ["alert-loc-shape@aps.alert.body"]), (#"{"title":{}}"#, ["alert-loc-shape@aps.alert.title"]),
         (#"{"title":{"loc-args":["x"]}}"#, ["alert-loc-shape@aps.alert.title"]),
         (#"{"title":{"loc-key":5}}"#, ["alert-loc-shape@aps.alert.title"]),
@@ -98,7 +99,7 @@ import Testing
         #expect(
             findings(#"{"aps":{"event":"start","attributes-type":null,"attributes":[]}}"#, as: .start) == [
                 "content-state-missing@aps.content-state", "attributes-type-missing@aps.attributes-type",
-                "attributes-missing@aps.attributes", "alert-missing-on-start@aps.alert",
+                "attributes-missing@aps.attributes", "alert-missing-on-start@aps.alert", "aps-null@aps.attributes-type",
             ])
     }
 

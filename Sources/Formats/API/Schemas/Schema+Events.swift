@@ -19,7 +19,8 @@ extension Schema {
             "localized-alerts": .map(alert).named("LocalizedAlerts"), "stale-date": seconds, "dismissal-date": seconds,
             "relevance-score": .number, "input-push-token": .integer, "input-push-channel": .text,
         ])
-    static let payload: Schema = .object("Payload", ["aps": aps])
+    static let payload: Schema = .object(
+        "Payload", ["aps": aps.meaning("Null fields, also those of an alert, are dropped with a warning.")])
 
     private static let finding: Schema = .object(
         "Finding", ["rule": .text, "severity": .text],

@@ -50,7 +50,8 @@ extension Schema {
         "Start", ["state": .text],
         optional: [
             "user": .text, "device": .text, "reason": .text, "instance": .integer, "since_ms": .integer,
-            "card": .text.meaning("Why the device has, gets or lacks the card now."),
+            "card": .text.meaning(
+                "Why the device has, gets or lacks the card now, such as `shown`. Later releases may add values."),
         ])
     private static let recipient: Schema = .object("Recipient", ["user": .text, "device": .text])
     private static let scheduled: Schema = .object(

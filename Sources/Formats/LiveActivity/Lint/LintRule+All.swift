@@ -37,6 +37,7 @@ extension LintRule {
         LintRule(.eventUnknown, .error, #"{"aps":{"timestamp":1790000000,"event":"refresh",\#(state)}}"#),
         LintRule(.eventStartOnBroadcast, .error, start(attributes + "," + alert), kind: .broadcast),
         LintRule(.eventKindMismatch, .error, update(state), kind: .start),
+        LintRule(.apsNull, .warning, update(state + #","alert":null"#)),
     ]
 
     private static let timestamp = [
@@ -95,7 +96,7 @@ extension LintRule {
 
     private static let dates = [
         LintRule(.dateType, .error, update(state + #","stale-date":"1790003600""#)),
-        LintRule(.dateNull, .error, update(state + #","stale-date":null"#)),
+        LintRule(.dateNull, .warning, update(state + #","stale-date":null"#)),
         LintRule(.dateMilliseconds, .error, update(state + #","stale-date":1790003600000"#)),
         LintRule(.dismissalOnNonEnd, .warning, update(state + #","dismissal-date":1790003600"#)),
         LintRule(

@@ -14,37 +14,39 @@ package struct LocalizedStart {
     package static let languagesMax: Int = 128
     package static let languageBytesMax: Int = 64
 
-    /// The payload without the field. Its other bytes are unchanged.
+    /// The payload without the field and without null fields. Its other bytes are unchanged.
     package let payload: [UInt8]
     package let alerts: [Alert]
     /// Where the field, with one comma, and each alert are in the producer's payload.
     private let removed: Range<Int>
     private let offsets: [Int]
     private let isObject: Bool
+    /// About the null fields that were dropped.
+    private var warnings: [Finding] = []
 
-    /// Returns nil if the payload does not have the field.
+    /// Returns nil if the field is missing or null.
     package init?(_ bytes: [UInt8]) {
-        let root: [JSONMember] = Self.members(of: bytes.indices, in: bytes)
-        guard let aps = root.first(where: { $0.kind == .object && $0.isNamed("aps", in: bytes.span) }) else {
-            return nil
-        }
-        let fields: [JSONMember] = Self.members(of: aps.value, in: bytes)
+        let fields: [JSONMember] = JSONMember.aps(in: bytes).map { JSONMember.all(of: $0.value, in: bytes) } ?? []
         guard let index = fields.firstIndex(where: { $0.isNamed("localized-alerts", in: bytes.span) }) else {
             return nil
         }
-        let field: JSONMember = fields[index]
-        let end: Int = Self.spelled(field).upperBound
-        if index > 0 {
-            removed = Self.spelled(fields[index - 1]).upperBound..<end
-        } else {
-            removed = (field.name.lowerBound - 1)..<(fields.count > 1 ? fields[1].name.lowerBound - 1 : end)
+        guard let nulls = NullFields(bytes) else {
+            self.init(bytes, fields: fields, at: index)
+            return
         }
+        self.init(nulls.payload)
+        warnings = nulls.findings
+    }
+
+    private init(_ bytes: [UInt8], fields: [JSONMember], at index: Int) {
+        let field: JSONMember = fields[index]
+        removed = JSONMember.withComma(at: index, of: fields, takesPrevious: index > 0)
         payload = Array(bytes[..<removed.lowerBound]) + bytes[removed.upperBound...]
-        isObject = field.kind == .object || field.kind == .null
-        let entries: [JSONMember] = field.kind == .object ? Self.members(of: field.value, in: bytes) : []
+        isObject = field.kind == .object
+        let entries: [JSONMember] = isObject ? JSONMember.all(of: field.value, in: bytes) : []
         offsets = entries.map { $0.name.lowerBound - 1 }
         alerts = entries.map {
-            Alert(language: JSONText.string(bytes.span, $0.name), json: Array(bytes[Self.spelled($0)]))
+            Alert(language: JSONText.string(bytes.span, $0.name), json: Array(bytes[$0.spelled]))
         }
     }
 
@@ -58,6 +60,7 @@ package struct LocalizedStart {
             let offset: Int = $0.offset < removed.lowerBound ? $0.offset : $0.offset + removed.count
             return Finding($0.code, $0.severity, at: offset, path: $0.path, detail: $0.detail)
         }
+        for warning in warnings { report.add(warning) }
         guard report.isAcceptable else { return report }
         for finding in findings(nowMilliseconds: nowMilliseconds) { report.add(finding) }
         if !report.isAcceptable { report.layout = nil }
@@ -95,27 +98,6 @@ package struct LocalizedStart {
         let parts: [ArraySlice<UInt8>] = tag.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
         return tag.count <= languageBytesMax
             && parts.allSatisfy { !$0.isEmpty && $0.allSatisfy("abcdefghijklmnopqrstuvwxyz0123456789".utf8.contains) }
-    }
-
-    /// The range of a value, including the quotes of a string.
-    private static func spelled(_ member: JSONMember) -> Range<Int> {
-        member.kind.isString ? (member.value.lowerBound - 1)..<(member.value.upperBound + 1) : member.value
-    }
-
-    /// The fields of the object at `range`, with positions in `bytes`; none if it is not a valid object.
-    private static func members(of range: Range<Int>, in bytes: [UInt8]) -> [JSONMember] {
-        func moved(_ part: Range<Int>) -> Range<Int> {
-            (part.lowerBound + range.lowerBound)..<(part.upperBound + range.lowerBound)
-        }
-        var members: [JSONMember] = []
-        do {
-            try JSONScanner.forEachMember(bytes.span.extracting(range)) {
-                members.append(
-                    JSONMember(name: moved($0.name), nameEscaped: $0.nameEscaped, kind: $0.kind, value: moved($0.value))
-                )
-            }
-        } catch { return [] }
-        return members
     }
 }
 

@@ -34,8 +34,21 @@ public struct PayloadInspector: Sendable, Hashable {
         } catch {
             return refusal(error, payload)
         }
+        if rules.visitor.hasNull, let report = inspect(droppingNulls: payload, as: kind, now: nowMilliseconds) {
+            return report
+        }
         rules.apply(payload)
         return rules.report
+    }
+
+    @inline(never)
+    private func inspect(droppingNulls payload: Span<UInt8>, as kind: RequestKind, now: Int64) -> PayloadReport? {
+        guard let nulls = NullFields(payload.withUnsafeBufferPointer { Array($0) }) else { return nil }
+        let cleaned: [UInt8] = nulls.payload
+        var report: PayloadReport = inspect(cleaned.span, as: kind, nowMilliseconds: now)
+        for finding in nulls.findings { report.add(finding) }
+        report.payloadWithoutNulls = cleaned
+        return report
     }
 
     private func refusal(_ fault: JSONFault, _ payload: Span<UInt8>) -> PayloadReport {

@@ -4,6 +4,8 @@ public struct PayloadReport: Sendable, Hashable {
     public internal(set) var event: EventKind?
     /// Where the stamp and the alert lie; nil when there is an error among the findings.
     public internal(set) var layout: PayloadLayout?
+    /// What to send instead of a payload that has null fields in `aps`; nil for any other. `layout` belongs to it.
+    public internal(set) var payloadWithoutNulls: [UInt8]?
     /// The layout even if there are errors, for payloads that an earlier release has accepted.
     package internal(set) var uncheckedLayout: PayloadLayout?
     /// All that is wrong or odd, in the order of the rules; at most `PayloadInspector.findingsMax`.

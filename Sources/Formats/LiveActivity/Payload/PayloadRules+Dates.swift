@@ -54,7 +54,7 @@ extension PayloadRules {
         let member = visitor[key]
         guard let kind = member.kind else { return nil }
         guard kind.isNumber else {
-            addMissing(kind == .null ? .dateNull : .dateType, .error, key)
+            addMissing(.dateType, .error, key)
             return nil
         }
         let seconds = number(member, bytes)

@@ -15,6 +15,8 @@ struct PayloadVisitor: JSONVisitor {
     private(set) var unknown: [Range<Int>] = []
     /// Offset of a `timestamp` beside `aps`.
     private(set) var rootTimestamp: Int?
+    /// Whether `aps` or its alert has a null that `NullFields` may drop.
+    private(set) var hasNull: Bool = false
 
     private var root = Root.none
     private var key: ApsKey?
@@ -77,6 +79,7 @@ struct PayloadVisitor: JSONVisitor {
 
     @inline(never)
     private mutating func valueOfInterest(_ kind: JSONKind, _ range: Range<Int>, _ depth: Int) {
+        if kind == .null, root == .aps, key != .timestamp { hasNull = true }
         if depth > 2 {
             alert.value(kind, range, depth: depth)
         } else {

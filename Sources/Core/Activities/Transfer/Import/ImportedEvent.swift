@@ -28,7 +28,8 @@ struct ImportedEvent {
             timestampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
             priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
             expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,
-            producer: event.producer, layout: layout, payload: payload, lifecycle: event.lifecycle)
+            producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
+            lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
         guard kind == .start else { return }
         let options = StartAudience(

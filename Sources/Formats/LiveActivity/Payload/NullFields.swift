@@ -1,0 +1,44 @@
+import Codes
+
+/// Drops the null fields of `aps` and of its alerts. JSON libraries write them for values that are not set, and Apple
+/// does not say what a phone makes of them. Nulls in the state and the attributes are the app's, and stay.
+struct NullFields {
+    /// The payload with spaces in place of the fields, so that every other byte keeps its offset, line and column.
+    private(set) var payload: [UInt8]
+    /// A warning for each field.
+    private(set) var findings: [Finding] = []
+
+    /// Returns nil if the payload has no such field.
+    init?(_ bytes: [UInt8]) {
+        guard let aps = JSONMember.aps(in: bytes) else { return nil }
+        payload = bytes
+        // The deepest fields are those of a translation's title: `localized-alerts.de.title.loc-args`.
+        drop(from: aps.value, in: bytes, path: "aps", levels: 4)
+        if findings.isEmpty { return nil }
+    }
+
+    private mutating func drop(from object: Range<Int>, in bytes: [UInt8], path: String, levels: Int) {
+        let fields: [JSONMember] = JSONMember.all(of: object, in: bytes)
+        var hasKeptField: Bool = false
+        for (index, field) in fields.enumerated() {
+            let place: String = "\(path).\(JSONText.string(bytes.span, field.name).prefix(64))"
+            // The node replaces the timestamp, whatever its value.
+            if field.kind == .null, place != ApsKey.timestamp.path {
+                blank(JSONMember.withComma(at: index, of: fields, takesPrevious: hasKeptField))
+                let isDate: Bool = place == ApsKey.staleDate.path || place == ApsKey.dismissalDate.path
+                findings.append(
+                    Finding(isDate ? .dateNull : .apsNull, .warning, at: field.value.lowerBound, path: place))
+                continue
+            }
+            hasKeptField = true
+            let isInAlert: Bool = path != "aps" || place == ApsKey.alert.path || place == LocalizedStart.path
+            if field.kind == .object, isInAlert, levels > 1 {
+                drop(from: field.value, in: bytes, path: place, levels: levels - 1)
+            }
+        }
+    }
+
+    private mutating func blank(_ range: Range<Int>) {
+        for offset in range where payload[offset] > 0x20 { payload[offset] = 0x20 }
+    }
+}
