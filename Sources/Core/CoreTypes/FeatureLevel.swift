@@ -55,6 +55,8 @@ extension FeatureLevel {
         case tokenEnvironments
         /// Export and import.
         case transfer
+        /// Pages of start records that say when each wait for an update token began.
+        case waitTimes
 
         /// The first level that has the feature.
         package var level: FeatureLevel {
@@ -63,6 +65,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
+            case .waitTimes: .release05
             }
         }
     }
