@@ -45,6 +45,8 @@ extension FeatureLevel {
         case deviceProfiles
         /// Reloading a node's configuration through another node.
         case forwardedReload
+        /// Holding starts back from a phone with five cards. Older members do not say when it has room again.
+        case fullPhones
         case lifecycleFields
         /// Splitting a large audience into partitions.
         case partitions
@@ -65,7 +67,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
-            case .waitTimes: .release05
+            case .fullPhones, .waitTimes: .release05
             }
         }
     }

@@ -5,6 +5,7 @@ package import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
+import CarillonOperations
 import CarillonPrimitives
 import CarillonRows
 package import Wire
@@ -91,7 +92,7 @@ extension OwnerCore {
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
-    package func isRoutine(_ list: CardList) -> Bool { cards.isRoutine(list) }
+    package func isRoutine(_ list: CardList) -> Bool { cards.isRoutine(list) && !fullPhones.mustStore(list) }
     package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
 
     /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.

@@ -32,6 +32,7 @@ package final class OwnerCore {
     let registry: DeviceRegistry
     let events: EventLayer
     let cards: CardLayer
+    let fullPhones: FullPhones
     private let devices: DeviceRequests
     private let retention: Retention
     private let signOuts: SignOutEnforcer
@@ -60,6 +61,7 @@ package final class OwnerCore {
         cards = CardLayer(context: context, registry: registry, events: events)
         retention = Retention(context: context, registry: registry, events: events, cards: cards)
         signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
+        fullPhones = FullPhones(context: context, registry: registry, keys: events.keys, cards: cards.queries)
         let splits = SplitActivities(
             context: context, registry: registry, events: events, cards: cards, retention: retention)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)
@@ -110,7 +112,7 @@ package final class OwnerCore {
     private func serve(_ input: OwnerInput) {
         switch input {
         case .forPart(let request): if partRequests.admits(request) { serve(request) }
-        case .partitionMessage(let bytes): partitions.receive(bytes)
+        case .partitionMessage(let bytes): if !fullPhones.receive(bytes) { partitions.receive(bytes) }
         case .publish(let event): publisher.publish(event)
         case .publishToBoth(let channel, let activity):
             publisher.publish(channel, and: activity)
@@ -187,6 +189,7 @@ package final class OwnerCore {
         registry.renewUsedTokens()
         signOuts.endTurn()
         if !context.buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
+        fullPhones.takeTurn()
         cards.followRegistry()
         if releaser.mayRelease { publisher.endIdleInstances() }
         releaser.releaseDue()
@@ -219,7 +222,7 @@ package final class OwnerCore {
                     events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now),
                     events.reminders.deadline) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
-            cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline,
+            cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline, fullPhones.deadline,
             context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))
         return next == .max ? nil : next
     }

@@ -28,7 +28,7 @@ package enum OwnerEffect: Hashable, Sendable {
     case deviceTokenRefused(Destination, TokenFault?)
     /// Tell the node that owns the registry that APNs accepted a push for an old or previously refused device token.
     case deviceTokenUsed(Destination)
-    /// Give an encoded `PartitionMessage` to the owner of a shard; best effort.
+    /// Give an encoded `PartitionMessage` or `StoppedCards` to the owner of a shard; best effort.
     case partitionMessage([UInt8], shard: UInt16, isRelayed: Bool)
     /// Worth a line in the log.
     indirect case notice(Notice)

@@ -42,7 +42,7 @@ package enum OwnerInput: Sendable {
     indirect case listActivities(origin: UInt64, app: UInt16, ActivityListing, scope: [[UInt8]])
     /// A request that the gateway has directed to one part of a split activity.
     indirect case forPart(OwnerInput)
-    /// An encoded `PartitionMessage`.
+    /// An encoded `PartitionMessage`, or `StoppedCards` for the owner of the registry.
     case partitionMessage([UInt8])
     /// Deletes the record, tokens and starts of the key's name.
     case forget(origin: UInt64, key: Key)

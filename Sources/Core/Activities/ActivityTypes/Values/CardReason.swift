@@ -25,6 +25,8 @@ package enum CardReason: String, CaseIterable, Sendable {
     case refused
     /// The device has had its starts for this hour.
     case limited
+    /// The phone has reported as many running cards as iOS shows, so a start waits for room.
+    case phoneFull = "phone-full"
     /// The start has expired, or takes no more devices.
     case tooLate = "too-late"
     case activitiesOff = "activities-off"

@@ -56,6 +56,8 @@ package final class DeviceTable {
     private var mutes: MuteIndex = MuteIndex()
     /// The devices that have an FCM token, which is then their only one.
     private(set) var android: SlotSet = SlotSet()
+    /// The devices whose stored list has as many running cards as an iPhone shows.
+    private(set) var crowded: SlotSet = SlotSet()
     /// The home of the device in each slot (`AudienceSplit`).
     private(set) var homes: [UInt32] = []
 
@@ -261,6 +263,7 @@ package final class DeviceTable {
         }
         if let departure = TopicDeparture(of: key.name(app: app), from: old, to: new) { departures.append(departure) }
         if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
+        if PushProvider.apns.isFull(with: new.cards) { crowded.insert(device) } else { crowded.remove(device) }
         mutes.update(device, app: app, from: old, to: new)
         if new.formerNames != old.formerNames { homes[device] = key.home(after: new.formerNames) }
         endedTopicCount += new.endedTopics.count - old.endedTopics.count

@@ -1,0 +1,113 @@
+import CarillonActivityTypes
+package import CarillonCards
+import CarillonCoreTypes
+package import CarillonDevices
+package import CarillonKeys
+import CarillonPrimitives
+package import CarillonRows
+import Wire
+
+/// Keeps a phone from counting as full after one of its cards has stopped (Docs/Internals/Registry.md).
+///
+/// An end does not wake the app, so no list follows it. Each node therefore goes round the full phones and looks for
+/// stopped cards of its own activities. The registry's owner removes their `running`, which every owner then sees. The
+/// next round makes up for a lost message or a failover.
+package final class FullPhones {
+    private static let stepMilliseconds: Int64 = 50
+    /// The pause between rounds, and how long it can get on a node that has no other work.
+    private static let pauseMilliseconds: Int64 = 1_000
+    private static let idlePauseMilliseconds: Int64 = 60_000
+    /// A large audience's end may take longer than this to settle.
+    private static let endMilliseconds: Int64 = 30_000
+    private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
+    /// A turn's rows travel to the replicas in one message.
+    private static let bytesPerTurn: Int = 262_144
+
+    private var nextSlot: Int = 0
+    /// In milliseconds since boot.
+    private var nextStepAt: Int64 = 0
+    /// Whether a card may have stopped without the last step having dealt with it.
+    private var isBehind: Bool = false
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let keys: KeyStore
+    private let cards: CardQueries
+
+    package init(context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, cards: CardQueries) {
+        (self.context, self.registry, self.keys, self.cards) = (context, registry, keys, cards)
+    }
+
+    private var now: Moment { context.now }
+    private var hasWork: Bool { registry.table.mayHaveFullPhones && context.featureLevel.supports(.fullPhones) }
+
+    /// In milliseconds since boot.
+    package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : Self.idlePauseMilliseconds) : .max }
+
+    /// Whether the list makes its phone full, or may end that.
+    package func mustStore(_ list: CardList) -> Bool {
+        registry.table.isFull(list.device) || registry.table.provider(of: list.device).isFull(with: list.cards)
+    }
+
+    package func takeTurn() {
+        guard hasWork else { return }
+        guard nextStepAt <= now.bootMilliseconds else { return isBehind = true }
+        let (names, next) = registry.table.fullPhones(from: nextSlot, atMost: StoppedCards.entriesMax)
+        let message: StoppedCards = StoppedCards(names.compactMap(stoppedCards))
+        (nextSlot, isBehind) = (next ?? 0, next != nil || !message.entries.isEmpty)
+        nextStepAt = now.bootMilliseconds + (next == nil ? Self.pauseMilliseconds : Self.stepMilliseconds)
+        guard !message.entries.isEmpty else { return }
+        guard !context.shards.owns(Shard.registry) else { return store(message) }
+        context.outbox.emit(.partitionMessage(message.bytes, shard: Shard.registry, isRelayed: false))
+    }
+
+    /// Returns false if the message is of another kind.
+    package func receive(_ bytes: [UInt8]) -> Bool {
+        guard let message = StoppedCards(bytes: bytes) else { return false }
+        store(message)
+        return true
+    }
+
+    private func stoppedCards(of name: DeviceName) -> StoppedCards.Entry? {
+        guard let profile = registry.table.profileWithoutTopics(of: name) else { return nil }
+        let (app, listedAt): (String, Int64) = (context.settings.apps[Int(name.app)], profile.cardsReportedAt)
+        let isOutdated: Bool =
+            context.shards.owns(Shard.registry)
+            && (now.wallMilliseconds >= listedAt + Self.lifetimeMilliseconds || now.isFarBefore(stored: listedAt))
+        var positions: UInt64 = 0
+        for (position, card) in profile.cards.enumerated() where card.status == .running {
+            if isOutdated || hasStopped(card, on: name, app: app, listedAt: listedAt) { positions |= 1 << position }
+        }
+        guard positions != 0 else { return nil }
+        return StoppedCards.Entry(
+            app: Array(app.utf8), user: name.user, device: name.device, listedAt: listedAt, positions: positions)
+    }
+
+    /// False for a card that another node serves.
+    private func hasStopped(_ card: ReportedCard, on name: DeviceName, app: String, listedAt: Int64) -> Bool {
+        guard let key = Key(app: app, kind: .activity, name: String(decoding: card.activity, as: UTF8.self)),
+            case let part = keys.split(of: key)?.part(of: registry.table.home(of: name)),
+            let keyState = keys.states[key.with(partitionShard: part)], context.shards.releases(keyState.shard)
+        else { return false }
+        // A card that the app has started itself need not know its instance.
+        if card.generation > 0, card.instance != keyState.instance { return card.instance < keyState.instance }
+        guard let end = keyState.current, end.isEnd else { return false }
+        return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
+    }
+
+    /// An entry without a status says only that its card has arrived, so no other decision changes.
+    private func store(_ message: StoppedCards) {
+        guard context.shards.releases(Shard.registry), !context.buffer.storeIsFailing else { return }
+        for entry in message.entries where registry.bytesInTurn < Self.bytesPerTurn {
+            guard let app = context.appIndex[String(decoding: entry.app, as: UTF8.self)],
+                case let name = DeviceName(app: app, user: entry.user, device: entry.device),
+                var profile = registry.table.profile(of: name), profile.cardsReportedAt == entry.listedAt
+            else { continue }
+            let listed: [ReportedCard] = profile.cards
+            for position in listed.indices where entry.positions >> position & 1 == 1 {
+                profile.cards[position].status = nil
+            }
+            if profile.cards != listed { registry.setProfile(profile, of: name, producer: []) }
+        }
+    }
+}
