@@ -86,6 +86,27 @@ import Wire
         #expect(table.formerNames(of: new.name) == [old.name] && owner.rows(of: Shard.registry).count == 3)
     }
 
+    @Test(arguments: [("u/old", "u/new"), ("/old", "u/new"), ("/old", "/new")])
+    mutating func aSignOutUnderANewIDCoversTheEarlierInstallation(former: String, name: String) {
+        send(.updating([DeviceUpdate(former, token: "s", topics: ["a"])]))
+        owner.wait(milliseconds: 60_000)
+        send(.signingOut(name, ends: true))
+        send(.updating([DeviceUpdate(name, topics: ["b"]), DeviceUpdate(name, token: "s")]))
+        #expect(topics(name) == ["b"] && table.someDevices(9) == [DeviceName(name)])
+        #expect(owner.core.registry.hasSignedOut(DeviceName(former), since: 0))
+    }
+
+    @Test(arguments: ["u/", "u/d", "u/new"]) mutating func aGuestKeepsItsTopicsAfterAnotherSignOut(name: String) {
+        if name == "u/new" { send(.signingOut(name, ends: true)) }
+        owner.wait(milliseconds: 60_000)
+        send(.updating([DeviceUpdate("/d", token: "s", topics: ["a"])]))
+        owner.wait(milliseconds: 60_000)
+        if name != "u/new" { send(.signingOut(name, ends: true)) }
+        let next: String = name == "u/d" ? name : "u/new"
+        send(.updating([DeviceUpdate(next, token: "s")]))
+        #expect(topics(next) == ["a"])
+    }
+
     @Test mutating func leftoversOfReinstallsMakeRoomForANewDevice() {
         send(.updating((2..<DeviceTable.devicesPerUserMax).map { DeviceUpdate("u/d\($0)", token: "s\($0)") }))
         for name in ["u/oldest", "u/older", "u/new"] {

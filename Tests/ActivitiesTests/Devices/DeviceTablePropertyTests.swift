@@ -1,6 +1,7 @@
 import CarillonCoreFixtures
 import CarillonCoreTypes
 import CarillonDelivery
+import CarillonPrimitives
 import Testing
 import Wire
 
@@ -17,7 +18,7 @@ import Wire
         var names: Set<DeviceName> { Set(tokens.keys).union(topics.keys) }
         var followers: Set<DeviceName> { Set(topics.filter { $0.value.contains(topic) }.keys) }
 
-        mutating func change(_ dice: inout Dice) -> OwnerInput {
+        mutating func change(_ dice: inout Dice, _ registry: DeviceRegistry) -> OwnerInput {
             let text = ["", "u", "v", "w"][Int(dice.below(4))] + "/d\(dice.below(4))"
             let name = DeviceName(text)
             if dice.chance(percent: 20) {
@@ -31,7 +32,10 @@ import Wire
             }
             let update = DeviceUpdate(text, token: "s\(dice.below(20))")
             for (holder, token) in tokens where token == update.tokens[0].destination && holder != name {
-                if holder.user.isEmpty || holder.user == name.user {
+                // A sign-out under a new device ID also covers the earlier installation.
+                let registeredAt = registry.table.tokens(of: holder)[0].registeredAtMilliseconds
+                let hasLeft = holder.device != name.device && registeredAt < registry.signOuts.all[name]?.stopsUpTo ?? 0
+                if holder.user.isEmpty || holder.user == name.user, !hasLeft {
                     let all = Set((topics[name] ?? []) + (topics[holder] ?? []))
                     topics[name] = all.sorted { $0.lexicographicallyPrecedes($1) }
                 }
@@ -51,7 +55,8 @@ import Wire
         var cursor = TopicCursor()
         var owed: Set<DeviceName> = []
         for step in 1...300 {
-            reader.observe(registry: (owner.send(model.change(&dice)) + owner.commitAll()).writes.map(\.content))
+            let change = model.change(&dice, owner.core.registry)
+            reader.observe(registry: (owner.send(change) + owner.commitAll()).writes.map(\.content))
             if step % 41 == 0 { reader.observe(registry: owner.rows(of: Shard.registry), isWhole: true) }
             let found = reader.registry.table.devices(following: Self.topic, app: 0, cursor: &cursor, atMost: 1)
             #expect(model.followers.isSuperset(of: found))

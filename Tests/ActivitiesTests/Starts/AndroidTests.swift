@@ -70,6 +70,14 @@ extension Stadium {
         #expect(stadium.effects.receipts.count(where: \.isDemoted) == (hasIPhone ? 1 : 0))
     }
 
+    @Test(arguments: [nil, "18.2"]) func aDeviceThatBecomesAnIPhoneLosesAndroidsVersion(version: String?) {
+        var (stadium, android, iphone) = (Stadium(androids: 1), Stadium.fan("droid0", os: "15"), Stadium.fan("droid0"))
+        (android.tokens, iphone.traits.osVersion) = ([], version.map { Array($0.utf8) })
+        stadium.add([android, iphone])
+        stadium.deliver(Stadium.start())
+        #expect(stadium.starts.map { $0.has(version == nil ? "input-push-token" : "input-push-channel") } == [true])
+    }
+
     @Test(arguments: [1, 2]) func aGoalOutlivesFailoversOnAndroidAndKeepsItsTimestamp(failovers: Int) throws {
         var stadium = Stadium(androids: 20)
         stadium.deliver(Stadium.start())

@@ -46,7 +46,8 @@ final class DeviceEditor {
         let own: DeviceRecord = DeviceRecord(of: update.name, in: table)
         let holders: [DeviceRecord] = try otherHolders(of: update, by: caller)
         var merged: DeviceRecord = own
-        for holder in holders where movesRecords && !holder.name.isOtherPerson(than: own.name) { merged.merge(holder) }
+        merged.leaveAndroid(for: update)
+        for holder in holders where movesRecords && !hasLeft(holder, before: own.name) { merged.merge(holder) }
         let wanted = update.tokens(replacing: merged.tokens).map { withEnvironment($0, after: update) }
         var profile: DeviceProfile = merged.profile ?? DeviceProfile()
         profile.apply(update, topicScope: caller.topicScope, now: context.now.wallMilliseconds)
@@ -190,15 +191,24 @@ final class DeviceEditor {
             guard holder.user == update.name.user || context.mayManage(holder, producer: caller.producer) else {
                 throw Fault(.notAllowed, "the token belongs to a user of another producer", at: "token")
             }
-            if holder.isOtherPerson(than: update.name) { try checkRoomForSignOut(of: holder) }
-            found.append(DeviceRecord(of: holder, in: table))
+            let record: DeviceRecord = DeviceRecord(of: holder, in: table)
+            if hasLeft(record, before: update.name) { try checkRoomForSignOut(of: holder) }
+            found.append(record)
         }
         return found
     }
 
-    /// Removes the record that a phone had before the update, and signs another person out.
+    /// Whether the holder's session on the phone is over: the phone has changed hands, or it has signed out under a new
+    /// device ID before any token showed that it is the same phone.
+    private func hasLeft(_ holder: DeviceRecord, before next: DeviceName) -> Bool {
+        if holder.name.isOtherPerson(than: next) { return true }
+        guard holder.name.device != next.device, let signOut = registry.signOuts.all[next] else { return false }
+        return holder.tokens.allSatisfy { $0.registeredAtMilliseconds < signOut.stopsUpTo }
+    }
+
+    /// Removes the record that a phone had before the update, and signs out a holder that has left.
     private func release(_ holder: DeviceRecord, to update: DeviceUpdate) {
-        let isSwitch: Bool = holder.name.isOtherPerson(than: update.name)
+        let isSwitch: Bool = hasLeft(holder, before: update.name)
         if isSwitch, movesRecords {
             registry.noteSignOut(of: holder.name, ends: true)
             signOut(formerNames: table.formerNames(of: holder.name), ends: true)

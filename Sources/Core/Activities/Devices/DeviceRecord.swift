@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonDelivery
+import CarillonPrimitives
 import Wire
 
 /// All that the registry has under one name. Two records merge when a token shows that they are the same phone.
@@ -17,6 +18,14 @@ struct DeviceRecord {
 
     /// Its part of `DeviceTable.load`.
     var load: Int { isNew ? 0 : max(1, tokens.count) }
+
+    /// Drops the version of Android if the update makes the device an iPhone, where it would count as that of iOS.
+    mutating func leaveAndroid(for update: DeviceUpdate) {
+        guard tokens.first?.destination.provider == .fcm, update.tokens.first?.destination.provider == .apns else {
+            return
+        }
+        profile?.traits.osVersion = nil
+    }
 
     /// Adds what the phone had under a former name. Newer values win, and older ones yield to the limits.
     mutating func merge(_ former: DeviceRecord) {
