@@ -225,6 +225,23 @@ import Testing
         #expect(app.updateTokens == [])
     }
 
+    @Test func rule11AnOfflineSignOutAfterAReinstallRemovesTheEarlierInstallation() async throws {
+        let app = try await TestApp()
+        await app.terminate()
+        try FileManager.default.removeItem(at: app.file)
+        app.isOffline = true
+        try await app.launch()
+        app.kit.signIn(user: app.user)
+        await app.kit.signOut()
+        app.isOffline = false
+        await app.advance(450)
+        #expect(try app.devices().isEmpty)
+        app.kit.signIn(user: app.user)
+        await app.settle()
+        #expect(try app.devices().map { [$0.tokens.array.count, $0.topics.array.count] } == [[1, 0]])
+        #expect(try app.devices().first?.activities_enabled.bool == true)
+    }
+
     @Test func rule12TheEnvironmentComesFromTheProfileAndGoesWithEveryToken() async throws {
         for (value, expected) in [("development", PushEnvironment.sandbox), ("production", .production)] {
             let list = "<string>development</string><key>aps-environment</key>\r\n\t<string>\(value)</string>"

@@ -74,6 +74,9 @@ struct Outbox: Codable, Equatable {
         for later in entries.indices.dropFirst(index + 1) where entries[later].report.isRepeatable {
             (entries[later].settledAt, entries[later].isAccepted) = (nil, false)
         }
+        // A preparation that has been passed would register the former user again.
+        let passed: [UUID] = entries[..<index].filter(\.report.preparesSignOut).map(\.id)
+        entries.removeAll { passed.contains($0.id) }
     }
 
     /// Forgets old and refused reports, so that those which still hold are sent again.

@@ -36,8 +36,11 @@ struct Report: Codable, Equatable {
             || ["mute", "restart/"].contains(where: subject.hasPrefix)
     }
 
+    /// Whether it has a token by which the server knows the phone under any device ID.
+    var identifiesPhone: Bool { body.startToken != nil || body.ordinaryToken != nil }
     /// Whether it can change whose device it is, and with that the device's topics and cards.
-    var decidesOwner: Bool { formerUser != nil || body.startToken != nil || body.ordinaryToken != nil }
+    var decidesOwner: Bool { formerUser != nil || identifiesPhone }
+    var preparesSignOut: Bool { formerUser != nil && identifiesPhone }
     var isRepeatable: Bool { formerUser == nil && checkedID == nil && !isRestart }
     var isRestart: Bool { subject.hasPrefix("restart/") }
 
@@ -47,7 +50,7 @@ struct Report: Codable, Equatable {
         return subject.hasPrefix("mute") ? .mute((body.muteTopics ?? body.unmuteTopics)?.first, isMuted: false) : nil
     }
 
-    /// Set only in a sign-out. All other reports are sent for the current user.
+    /// Set only in a sign-out and its preparation. All other reports are sent for the current user.
     var formerUser: String? { body.user }
 
     static func profile(_ settings: PhoneSettings) -> Report {
@@ -99,6 +102,14 @@ struct Report: Codable, Equatable {
 
     static func signOut(_ user: String) -> Report {
         Report(subject: "sign-out/\(user)", path: signOutPath, body: Body(user: user, end: true))
+    }
+
+    /// Turns the report of a token into one that moves an earlier installation's record to this device ID, where the
+    /// sign-out finds it. Live Activities count as off, so that no card is started in between.
+    func preparingSignOut(of user: String) -> Report {
+        var body: Body = body
+        (body.user, body.activitiesEnabled) = (user, false)
+        return Report(subject: "before-sign-out/\(user)", body: body)
     }
 
     static func subject(of card: CarillonCard) -> String { "activity/\(card.activity)" }

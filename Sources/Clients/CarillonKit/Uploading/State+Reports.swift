@@ -22,12 +22,7 @@ extension Store.State {
         // First, because the OS version and language decide how the device is started.
         outbox.putIfChanged(.profile(settings))
         for entry in cards.current { queue(entry, in: settings.environment, now: now) }
-        for (type, token) in startTokens.sorted(by: { $0.key < $1.key }) {
-            outbox.putIfChanged(.startToken(token, type: type, in: settings.environment))
-        }
-        if let notificationToken {
-            outbox.putIfChanged(.notificationToken(notificationToken, in: settings.environment))
-        }
+        for report in tokenReports(in: settings.environment) { outbox.putIfChanged(report) }
         // An outdated list, or one that overtakes a dismissal, would make the server repeat a start.
         let list = cardList(now: now)
         let pending = outbox.pending.map(\.report).filter { !$0.mayWait }
@@ -88,14 +83,26 @@ extension Store.State {
     /// Keeps the start and notification tokens, which iOS does not yield again.
     mutating func signOut(_ settings: PhoneSettings, now: Date) {
         cards.remove(as: .disowned, now: now) { _ in true }
+        let tokens: [Report] = tokenReports(in: settings.environment)
+        let isKnownToServer: Bool = tokens.contains(where: outbox.isAccepted)
         outbox.removeAllButSignOuts()
-        if let user { outbox.put(.signOut(user)) }
+        if let user {
+            if !isKnownToServer, !user.isEmpty, let token = tokens.first {
+                outbox.put(token.preparingSignOut(of: user))
+            }
+            outbox.put(.signOut(user))
+        }
         (user, isSignedOut, choices) = (nil, true, nil)
         guard let guestChoices else { return }
         // The app may have no credentials for the guest any more, whose record then moves to the next user.
         outbox.put(.signOut(""))
         queueChanges(settings, now: now)
         for reversal in guestChoices.compactMap(\.reversal) { outbox.put(reversal) }
+    }
+
+    private func tokenReports(in environment: PushEnvironment) -> [Report] {
+        startTokens.sorted { $0.key < $1.key }.map { .startToken($0.value, type: $0.key, in: environment) }
+            + [notificationToken].compactMap { $0.map { .notificationToken($0, in: environment) } }
     }
 
     private mutating func queue(_ entry: CardLedger.Entry, in environment: PushEnvironment, now: Date) {
