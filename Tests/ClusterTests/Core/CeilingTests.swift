@@ -11,6 +11,8 @@ import Wire
     private static let all: [String] = ["n1", "n2", "n3"]
     /// The nodes whose requests are alerts.
     private var alerting: Set<String> = []
+    /// The nodes whose requests are Android starts.
+    private var starting: Set<String> = []
     private var net: NodeNet = NodeNet(all, placedOnly: [0, Shard.registry])
     /// The requests beyond the ceiling, in the worst period that ends now.
     private var excess: Double = 0
@@ -33,7 +35,8 @@ import Wire
     private func send(_ count: Int, from name: String) -> Int {
         guard net.up.contains(name), net.maySend(name) else { return 0 }
         let (urgent, now) = (alerting.contains(name) ? count : 0, net.now.bootMilliseconds)
-        let claim = BudgetClaims.Claim(claimant: 0, wanted: count, waiting: count, urgent: urgent)
+        let claim = BudgetClaims.Claim(
+            claimant: 0, wanted: count, waiting: count, urgent: urgent, starts: starting.contains(name) ? count : 0)
         return net.budgets[name]?.withBudget { $0[0, now].take(claim, now: now).count } ?? 0
     }
 
@@ -73,6 +76,15 @@ import Wire
         #expect(counts[0] >= 45 && counts[1] >= 45, "\(counts)")
         alerting = []
         #expect(run(Self.all, seconds: 2).allSatisfy { (30...36).contains($0) })
+    }
+
+    @Test mutating func startsGoBeforeThePlainUpdatesOfOtherNodesAndAfterTheirAlerts() {
+        starting = ["n1"]
+        var counts = run(Self.all, seconds: 3)
+        #expect(counts[0] >= 90 && counts[1] > 0 && counts[2] > 0, "\(counts)")
+        alerting = ["n2"]
+        counts = run(Self.all, seconds: 2)
+        #expect(counts[1] >= 89 && counts[0] > counts[2] && counts[2] > 0, "\(counts)")
     }
 
     @Test(arguments: [false, true]) mutating func itHoldsWhileCoordinatorAndMembersChange(isCutOff: Bool) throws {

@@ -81,7 +81,9 @@ final class LeaseKeeper {
     func measureDemand(in budget: some SendBudgetAccess, now: Int64) {
         guard nextDeadline <= now, !client.shares.ceilings.isEmpty else { return }
         let (provider, demand) = budget.withBudget { ($0.provider, $0.measureDemand(now: now)) }
-        client.shares.demand[provider] = demand.map { (all: $0.perSecond, urgent: $0.urgentPerSecond) }
+        client.shares.demand[provider] = demand.map {
+            (all: $0.perSecond, urgent: $0.urgentPerSecond, starts: $0.startsPerSecond)
+        }
     }
 
     private func countMembers() {

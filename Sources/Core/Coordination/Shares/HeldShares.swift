@@ -23,8 +23,8 @@ package struct HeldShares {
     package var ceilings: [Ceiling] = [] { didSet { update() } }
     /// How many members the cluster has.
     package var members: Int = 1 { didSet { update() } }
-    /// The requests per second that this node could use, and how many of them for urgent ones, by app index.
-    package var demand: ByProvider<[(all: Double, urgent: Double)]> = ByProvider { _ in [] }
+    /// The requests per second that this node could use, and its parts as in `WantedShare`, by app index.
+    package var demand: ByProvider<[(all: Double, urgent: Double, starts: Double)]> = ByProvider { _ in [] }
     /// What this node may send while it holds its lease.
     package private(set) var current: [CeilingShare] = []
 
@@ -36,8 +36,9 @@ package struct HeldShares {
         guard !ceilings.isEmpty else { return BudgetDemand() }
         let wanted: [BudgetShare] = ceilings.flatMap { ceiling -> [BudgetShare] in
             func parts(_ rate: Double) -> Int { Int(min(1, rate / ceiling.perSecond) * Double(BudgetShare.whole)) }
-            let rate = demand[ceiling.provider].dropFirst(Int(ceiling.app)).first ?? (all: 0, urgent: 0)
-            return WantedShare(all: parts(rate.all), urgent: parts(rate.urgent)).entries(for: ceiling.name)
+            let rate = demand[ceiling.provider].dropFirst(Int(ceiling.app)).first ?? (all: 0, urgent: 0, starts: 0)
+            return WantedShare(all: parts(rate.all), urgent: parts(rate.urgent), starts: parts(rate.starts))
+                .entries(for: ceiling.name)
         }
         let held = ceilings.map { BudgetShare(app: $0.name, parts: UInt32(parts(of: $0))) }
         return BudgetDemand(appliedRequest: appliedRequest, held: holdsLease ? held : [], wanted: wanted)

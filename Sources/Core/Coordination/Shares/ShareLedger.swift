@@ -7,8 +7,6 @@ import Wire
 struct ShareLedger {
     /// The part of a ceiling that is divided by demand. The members have equal parts of the rest without asking.
     static let pool: Int = Int(BudgetShare.whole) / 100 * 95
-    /// The most that is set aside for urgent requests. Plain updates keep a sixteenth, as in the lanes of one node.
-    private static let urgentPool: Int = pool / 16 * 15
     /// The most unconfirmed grants of a node that are kept apart.
     private static let grantsMax: Int = 16
 
@@ -67,14 +65,17 @@ struct ShareLedger {
         return shares
     }
 
-    /// Max-min fairness against the other holders, first among urgent requests and then among the rest. What nobody
-    /// wants is divided equally, to absorb sudden load.
+    /// Max-min fairness against the other holders: among urgent requests, then starts, then the rest. Each rank leaves
+    /// a sixteenth to those below, as in the lanes of one node. What nobody wants is divided equally, to absorb sudden
+    /// load.
     private func fairShare(of app: String, _ own: WantedShare) -> Int {
         let all: [WantedShare] = [own] + holders.values.compactMap { $0.wanted[app] }
-        let urgent: [Int] = Self.divide(Self.urgentPool, among: all.map(\.urgent))
-        let left: Int = urgent.reduce(Self.pool, -)
-        let rest: [Int] = Self.divide(left, among: zip(all, urgent).map { $0.all - $1 })
-        return urgent[0] + rest[0] + rest.reduce(left, -) / all.count
+        let urgent: [Int] = Self.divide(Self.pool / 16 * 15, among: all.map(\.urgent))
+        var left: Int = urgent.reduce(Self.pool, -)
+        let starts: [Int] = Self.divide(left / 16 * 15, among: all.map(\.starts))
+        left = starts.reduce(left, -)
+        let rest: [Int] = Self.divide(left, among: all.indices.map { all[$0].all - urgent[$0] - starts[$0] })
+        return urgent[0] + starts[0] + rest[0] + rest.reduce(left, -) / all.count
     }
 
     /// Meets the demands up to the highest level that the parts allow.

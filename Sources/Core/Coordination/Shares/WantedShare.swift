@@ -1,20 +1,30 @@
 import Wire
 
-/// The parts of a ceiling that a node could use, and how many of them for alerts, ends and important events.
+/// The parts of a ceiling that a node could use, and how many of them for the requests that go first.
 ///
-/// A lease request gives the urgent parts as a second, smaller entry of the same name. A coordinator of 0.4 grants a
-/// share for each entry and counts the larger one, which is the one that the node uses.
+/// A lease request has up to three entries of one name: all parts, those that go before plain updates, and the urgent
+/// ones. A coordinator of 0.4 grants a share for each entry and counts the largest, which is the one that the node
+/// uses.
 struct WantedShare {
-    var all: Int
-    var urgent: Int = 0
+    let all: Int
+    /// For alerts, ends and important events.
+    let urgent: Int
+    /// For Android starts, which come next.
+    let starts: Int
+
+    init(all: Int, urgent: Int, starts: Int) {
+        (self.all, self.urgent) = (all, min(urgent, all))
+        self.starts = min(starts, all - min(urgent, all))
+    }
 
     func entries(for app: String) -> [BudgetShare] {
-        (urgent > 0 ? [all, min(urgent, all)] : [all]).map { BudgetShare(app: app, parts: UInt32(clamping: $0)) }
+        ([all] + [urgent + starts, urgent].filter { $0 > 0 }).map { BudgetShare(app: app, parts: UInt32(clamping: $0)) }
     }
 
     static func byApp(_ entries: [BudgetShare]) -> [String: WantedShare] {
-        Dictionary(entries.map { ($0.app, WantedShare(all: Int($0.parts))) }) { first, second in
-            WantedShare(all: first.all, urgent: min(first.all, second.all))
+        Dictionary(grouping: entries, by: \.app).mapValues { entries in
+            let parts: [Int] = entries.map { Int($0.parts) } + [0, 0]
+            return WantedShare(all: parts[0], urgent: parts[2], starts: max(0, parts[1] - parts[2]))
         }
     }
 }

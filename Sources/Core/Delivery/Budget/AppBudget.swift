@@ -87,7 +87,8 @@ struct AppBudget: Sendable {
         }
         return SendDemand(
             perSecond: min(1.25 * recent.perSecond + 3 * Double(claims.waiting), localPerSecond),
-            urgentPerSecond: min(3 * Double(claims.urgent), localPerSecond))
+            urgentPerSecond: min(3 * Double(claims.urgent), localPerSecond),
+            startsPerSecond: min(3 * Double(claims.starts), localPerSecond))
     }
 
     mutating func usage(now: Int64) -> BudgetUsage {

@@ -10,6 +10,8 @@ struct BudgetClaims: Sendable {
         var waiting: Int
         /// Those of them that are alerts, ends or important events.
         var urgent: Int = 0
+        /// Those of them that are Android starts.
+        var starts: Int = 0
     }
 
     private struct Entry: Sendable {
@@ -26,6 +28,7 @@ struct BudgetClaims: Sendable {
 
     var waiting: Int { entries.reduce(0) { $0 + $1.claim.waiting } }
     var urgent: Int { entries.reduce(0) { $0 + min($1.claim.urgent, $1.claim.waiting) } }
+    var starts: Int { entries.reduce(0) { $0 + min($1.claim.starts, $1.claim.waiting) } }
 
     /// Returns how many of the available tokens the claim gets. The rest of it stays queued.
     mutating func serve(_ claim: Claim, available: Int, now: Int64) -> Int {

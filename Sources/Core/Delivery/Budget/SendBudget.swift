@@ -52,6 +52,8 @@ package struct SendDemand: Hashable, Sendable {
     package let perSecond: Double
     /// The part for alerts, ends and important events that are waiting.
     package let urgentPerSecond: Double
+    /// The part for Android starts that are waiting.
+    package let startsPerSecond: Double
 }
 
 /// Exclusive access to a node's `SendBudget`.

@@ -193,16 +193,15 @@ final class Lane {
     var hasWaiting: Bool { waiting != nil }
     /// Whether its newest item is for a large audience.
     var isBulk: Bool { (waiting ?? current?.shared)?.item.isBulk == true }
-    /// Whether it has an end or an important update to send.
-    var isUrgent: Bool { waiting?.isUrgent == true || current?.shared.isUrgent == true }
+    var rank: ReadyLanes.Rank {
+        if destination.provider.subscribesAtStart, destination.kind == .startToken { return .start }
+        return waiting?.isUrgent == true || current?.shared.isUrgent == true ? .urgent : .plain
+    }
     /// What its next request is to the limits of its device.
     var nextMessage: DevicePacer.Message {
         if waiting?.mayUseReserve == true || current?.shared.mayUseReserve == true { return .urgent }
         return (waiting ?? current?.shared)?.item.isFleeting == true ? .fleeting : .plain
     }
-    /// Whether it has a start without which its device gets no update. Few starts are offered at a time, so if each
-    /// waited behind all plain updates, a large audience would take many rounds of the quota.
-    var holdsUpUpdates: Bool { destination.provider.subscribesAtStart && destination.kind == .startToken }
 
     // MARK: Offering
 

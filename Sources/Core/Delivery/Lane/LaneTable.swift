@@ -91,9 +91,9 @@ public final class LaneTable {
         outlet.index < outlets.count ? outlets[outlet.index].ready.smallCount : 0
     }
 
-    /// Those of `readyCount` that have an alert, an end or an important event.
-    func urgentReadyCount(_ outlet: Outlet) -> Int {
-        outlet.index < outlets.count ? outlets[outlet.index].ready.urgentCount : 0
+    /// Those of `readyCount` that have this rank.
+    func readyCount(_ outlet: Outlet, of rank: ReadyLanes.Rank) -> Int {
+        outlet.index < outlets.count ? outlets[outlet.index].ready.count(of: rank) : 0
     }
 
     /// When `tick` is due, in milliseconds since boot.
@@ -452,7 +452,7 @@ public final class LaneTable {
             resting.remove(lane.slot, positions: &positions)
             serial += 1
             resting.insert(lane.slot, key: latest, order: serial, positions: &positions)
-        case .ready where !lane.readyPlace.isUrgent && lane.isUrgent:
+        case .ready where lane.readyPlace.rank == .plain && lane.rank == .urgent:
             outlets[lane.outlet].ready.remove(Int32(lane.slot), from: lane.readyPlace)
             enqueue(lane, again: false)
         case .ready, .flying, .resting: break
@@ -464,8 +464,7 @@ public final class LaneTable {
         let outlet = trust.outlet(of: lane)
         lane.outlet = outlet
         while outlets.count <= outlet { outlets.append(OutletLanes()) }
-        let isAhead: Bool = again || lane.holdsUpUpdates
-        lane.readyPlace = ReadyLanes.Place(isBulk: lane.isBulk, isUrgent: lane.isUrgent, isAgain: isAhead)
+        lane.readyPlace = ReadyLanes.Place(isBulk: lane.isBulk, rank: lane.rank, isAgain: again)
         outlets[outlet].ready.append(Int32(lane.slot), at: lane.readyPlace)
     }
 

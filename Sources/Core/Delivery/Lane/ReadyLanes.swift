@@ -3,18 +3,29 @@ import CarillonPrimitives
 /// The slots of an outlet's lanes that have something to send.
 ///
 /// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes
-/// therefore queue apart, and so do ends and important events. The queues take turns so that none starves. Among large
-/// audiences, plain updates get few turns while an alert waits.
+/// therefore queue apart, and so does each rank. The queues take turns so that none starves. A large audience gets few
+/// turns while another one of a higher rank waits.
 struct ReadyLanes {
+    /// What a lane has to send, from the most pressing down.
+    enum Rank: UInt8 {
+        /// An end or an important event.
+        case urgent
+        /// A start without which its device gets no update. Few are offered at a time, so if each waited behind all
+        /// plain updates, a large audience would take many rounds of the quota.
+        case start
+        case plain
+    }
+
     /// Where a lane waits.
     struct Place {
         var isBulk: Bool = false
-        var isUrgent: Bool = false
+        var rank: Rank = .plain
         /// The lane has waited its turn before, so it goes ahead of the others in its queue. Each queue has such a
         /// line, because most of a large audience may come back at once with a fresh stamp.
         var isAgain: Bool = false
 
-        fileprivate var line: Int { (isUrgent ? 0 : 4) + (isBulk ? bulkBit : 0) + (isAgain ? 0 : 1) }
+        fileprivate var queue: Int { 2 * Int(rank.rawValue) + (isBulk ? 1 : 0) }
+        fileprivate var line: Int { 2 * queue + (isAgain ? 0 : 1) }
     }
 
     private struct Line {
@@ -46,27 +57,28 @@ struct ReadyLanes {
         }
     }
 
-    private static let queues: Int = 4
-    private static let bulkBit: Int = 2
-    private static let urgentBulkLine: Int = Place(isBulk: true, isUrgent: true, isAgain: true).line
-    private static let plainBulkLine: Int = Place(isBulk: true, isAgain: true).line
-    /// How many turns in a row plain updates for large audiences give up.
+    private static let queues: Int = 6
+    private static let urgentBulk: Int = Place(isBulk: true, rank: .urgent).queue
+    private static let startBulk: Int = Place(isBulk: true, rank: .start).queue
+    private static let plainBulk: Int = Place(isBulk: true).queue
+    /// How many turns in a row a large audience gives up.
     private static let yieldsMax: Int = 15
 
     /// Two for each queue, by `Place.line`.
     private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
     private var nextQueue: Int = 0
-    private var yields: Int = 0
+    /// By queue.
+    private var yields: [Int] = Array(repeating: 0, count: queues)
     private(set) var count: Int = 0
 
     /// How many are not of a large audience.
-    var smallCount: Int {
-        var sum: Int = 0
-        for line in lines.indices where line & Self.bulkBit == 0 { sum += lines[line].count }
-        return sum
+    var smallCount: Int { stride(from: 0, to: Self.queues, by: 2).reduce(0) { $0 + count(in: $1) } }
+
+    func count(of rank: Rank) -> Int {
+        count(in: Place(rank: rank).queue) + count(in: Place(isBulk: true, rank: rank).queue)
     }
 
-    var urgentCount: Int { lines[..<Place(isAgain: true).line].reduce(0) { $0 + $1.count } }
+    private func count(in queue: Int) -> Int { lines[2 * queue].count + lines[2 * queue + 1].count }
 
     mutating func append(_ slot: Int32, at place: Place) {
         lines[place.line].append(slot)
@@ -80,15 +92,24 @@ struct ReadyLanes {
 
     mutating func removeFirst() -> Int32? {
         guard count > 0 else { return nil }
-        var line = 2 * nextQueue
-        while lines[line].count == 0 { line = (line + 1) % (2 * Self.queues) }
-        nextQueue = (line / 2 + 1) % Self.queues
-        if line >= Self.plainBulkLine {
-            let urgent = Self.urgentBulkLine + (lines[Self.urgentBulkLine].count > 0 ? 0 : 1)
-            yields = lines[urgent].count > 0 && yields < Self.yieldsMax ? yields + 1 : 0
-            if yields > 0 { line = urgent }
+        var queue: Int = nextQueue
+        while count(in: queue) == 0 { queue = (queue + 1) % Self.queues }
+        nextQueue = (queue + 1) % Self.queues
+        if let higher = queueAbove(queue), yields[queue] < Self.yieldsMax {
+            yields[queue] += 1
+            queue = higher
+        } else {
+            yields[queue] = 0
         }
         count -= 1
-        return lines[line].removeFirst()
+        return lines[2 * queue + (lines[2 * queue].count > 0 ? 0 : 1)].removeFirst()
+    }
+
+    /// The waiting queue to which this one gives most of its turns. The starts of a large audience count as small
+    /// while their window is narrow, so plain updates yield to those too.
+    private func queueAbove(_ queue: Int) -> Int? {
+        guard queue == Self.plainBulk || queue == Self.startBulk else { return nil }
+        let last: Int = queue == Self.plainBulk ? Self.startBulk : Self.urgentBulk
+        return (Self.urgentBulk...last).first { count(in: $0) > 0 }
     }
 }

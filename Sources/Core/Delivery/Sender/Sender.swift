@@ -243,7 +243,7 @@ public final class Sender {
         guard let budget else { return lanes.dispatch(outlet, atMost: room, now: now) }
         let claim = BudgetClaims.Claim(
             claimant: loopNumber << 32 | outlet.index, wanted: min(ready, room), waiting: ready,
-            urgent: lanes.urgentReadyCount(outlet))
+            urgent: lanes.readyCount(outlet, of: .urgent), starts: lanes.readyCount(outlet, of: .start))
         let grant = budget.withBudget { $0[outlet.app, boot].take(claim, now: boot) }
         let sentBefore = lanes.counters.sent
         lanes.dispatch(outlet, atMost: grant.count, now: now)
