@@ -33,7 +33,7 @@ let core: [Target] = folder(
     module("Primitives"),
     module("Randomness"),
     module("CoreTypes", ["Primitives", "Wire"]),
-    module("Delivery", ["LiveActivity", "Primitives", "Randomness"]),
+    module("Delivery", ["Primitives", "Randomness", "Wire"]),
     module("Membership", ["CoreTypes", "Randomness"]),
     module("Consensus", ["CoreTypes", "Randomness"]),
     module("Replication", ["CoreTypes"]),

@@ -16,7 +16,7 @@ final class HeldShard {
 
         mutating func hold(_ write: ShardWrite) {
             writes.append(write)
-            byteCount += write.content.bytes.count + 16
+            byteCount += write.content.storage.count + 16
         }
     }
 

@@ -178,7 +178,7 @@ struct RowsTransfer: Sendable {
         let (first, number) = (next, piece)
         var byteCount = 0
         while next < rows.count {
-            let size = rows[next].content.bytes.count + 32
+            let size = rows[next].content.storage.count + 32
             if byteCount > 0, byteCount + size > bytes { break }
             byteCount += size
             next += 1

@@ -89,7 +89,7 @@ extension ShardSet {
         _ piece: RowsPiece, rows: [ShardRow], _ arrival: inout RowsArrival, _ shard: HeldShard, _ peer: ShardPeer
     ) {
         if shard.table.isValid {
-            let byteCount = rows.reduce(0) { $0 + $1.content.bytes.count + 32 }
+            let byteCount = rows.reduce(0) { $0 + $1.content.storage.count + 32 }
             guard stagedBytes + byteCount <= settings.stagedBytesMax else {
                 stagedBytes -= arrival.byteCount
                 counters.piecesDropped += 1

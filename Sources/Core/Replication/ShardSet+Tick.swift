@@ -30,6 +30,7 @@ extension ShardSet {
             sweepAt = now + Self.sweepMilliseconds
             if !isFirst { sweepTombstones(batch: batch, now: now) }
         }
+        if let sharing { sharingSweep.advance(through: shards, sharing, now: now) }
         if now >= digestAt {
             let isFirst = digestAt == .min
             digestAt = now + settings.digestMilliseconds

@@ -85,7 +85,7 @@ extension ShardSet {
             shard.table.remove(named: row.content)
             rows.append(StoredShard.removal(of: row.content, shard: shard.number))
         } else {
-            shard.table.put(row.content, version: version)
+            shard.table.put(sharing?.sharingBytes(of: row.content) ?? row.content, version: version)
             rows.append(StoredShard.write(row.content, as: kind, version: version, shard: shard.number))
         }
     }
@@ -107,7 +107,7 @@ extension ShardSet {
         let sections = peer.takeSections()
         var (first, byteCount) = (0, 0)
         for index in sections.indices {
-            let size = sections[index].rows.reduce(40) { $0 + $1.content.bytes.count + 16 }
+            let size = sections[index].rows.reduce(40) { $0 + $1.content.storage.count + 16 }
             if byteCount + size > settings.messageBytes, index > first {
                 sendSections(Array(sections[first..<index]), byteCount, peer, now: now)
                 (first, byteCount) = (index, 0)

@@ -24,7 +24,7 @@ struct ShardTable: Sendable {
         /// It occupies bytes that would otherwise be padding.
         fileprivate let indexHash: UInt32
 
-        var byteCount: Int { content.bytes.count + 32 }
+        var byteCount: Int { content.storage.count + 32 }
         var travelling: ShardRow { ShardRow(content, version: version) }
     }
 
@@ -86,6 +86,13 @@ struct ShardTable: Sendable {
         guard !content.hasValue else { return }
         tombstones.append(row.travelling)
         if tombstones.count > 2 * tombstoneCount + 64 { rebuildTombstones() }
+    }
+
+    /// Tombstones are left out, because they are soon dropped.
+    mutating func shareBytes(at positions: Range<Int>, _ sharing: any RowSharing) {
+        for position in positions where rows[position].content.hasValue {
+            rows[position].content = sharing.sharingBytes(of: rows[position].content)
+        }
     }
 
     /// Adds a row of a name that the table lacks. It cannot be found until `finishLoading` is called.

@@ -59,7 +59,7 @@ import Wire
                 #expect(place.contains(address(part)))
             }
             let token = try #require(rows.last { $0.kind == StoredKind.token.rawValue }).bytes
-            #expect(address(keyState.tokens[0].destination.storage[...]) == address(token[...]))
+            #expect(address(keyState.tokens[0].destination.storage.array[...]) == address(token[...]))
         }
         driver.adopt([driver.shard(key)])
         var rows: [RowContent] = []

@@ -30,6 +30,8 @@ struct NodeNet {
     private var inbox: [(to: String, input: NodeInput)] = []
     var replies: [UInt64: Reply] = [:]
     var offers: [PushItem] = []
+    /// The destinations of the newest offer.
+    var lastDestinations: [Destination] = []
     /// Whether APNs accepts every offer at once. If not, the test reports on them.
     var acceptsOffers = true
     var managed: [(node: String, intent: UInt64)] = []
@@ -84,11 +86,14 @@ struct NodeNet {
     let markMilliseconds: Int64
     /// The only shards that are placed, which saves time; nil: all, as `isWhole` requires.
     let placedOnly: Set<UInt16>?
+    private let ownerSettings: OwnerSettings
 
     init(
         _ names: [String], voters: [String]? = nil, seeds: [String]? = nil, weightless: Set<String> = [],
-        keysInTransitMax: Int? = nil, markMilliseconds: Int64 = 60_000, placedOnly: Set<UInt16>? = nil
+        keysInTransitMax: Int? = nil, markMilliseconds: Int64 = 60_000, placedOnly: Set<UInt16>? = nil,
+        ownerSettings: OwnerSettings = OwnerSettings(apps: ["cricket"])
     ) {
+        self.ownerSettings = ownerSettings
         self.placedOnly = placedOnly
         self.markMilliseconds = markMilliseconds
         self.voters = voters ?? names
@@ -105,7 +110,7 @@ struct NodeNet {
 
     func settings(_ name: String) -> NodeCoreSettings {
         var settings = NodeCoreSettings(
-            core: OwnerSettings(apps: ["cricket"]), clusterName: "test", voters: voters,
+            core: ownerSettings, clusterName: "test", voters: voters,
             seeds: seeds.filter { $0 != names[name] ?? name }.map { Seed(name: $0, control: Self.control($0)) })
         if let keysInTransitMax { settings.keysInTransitMax = keysInTransitMax }
         settings.markMilliseconds = markMilliseconds
@@ -290,6 +295,7 @@ struct NodeNet {
             case .reply(let origin, let reply): replies[origin] = reply
             case .offer(let item, let destinations):
                 offers.append(item)
+                lastDestinations = destinations
                 guard acceptsOffers else { continue }
                 inbox.append((name, .report(destinations.map { LaneReport(item, to: $0, .accepted) })))
             case .manage(let intent, _, let operation):

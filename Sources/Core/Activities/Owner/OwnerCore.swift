@@ -27,6 +27,7 @@ package final class OwnerCore {
     package let status: OwnerStatus
     package let inspector: KeyInspector
     package let lookup: PhoneLookup
+    package let sharing: TokenSharing
 
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -93,6 +94,7 @@ package final class OwnerCore {
         loader = ShardLoader(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             partitions: partitions, handoff: handoff)
+        sharing = TokenSharing(context: context, registry: registry, tokens: events.tokens)
         let served: Exporter = Exporter(context: context, registry: registry, events: events, cards: cards)
         replicaExport = ReplicaExport(context: context, registry: registry, served: served)
     }

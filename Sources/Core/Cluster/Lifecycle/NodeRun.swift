@@ -33,7 +33,9 @@ final class NodeRun {
     ) {
         let (me, generation) = (identity.id, identity.generation)
         var random = SplitMix64(seed: seed)
-        shards = ShardSet(settings: settings.shards, me: me, generation: generation, loaded: store.takeShards())
+        shards = ShardSet(
+            settings: settings.shards, me: me, generation: generation, loaded: store.takeShards(),
+            sharing: owner.sharing)
         outbox.write([identity.write] + shards.finishRestore())
         membership = Membership(
             settings: settings.membership, clusterName: settings.clusterName, me: description.member(identity),
@@ -83,6 +85,7 @@ final class NodeRun {
             drain, timers)
         // The registry's owner sends only changes, so the stored copy is loaded first.
         loader.observeRegistry()
+        shards.shareBytes()
         bridge.alignBatches()
         bootstrap.start(bootstrapConfig: store.bootstrapConfig, stored: store.log, randomBytes: randomBytes, now: now)
         loop.settle(now: now)

@@ -104,3 +104,5 @@ final class OwnerBridge {
             .coordination(message(destination.kind.rawValue, app, destination.address)), to: keeper)
     }
 }
+
+extension TokenSharing: RowSharing {}

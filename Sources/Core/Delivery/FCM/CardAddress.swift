@@ -1,4 +1,5 @@
 import CarillonPrimitives
+import Wire
 
 /// One card of an Android device. A device has one FCM token for all its activities, so the address of each subscriber
 /// is that token followed by a slash and this, in 24 hexadecimal digits. Addresses are stored.
@@ -37,6 +38,11 @@ package struct CardAddress: Hashable, Sendable {
             address.append(digit + (digit < 10 ? 0x30 : 0x57))
         }
         return Destination(kind: .token, app: device.app, address: address)
+    }
+
+    /// A quick test of whether bytes can end with a card's address. Those that end with an APNs token cannot.
+    package static func mayEnd(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        bytes.count > digitCount && bytes[bytes.count - digitCount - 1] == UInt8(ascii: "/")
     }
 
     /// Where the FCM token ends in the destination's storage.

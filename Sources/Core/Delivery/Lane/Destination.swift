@@ -1,4 +1,5 @@
 package import CarillonPrimitives
+public import Wire
 
 /// Where a lane leads: one channel or one token of one app. Values compare by their bytes.
 public struct Destination: Hashable, Sendable {
@@ -20,8 +21,8 @@ public struct Destination: Hashable, Sendable {
         case production = 2
     }
 
-    /// The array that the address is a part of. For a registered token that is its stored row.
-    public let storage: [UInt8]
+    /// The bytes that the address is a part of. For a registered token they are its stored row.
+    public let storage: SplicedBytes
     /// How many bytes of `storage` come before and after the address.
     private let before: UInt16
     private let after: UInt16
@@ -68,7 +69,13 @@ public struct Destination: Hashable, Sendable {
 
     /// Makes a destination whose address stays where it is, within 64 KiB of both ends of `storage`.
     public init(kind: Kind, app: UInt16, address: Range<Int>, in storage: [UInt8]) {
-        tag = kind.rawValue | (!address.isEmpty && storage[address.lowerBound] == UInt8(ascii: "@") ? 0x80 : 0)
+        self.init(kind: kind, app: app, address: address, in: SplicedBytes(storage))
+    }
+
+    /// The same for bytes that may be spliced.
+    package init(kind: Kind, app: UInt16, address: Range<Int>, in storage: SplicedBytes) {
+        let isFCM: Bool = !address.isEmpty && storage.withUnsafeBytes { $0[address.lowerBound] == UInt8(ascii: "@") }
+        tag = kind.rawValue | (isFCM ? 0x80 : 0)
         self.app = app
         self.storage = storage
         (before, after) = (UInt16(address.lowerBound), UInt16(storage.count - address.upperBound))
@@ -78,7 +85,7 @@ public struct Destination: Hashable, Sendable {
     public var place: Range<Int> { Int(before)..<storage.count - Int(after) }
 
     /// Channel ID (base64 as APNs returned it) or token (lower-case hex), as ASCII bytes. Never logged whole.
-    public var address: [UInt8] { place == storage.indices ? storage : Array(storage[place]) }
+    public var address: [UInt8] { before == 0 && after == 0 ? storage.array : withAddress { [UInt8]($0) } }
 
     /// Lends the address, which `address` may have to copy.
     @inlinable public func withAddress<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
@@ -89,7 +96,7 @@ public struct Destination: Hashable, Sendable {
     public static func == (left: Self, right: Self) -> Bool {
         left.kind == right.kind && left.app == right.app && left.place.count == right.place.count
             && left.withAddress { own in
-                right.withAddress { own.baseAddress == $0.baseAddress || own.elementsEqual($0) }
+                right.withAddress { own.baseAddress == $0.baseAddress || own.hasSameBytes(as: $0) }
             }
     }
 

@@ -3,6 +3,7 @@ package import CarillonDelivery
 package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
+import Wire
 
 /// The update tokens in use, by destination.
 ///
@@ -84,7 +85,7 @@ package final class TokenTable {
             if !pattern.isNamed { device.device = [] }
             return device == pattern && !token.keyState.hasLeft
         }
-        return found.sorted { $0.destination.storage.lexicographicallyPrecedes($1.destination.storage) }
+        return found.sorted { $0.stored.bytes.lexicographicallyPrecedes($1.stored.bytes) }
     }
 
     private func find(_ destination: Destination) -> TokenEntry? {

@@ -49,7 +49,13 @@ package final class TokenEntry: Subscriber {
 
     /// The row as the shard's table has it.
     package var stored: RowContent {
-        RowContent(kind: StoredKind.token.rawValue, bytes: destination.storage, keyCount: destination.place.upperBound)
+        RowContent(
+            kind: StoredKind.token.rawValue, storage: destination.storage, keyCount: destination.place.upperBound)
+    }
+
+    /// Points into another copy of its row, so that its own can be freed. Any other row is ignored.
+    package func move(intoEqual row: RowContent) {
+        if row == stored { destination = destination.moved(into: row) }
     }
 
     /// The row's fields. Each call decodes them.
@@ -93,7 +99,7 @@ package final class TokenEntry: Subscriber {
 
     /// Reads the user and the device in place, for a pass over a whole audience.
     package var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
-        let bytes: [UInt8] = destination.storage
+        let bytes: [UInt8] = destination.storage.array
         let activity: Range<Int> = bytes.field(at: destination.place.upperBound + 1)
         let user = bytes.field(at: activity.upperBound + MemoryLayout<UInt32>.size + MemoryLayout<Int64>.size)
         return (bytes[user], bytes[bytes.field(at: user.upperBound)])

@@ -1,0 +1,46 @@
+package import Wire
+
+/// Lets rows borrow bytes that this node holds anyway. That changes neither their content nor their version.
+package protocol RowSharing: AnyObject {
+    /// False if no row has anything to borrow.
+    var hasLenders: Bool { get }
+
+    /// An equal row that may take less memory. The caller keeps it in place of `row`.
+    func sharingBytes(of row: RowContent) -> RowContent
+}
+
+/// Goes slowly through the rows of all shards and lets them borrow anew. A row may have come before its lender, or
+/// keep a lender alive that has been rewritten since. Times are in milliseconds since boot.
+struct SharingSweep {
+    /// About a hundredth of a core.
+    private static let rowsPerMillisecond: Int64 = 10
+    private static let rowsAtOnce: Int64 = 2_000
+    private static let pauseMilliseconds: Int64 = 60_000
+
+    private var shard: Int = 0
+    private var position: Int = 0
+    private var lastStepAt: Int64 = 0
+
+    /// It needs no timer of its own, because a node has several turns a second.
+    mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: Int64) {
+        guard now > lastStepAt, sharing.hasLenders else { return }
+        var left: Int = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))
+        lastStepAt = now
+        while left > 0, shard < shards.count {
+            let count: Int = shards[shard].table.rows.count
+            let end: Int = min(count, position + left)
+            if position < end { shards[shard].table.shareBytes(at: position..<end, sharing) }
+            left -= max(0, end - position)
+            (shard, position) = end < count ? (shard, end) : (shard + 1, 0)
+        }
+        if shard == shards.count { (shard, lastStepAt) = (0, now + Self.pauseMilliseconds) }
+    }
+}
+
+extension ShardSet {
+    /// Lets all rows borrow at once, after they have been loaded.
+    package func shareBytes() {
+        guard let sharing, sharing.hasLenders else { return }
+        for shard in shards { shard.table.shareBytes(at: 0..<shard.table.rows.count, sharing) }
+    }
+}
