@@ -140,14 +140,4 @@ import Wire
         stadium.deliver(start)
         #expect(stadium.arrived.map(\.item.expirationSeconds) == [CoreDriver.start / 1_000 + 1_800])
     }
-
-    @Test func aCardKeepsTheReleasedLayoutUnlessItNeedsMore() {
-        var plain = Card(
-            request: 1, sentAt: 2, expiresAt: 3, generation: 4, confirmed: 3, attempts: 1, isOnChannel: true)
-        #expect(Coder.encode { plain.code(&$0) }.dropFirst(24) == [0, 4, 0, 3, 1, 1])
-        var retired = plain
-        retired.retire(as: .revoked)
-        var (page, read): ([Card?], [Card?]) = ([plain, retired, retired, nil, plain], [])
-        #expect(Coder.decode(Coder.encode { Card.code(&page, &$0) }) { Card.code(&read, &$0) } && read == page)
-    }
 }

@@ -8,25 +8,13 @@ import CarillonRows
 import Wire
 
 /// Records what an app says about an activity on its device: its update token, its dismissal or its end.
-package final class AppReports {
-    private let context: OwnerContext
-    private let registry: DeviceRegistry
-    private let tokens: UpdateTokens
-    private let records: StartRecords
-    private let limits: StartLimits
-    private let sender: StartSender
-
-    init(
-        context: OwnerContext, registry: DeviceRegistry, tokens: UpdateTokens, records: StartRecords,
-        limits: StartLimits, sender: StartSender
-    ) {
-        self.context = context
-        self.registry = registry
-        self.tokens = tokens
-        self.records = records
-        self.limits = limits
-        self.sender = sender
-    }
+package struct AppReports {
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let tokens: UpdateTokens
+    let records: StartRecords
+    let limits: StartLimits
+    let editor: CardEditor
 
     /// The update token has come. If it is certainly of this instance, a start that has not arrived yet would begin a
     /// second activity, so it is recalled.
@@ -35,23 +23,16 @@ package final class AppReports {
         let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
         if input.instance != nil, instance > 1 { token.markForestallingStart() }
         guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
-        let state = plan.ledger.status(at: place).state
+        let wasSending: Bool = plan.ledger.status(at: place).phase == .sending
         records.scheduleRenewal(at: place, in: plan)
-        // iOS may list no activities for a moment, which an app takes for an end.
-        let isBack: Bool =
-            state == .ended
-            && plan.ledger.card(at: place).map { $0.fate == .unchanged && $0.generation == input.generation } == true
-        guard isBack || state.awaitsToken || state == .overdue || isCertain && state == .wanted || state == .sending
-        else {
-            return
-        }
-        records.set(.joined, adding: .tokenReported, at: place, in: plan)
+        let event: CardEvent = .tokenRegistered(generation: input.generation, isCertain: isCertain)
+        guard editor.apply(event, at: place, in: plan).contains(.store) else { return }
         if !plan.ledger.hasCards, registry.table.hasEndedTopics,
             registry.table.profileWithoutTopics(of: plan.ledger.device(at: place))?.endedTopics.isEmpty == false
         {
             records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
         }
-        if state == .sending, isCertain { recall(place, in: plan) }
+        if wasSending, isCertain { recall(place, in: plan) }
     }
 
     /// `known` is the owner of the token just removed; nil if the token was unknown.
@@ -69,14 +50,15 @@ package final class AppReports {
         guard plan.instance == keyState.instance else { return }
         defer { records.flush(plan) }
         if let place = plan.place(meantBy: device) {
-            if plan.ledger.status(at: place).state == .sending || plan.ledger.hasCards { recall(place, in: plan) }
-            return records.set(end == .dismissed ? .dismissed : .ended, at: place, in: plan)
+            if plan.ledger.status(at: place).phase == .sending || plan.ledger.hasCards { recall(place, in: plan) }
+            editor.apply(.reportedClosed(end), at: place, in: plan)
+            return
         }
         guard end == .dismissed else { return }
         guard limits.hasRoom(in: plan), mayAddDismissal(keyState, input, hadToken: known != nil) else {
             return context.outbox.counters.startsDropped += 1
         }
-        records.put(StartLedger.Status(state: .dismissed), of: device, at: nil, in: plan)
+        editor.apply(.reportedClosed(.dismissed), to: device, at: nil, in: plan)
     }
 
     /// A sign-out takes the card off the phone, so the device may be started again if its user returns.
@@ -84,12 +66,7 @@ package final class AppReports {
         guard let plan = records[owner.keyState], plan.instance == owner.instance,
             let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
-        guard plan.ledger.status(at: place).state == .joined else { return }
-        records.set(.signedOut, at: place, in: plan)
-        guard var card = plan.ledger.card(at: place) else { return }
-        card.retire(as: .withdrawn)
-        records.setCard(card, at: place, in: plan)
-        records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
+        editor.apply(.tokenSignedOut, at: place, in: plan)
     }
 
     /// Reports a dismissal, unless it is recorded already.
@@ -103,7 +80,7 @@ package final class AppReports {
         guard instance >= keyState.instance else { return }
         if instance == keyState.instance, let last = keyState.newest, last.isEnd, last.isReleased { return }
         if let plan = records[keyState], plan.instance == instance, let place = plan.place(meantBy: device) {
-            guard known != nil || plan.ledger.status(at: place).state != .dismissed else { return }
+            guard known != nil || plan.ledger.status(at: place).phase != .closed(.dismissed) else { return }
             if device.user.isEmpty { device = plan.ledger.device(at: place) }
         }
         let key: Key = keyState.key.with(instance: instance)
@@ -111,9 +88,7 @@ package final class AppReports {
     }
 
     private func recall(_ place: Int, in plan: StartPlan) {
-        for token in registry.table.tokens(of: plan.ledger.device(at: place)) {
-            for request in sender.recall(from: token.destination, in: plan) { request.storedEvent.noteFoundRunning() }
-        }
+        for request in editor.recallStarts(at: place, in: plan) { request.storedEvent.noteFoundRunning() }
     }
 
     /// Bounds dismissals, which are kept as long as the key. One that replaces a token counts against the token limit.

@@ -5,7 +5,7 @@ import CarillonPrimitives
 import CarillonRows
 
 /// Finds and removes erased users in the tables of cards, an entry at a time.
-package final class CardErasure {
+package struct CardErasure {
     /// A table that names users.
     package struct Table {
         fileprivate let kind: Kind
@@ -24,22 +24,12 @@ package final class CardErasure {
         case ledger(StartPlan)
     }
 
-    private let registry: DeviceRegistry
-    private let writer: KeyWriter
-    private let records: StartRecords
-    private let limits: StartLimits
-    private let reconciler: StartReconciler
-
-    init(
-        registry: DeviceRegistry, writer: KeyWriter, records: StartRecords, limits: StartLimits,
-        reconciler: StartReconciler
-    ) {
-        self.registry = registry
-        self.writer = writer
-        self.records = records
-        self.limits = limits
-        self.reconciler = reconciler
-    }
+    let registry: DeviceRegistry
+    let writer: KeyWriter
+    let records: StartRecords
+    let editor: CardEditor
+    let limits: StartLimits
+    let reconciler: StartReconciler
 
     /// The table that leads to those of each activity.
     package var activities: Table { Table(kind: .plans) }
@@ -67,7 +57,10 @@ package final class CardErasure {
             return .erased(in: plan.keyState) { self.narrow(request, to: kept) }
         case .ledger(let plan):
             guard covers(plan.ledger[position]) else { return nil }
-            return .erased(in: plan.keyState) { self.records.erase(at: position, in: plan) }
+            return .erased(in: plan.keyState) {
+                records.eraseName(at: position, in: plan)
+                editor.apply(.erased, at: position, in: plan)
+            }
         case .startTimes:
             let device: DeviceName = limits.history.times.entry(at: position).key
             guard let time = registry.erasureTime(of: device) else { return nil }

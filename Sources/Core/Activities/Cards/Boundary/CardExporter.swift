@@ -5,14 +5,9 @@ package import CarillonRows
 package import Wire
 
 /// Turns cards into export records.
-package final class CardExporter {
-    private let records: StartRecords
-    private let channels: ActivityChannels
-
-    init(records: StartRecords, channels: ActivityChannels) {
-        self.records = records
-        self.channels = channels
-    }
+package struct CardExporter {
+    let records: StartRecords
+    let channels: ActivityChannels
 
     /// The automatic channels of all shards, in no order.
     package var links: [(shard: UInt16, key: Key, row: ActivityChannelRow)] { channels.rows }
@@ -60,7 +55,9 @@ extension TransferRecord {
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
         (record.state, record.reason) = (status.state.name, status.reason)
         (record.since, record.marks) = (status.since, status.marks.rawValue)
-        record.card = ledger.card(at: place)?.exported(from: plan)
+        record.card = ledger.storedCard(at: place).flatMap {
+            $0.exported(startID: plan.requests[$0.card.request]?.storedEvent.record.eventID)
+        }
         self = .start(record)
     }
 }

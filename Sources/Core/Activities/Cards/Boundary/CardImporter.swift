@@ -9,27 +9,13 @@ package import Codes
 package import Wire
 
 /// Adds the audiences, start records and automatic channels of an export. The caller has checked their keys.
-package final class CardImporter {
-    private let context: OwnerContext
-    private let events: EventLayer
-    private let records: StartRecords
-    private let limits: StartLimits
-    private let overdue: OverdueStarts
-    private let reconciler: StartReconciler
-    private let channels: ActivityChannels
-
-    init(
-        context: OwnerContext, events: EventLayer, records: StartRecords, limits: StartLimits, overdue: OverdueStarts,
-        reconciler: StartReconciler, channels: ActivityChannels
-    ) {
-        self.context = context
-        self.events = events
-        self.records = records
-        self.limits = limits
-        self.overdue = overdue
-        self.reconciler = reconciler
-        self.channels = channels
-    }
+package struct CardImporter {
+    let context: OwnerContext
+    let events: EventLayer
+    let records: StartRecords
+    let limits: StartLimits
+    let reconciler: StartReconciler
+    let channels: ActivityChannels
 
     private var now: Moment { context.now }
 
@@ -62,9 +48,9 @@ package final class CardImporter {
 
     /// Returns false if the record needs an audience that has not been imported.
     package func add(_ start: TransferRecord.Start, as state: StartState, to keyState: KeyState) throws(Fault) -> Bool {
-        let status: StartLedger.Status = StartLedger.Status(
-            state: state == .sending ? .unknown : state, marks: StartLedger.Marks(rawValue: start.marks),
-            reason: start.reason)
+        let status: StoredStatus = StoredStatus(
+            state: state == .sending ? .unknown : state, marks: CardMarks(rawValue: start.marks),
+            reason: start.reason, since: start.since)
         let plan: StartPlan = records.plan(of: keyState)
         if status.marks.contains(.ofTopic) {
             guard hasAudience(keyState) else { return false }
@@ -73,9 +59,7 @@ package final class CardImporter {
             throw Fault(.producerLimit, "\(start.key.name) has its maximum of \(most) starts")
         }
         let device: DeviceName = DeviceName(app: keyState.account.app, user: start.user, device: start.device)
-        let place: Int = records.put(status, of: device, at: nil, in: plan, since: start.since)
-        overdue.watch(place, in: plan, attributesType: [])
-        if let card = start.card { records.setCard(Card(card), at: place, in: plan) }
+        records.restore(status, start.card.map(StoredCard.init), of: device, in: plan)
         return true
     }
 

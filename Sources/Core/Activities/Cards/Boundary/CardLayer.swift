@@ -41,23 +41,25 @@ package final class CardLayer {
         let tokens: UpdateTokens = events.tokens
         records = StartRecords(context: context)
         limits = StartLimits(context: context, records: records, index: index, registry: registry)
-        overdue = OverdueStarts(context: context, tokens: tokens, records: records)
         audiences = Audiences(open: index, context: context, registry: registry, events: events)
-        let judge = CardJudge(
+        let collector = FactCollector(
             context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits)
-        fallbacks = FallbackSender(context: context, registry: registry, records: records, settler: events.settler)
+        let editor = CardEditor(context: context, registry: registry, events: events, records: records)
+        overdue = OverdueStarts(context: context, tokens: tokens, records: records, editor: editor)
+        fallbacks = FallbackSender(
+            context: context, registry: registry, records: records, editor: editor, settler: events.settler)
         eventFallbacks = EventFallbacks(
-            context: context, registry: registry, events: events, records: records, sender: fallbacks, judge: judge)
+            context: context, registry: registry, events: events, records: records, sender: fallbacks,
+            collector: collector)
         channels = ActivityChannels(context: context, keys: events.keys, settler: events.settler)
+        let subscriptions = StartSubscriptions(
+            context: context, registry: registry, events: events, records: records, editor: editor)
         sender = StartSender(
-            context: context, registry: registry, records: records, limits: limits, overdue: overdue,
-            fallbacks: fallbacks,
-            subscriptions: StartSubscriptions(context: context, registry: registry, events: events, records: records))
-        let editor = CardEditor(
-            context: context, registry: registry, events: events, records: records, sender: sender, overdue: overdue)
+            context: context, registry: registry, records: records, limits: limits, collector: collector,
+            editor: editor, fallbacks: fallbacks, subscriptions: subscriptions)
         selector = StartSelector(
-            context: context, registry: registry, judge: judge, editor: editor, index: index, limits: limits,
-            fallbacks: fallbacks)
+            context: context, registry: registry, records: records, collector: collector, editor: editor, index: index,
+            limits: limits, fallbacks: fallbacks)
         let timetable: Timetable = Timetable(context: context, events: events)
         let conditions = StartConditions(context: context, registry: registry, channels: channels, timetable: timetable)
         let queue: StartQueue = StartQueue(context: context, scheduler: events.scheduler)
@@ -69,27 +71,28 @@ package final class CardLayer {
             context: context, events: events, records: records, index: index, timetable: timetable,
             reconciler: reconciler)
         reviewer = CardReviewer(
-            context: context, registry: registry, audiences: audiences, judge: judge, editor: editor,
-            conditions: conditions, reconciler: reconciler)
+            context: context, registry: registry, records: records, audiences: audiences, collector: collector,
+            editor: editor, subscriptions: subscriptions, conditions: conditions, reconciler: reconciler)
         resender = StateResender(context: context, registry: registry, events: events)
         requests = CardRequests(
-            context: context, registry: registry, events: events, judge: judge, editor: editor, limits: limits)
+            context: context, registry: registry, events: events, records: records, collector: collector,
+            editor: editor, limits: limits)
         loader = StartLoader(
-            context: context, registry: registry, keys: events.keys, records: records, overdue: overdue,
-            reconciler: reconciler,
-            channels: channels)
+            context: context, registry: registry, keys: events.keys, records: records, editor: editor,
+            reconciler: reconciler, channels: channels)
         reports = AppReports(
-            context: context, registry: registry, tokens: tokens, records: records, limits: limits, sender: sender)
-        succession = CardSuccession(
-            context: context, registry: registry, tokens: tokens, records: records, judge: judge)
+            context: context, registry: registry, tokens: tokens, records: records, limits: limits, editor: editor)
+        succession = CardSuccession(tokens: tokens, records: records, collector: collector, editor: editor)
         queries = CardQueries(
-            registry: registry, records: records, index: index, conditions: conditions, sender: sender, judge: judge)
+            registry: registry, records: records, index: index, conditions: conditions, sender: sender,
+            collector: collector)
         erasure = CardErasure(
-            registry: registry, writer: events.writer, records: records, limits: limits, reconciler: reconciler)
+            registry: registry, writer: events.writer, records: records, editor: editor, limits: limits,
+            reconciler: reconciler)
         exporter = CardExporter(records: records, channels: channels)
         importer = CardImporter(
-            context: context, events: events, records: records, limits: limits, overdue: overdue,
-            reconciler: reconciler, channels: channels)
+            context: context, events: events, records: records, limits: limits, reconciler: reconciler,
+            channels: channels)
     }
 
     // MARK: Turns

@@ -20,8 +20,3 @@ package struct CardList: Sendable {
         return cards.count < 2 || Set(cards.map(\.activity)).count == cards.count
     }
 }
-
-extension ReportedCard {
-    /// Whether the card runs, as far as the list says.
-    var isCurrent: Bool { status == nil || status == .running }
-}

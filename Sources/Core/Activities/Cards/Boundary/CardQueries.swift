@@ -6,25 +6,13 @@ package import CarillonKeys
 package import CarillonPrimitives
 
 /// What higher layers may read of cards.
-package final class CardQueries {
-    private let registry: DeviceRegistry
-    private let records: StartRecords
-    private let index: AudienceIndex
-    private let conditions: StartConditions
-    private let sender: StartSender
-    private let judge: CardJudge
-
-    init(
-        registry: DeviceRegistry, records: StartRecords, index: AudienceIndex, conditions: StartConditions,
-        sender: StartSender, judge: CardJudge
-    ) {
-        self.judge = judge
-        self.registry = registry
-        self.records = records
-        self.index = index
-        self.conditions = conditions
-        self.sender = sender
-    }
+package struct CardQueries {
+    let registry: DeviceRegistry
+    let records: StartRecords
+    let index: AudienceIndex
+    let conditions: StartConditions
+    let sender: StartSender
+    let collector: FactCollector
 
     /// How many starts await their update token.
     package var pendingCount: Int { records.awaitedCount }
@@ -60,12 +48,12 @@ package final class CardQueries {
         guard let plan = records[keyState], plan.anchor != nil || plan.ledger.place(of: device) != nil else {
             return nil
         }
-        let facts: CardFacts = judge.facts(of: device, in: plan)
-        let decision: CardDecision = judge.decide(facts, by: judge.rules(for: plan))
+        let facts: CardFacts = collector.facts(of: device, in: plan)
+        let decision: CardDecision = collector.decision(on: facts)
         var result: CardExplanation = CardExplanation(decision.reason)
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }
         (result.generation, result.isMuted) = (facts.sent.card?.generation ?? 0, facts.wanted.isMuted)
-        result.isOnChannel = facts.sent.card?.isOnChannel ?? facts.sent.status.marks.contains(.onChannel)
+        result.isOnChannel = facts.sent.card?.isOnChannel ?? facts.sent.marks.contains(.onChannel)
         if facts.seen.listsCards { result.reportedAt = facts.seen.reportedAt }
         return result
     }

@@ -9,23 +9,14 @@ import Codes
 import Wire
 
 /// Serves the requests to restart, end and check the cards of one device or user.
-package final class CardRequests {
-    private let context: OwnerContext
-    private let registry: DeviceRegistry
-    private let events: EventLayer
-    private let judge: CardJudge
-    private let editor: CardEditor
-    private let limits: StartLimits
-
-    init(
-        context: OwnerContext, registry: DeviceRegistry, events: EventLayer, judge: CardJudge, editor: CardEditor,
-        limits: StartLimits
-    ) {
-        (self.context, self.registry, self.events) = (context, registry, events)
-        (self.judge, self.editor, self.limits) = (judge, editor, limits)
-    }
-
-    private var records: StartRecords { editor.records }
+package struct CardRequests {
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let events: EventLayer
+    let records: StartRecords
+    let collector: FactCollector
+    let editor: CardEditor
+    let limits: StartLimits
 
     package func serve(_ input: CardInput) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
@@ -42,11 +33,7 @@ package final class CardRequests {
             throw Fault(.badField, "name an activity, and a user or a device", at: "device")
         }
         let keyState: KeyState? = events.keys.states[input.key]
-        if case .check(let generation) = input.operation {
-            if let keyState { return check(generation, input, keyState) }
-            // Nothing else would take away the card of a forgotten activity.
-            return registry.table.provider(of: input.name).limitsCardLifetime ? .keep(nil) : .remove(.activityEnded)
-        }
+        if case .check(let generation) = input.operation { return check(generation, input, keyState) }
         guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard input.operation == .end || context.settings.cardPolicies[input.name.app] != nil else {
             throw Fault(.badField, "a restart needs `identify_cards = true` in the app's settings")
@@ -61,7 +48,7 @@ package final class CardRequests {
         let plan: StartPlan = records.plan(of: keyState)
         defer { records.flush(plan) }
         guard plan.instance == keyState.instance else { return .changed(devices: 0) }
-        let all: [CardFacts] = devices(matching: input.name, in: plan).map { judge.facts(of: $0, in: plan) }
+        let all: [CardFacts] = devices(matching: input.name, in: plan).map { collector.facts(of: $0, in: plan) }
         guard limits.hasRoom(in: plan) || all.allSatisfy({ plan.ledger.place(of: $0.name) != nil }) else {
             throw Fault(.producerLimit, "the activity has its maximum of start records")
         }
@@ -90,11 +77,11 @@ package final class CardRequests {
         }
     }
 
+    /// A device without a record gets one that says that it has no card.
     private func place(of facts: CardFacts, in plan: StartPlan) -> Int {
-        var status: StartLedger.Status = StartLedger.Status(
-            state: .ended, marks: facts.wanted.isByTopic ? .ofTopic : [])
-        if !isServed(facts, plan) { status.marks.insert(.elsewhere) }
-        return plan.ledger.place(of: facts.name) ?? records.put(status, of: facts.name, at: nil, in: plan)
+        if let known = plan.ledger.place(of: facts.name) { return known }
+        let marks: CardMarks = [facts.wanted.isByTopic ? .ofTopic : [], isServed(facts, plan) ? [] : .elsewhere]
+        return editor.apply(.reportedClosed(.ended), to: facts.name, at: nil, marks: marks, in: plan)
     }
 
     private func end(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
@@ -102,42 +89,55 @@ package final class CardRequests {
             facts.seen.hasToken || facts.request != nil && facts.device != nil
                 || plan.ledger.place(of: facts.name) != nil
         else { return false }
-        let fate: Card.Fate = input.name.isNamed && facts.sent.fate != .revokedForUser ? .revoked : .revokedForUser
-        editor.end(as: .ended, fate, sendsEnd: true, at: place(of: facts, in: plan), in: plan)
+        editor.apply(.revoked(input.name.isNamed ? .device : .user), at: place(of: facts, in: plan), in: plan)
         return true
     }
 
     private func restart(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
-        let isRevoked: Bool = facts.sent.fate.isRevoked || facts.wanted.isRevoked && facts.sent.card == nil
+        let isRevoked: Bool = facts.rules.isRevoked
         let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
         // A user's restart lifts the end for devices without a record too, so those need none.
         let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.place(of: facts.name) != nil)
         guard isReachable || needsRecord, !isRevoked || !input.producer.isOfPhones else { return false }
-        let place: Int = place(of: facts, in: plan)
-        if facts.sent.state == .dismissed { records.set(.ended, at: place, in: plan) }
-        editor.retire(as: .restarted, at: place, in: plan)
-        records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
+        editor.apply(.restarted, at: place(of: facts, in: plan), in: plan)
         return isReachable
     }
 
     // MARK: Checks
 
-    private func check(_ generation: UInt16, _ input: CardInput, _ keyState: KeyState) -> CardResponse {
+    private func check(_ generation: UInt16, _ input: CardInput, _ keyState: KeyState?) -> CardResponse {
+        guard let keyState else {
+            let phone: Seen.Capabilities = Seen.Capabilities(registry.table.provider(of: input.name))
+            return CardResponse(CardRules.decideCheck(ofForgottenOn: phone), latest: nil)
+        }
         let instance: UInt32 = input.instance ?? keyState.instance
-        if let plan = records[keyState], plan.instance == instance,
-            let reason = judge.reasonToRemove(generation, from: input.name, in: plan)
-        {
-            return .remove(reason)
+        if let plan = records[keyState], plan.instance == instance {
+            let rules: CardRules = collector.facts(of: input.name, in: plan).rules
+            let isForeign: Bool = collector.isForeign(to: input.name, plan)
+            if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
         }
         let last: StoredEvent? = instance == keyState.instance ? keyState.current : keyState.protected
+        return CardResponse(CardRules.decideCheck(in: state(of: instance, last, keyState)), latest: last)
+    }
+
+    private func state(of instance: UInt32, _ last: StoredEvent?, _ keyState: KeyState) -> CheckedInstance {
         guard let last, last.record.instance == instance else {
-            return instance < keyState.instance ? .remove(.activityEnded) : .keep(nil)
+            return instance < keyState.instance ? .superseded : .unknown
         }
-        guard last.isReleased, !last.isStart, !last.isRetired else { return .keep(nil) }
-        guard !last.isExpired(now: context.now) else { return last.isEnd ? .remove(.activityEnded) : .keep(nil) }
-        // The card would drop an older alert that is still on its way.
-        guard keyState.unsettled.allSatisfy({ $0.born >= last.born || $0.isStart }) else { return .keep(nil) }
-        return .keep(
-            CardResponse.State(payload: Array(last.record.payload), timestampSeconds: last.record.timestampSeconds))
+        guard last.isReleased, !last.isStart, !last.isRetired else { return .unknown }
+        return .released(
+            isEnd: last.isEnd, isExpired: last.isExpired(now: context.now),
+            awaitsOlder: keyState.unsettled.contains { $0.born < last.born && !$0.isStart })
+    }
+}
+
+extension CardResponse {
+    fileprivate init(_ verdict: CardVerdict, latest: StoredEvent?) {
+        switch (verdict, latest?.record) {
+        case (.remove(let reason), _): self = .remove(reason)
+        case (.refresh, let record?):
+            self = .keep(State(payload: Array(record.payload), timestampSeconds: record.timestampSeconds))
+        case (.keep, _), (.refresh, nil): self = .keep(nil)
+        }
     }
 }

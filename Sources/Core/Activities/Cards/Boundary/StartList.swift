@@ -11,7 +11,7 @@ package struct StartList: RandomAccessCollection {
     package var endIndex: Int { ledger.count }
 
     package subscript(place: Int) -> ActivityStart {
-        let status: StartLedger.Status = ledger.status(at: place)
+        let status: StoredStatus = ledger.status(at: place)
         let isHidden: Bool = status.marks.contains(.elsewhere)
         return ActivityStart(
             name: isHidden ? DeviceName(app: ledger.app, user: [], device: []) : ledger.device(at: place),

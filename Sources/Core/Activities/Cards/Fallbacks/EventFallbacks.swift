@@ -47,13 +47,13 @@ final class EventFallbacks {
     private let events: EventLayer
     private let records: StartRecords
     private let sender: FallbackSender
-    private let judge: CardJudge
+    private let collector: FactCollector
 
     init(
         context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords,
-        sender: FallbackSender, judge: CardJudge
+        sender: FallbackSender, collector: FactCollector
     ) {
-        self.judge = judge
+        self.collector = collector
         self.context = context
         self.registry = registry
         self.events = events
@@ -159,11 +159,8 @@ final class EventFallbacks {
 
     private func ordinaryToken(ifCardless device: DeviceName, _ pass: Pass) -> DeviceToken? {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
-        var facts: CardFacts = judge.facts(of: device, in: pass.plan)
-        // An end is judged by the cards that it has found. A start that it has cancelled is closed by now.
-        if facts.wanted.phase == .ended { facts.wanted.phase = .paused }
-        // Only an end's walk comes by a device without a record, and has found it in an audience.
-        if facts.wanted.audience == .never { facts.wanted.audience = .member }
-        return judge.decide(facts, by: judge.rules(for: pass.plan)).getsFallback ? token : nil
+        // Only an end's walk comes by a device without a record, and has found it in a cancelled start's audience.
+        let facts: CardFacts = collector.facts(of: device, in: pass.plan, stranger: .cancelled)
+        return collector.decision(on: facts).getsFallback ? token : nil
     }
 }

@@ -7,8 +7,7 @@ import CarillonPrimitives
 import CarillonRows
 import LiveActivity
 
-/// Sends a start's alert as an ordinary notification to devices that cannot be started, once for each instance.
-/// It also sends the notifications that `EventFallbacks` chooses, and counts the results of both.
+/// Sends the fallback notifications that the rules have decided on, and counts their results.
 final class FallbackSender {
     private(set) var inFlight: Fallbacks = Fallbacks()
     /// The devices whose alert leaves at the end of this turn, grouped by request.
@@ -19,31 +18,26 @@ final class FallbackSender {
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let records: StartRecords
+    private let editor: CardEditor
     private let settler: Settler
 
-    init(context: OwnerContext, registry: DeviceRegistry, records: StartRecords, settler: Settler) {
+    init(context: OwnerContext, registry: DeviceRegistry, records: StartRecords, editor: CardEditor, settler: Settler) {
         self.context = context
         self.registry = registry
         self.records = records
+        self.editor = editor
         self.settler = settler
     }
 
-    /// Queues the alert for a device's record, if the request asks for that. Returns whether it did.
+    /// Queues a start's alert for a device's record. Returns false if there is no alert or no token to send it to.
     @discardableResult func add(_ place: Int, of request: StartRequest) -> Bool {
-        guard request.options.fallback, request.storedEvent.record.layout.hasAlert, request.closure == nil else {
-            return false
-        }
         let device = request.plan.ledger.device(at: place)
-        var status = request.plan.ledger.status(at: place)
-        guard !status.marks.contains(.hadFallback),
-            !registry.table.isMuted(
-                (device.user[...], device.device[...]), app: device.app, topics: request.plan.topics),
+        guard request.storedEvent.record.layout.hasAlert, request.closure == nil,
             let token = registry.table.token(of: device, .ordinaryToken, []),
             let candidate = registry.table.candidate(device, attributesType: request.options.attributesType),
             registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
         else { return false }
-        status.marks.insert(.hadFallback)
-        records.set(status, at: place, in: request.plan)
+        editor.apply(.fallbackSent, at: place, in: request.plan)
         if due.last?.event.request !== request {
             let event = FallbackEvent(request.storedEvent, of: request.keyState, request: request)
             // This holds the start's outcome back until `sendQueued` has counted the alerts.

@@ -4,7 +4,7 @@ import CarillonPrimitives
 
 /// What it means for an instance that its starts never left.
 extension StartPlan {
-    var mayHaveCards: Bool { ledger.totals.contains { $0.status.state == .sending || $0.status.state.mayHaveCard } }
+    var mayHaveCards: Bool { ledger.totals.contains { $0.status.phase == .sending || $0.status.phase.mayHaveCard } }
 
     /// The outcome of an end that came before a scheduled start and has reached nobody, since no token will come for
     /// it. Nil for any other event.

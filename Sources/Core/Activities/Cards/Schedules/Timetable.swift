@@ -26,9 +26,9 @@ final class Timetable {
         var earliest: [(rank: (Int64, UInt64), request: StartRequest)] = []
         for request in (waiting[keyState] ?? [:]).values {
             let rank: (Int64, UInt64) = (request.dueAt, request.storedEvent.born)
-            let place: Int = earliest.lastIndex { $0.rank < rank }.map { $0 + 1 } ?? 0
-            guard place < count else { continue }
-            earliest.insert((rank, request), at: place)
+            let index: Int = earliest.lastIndex { $0.rank < rank }.map { $0 + 1 } ?? 0
+            guard index < count else { continue }
+            earliest.insert((rank, request), at: index)
             if earliest.count > count { earliest.removeLast() }
         }
         return earliest.map(\.request)

@@ -40,8 +40,8 @@ struct AudienceWalk {
 
     /// How many followers of one of the start's topics the walk has not reached.
     func remaining(of name: [UInt8], among targets: StartTargets, app: UInt16, in table: DeviceTable) -> Int {
-        guard let place = targets.topics.dropFirst(topic).firstIndex(of: name) else { return 0 }
-        return table.slots(following: name, app: app).count(from: place == topic ? cursor.nextSlot : 0)
+        guard let index = targets.topics.dropFirst(topic).firstIndex(of: name) else { return 0 }
+        return table.slots(following: name, app: app).count(from: index == topic ? cursor.nextSlot : 0)
     }
 
     /// Returns about `count` devices at most. Latecomers come after the pass, and never together with others.

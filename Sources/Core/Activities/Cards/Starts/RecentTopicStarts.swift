@@ -98,9 +98,9 @@ final class RecentTopicStarts {
     }
 
     /// Nil unless the request is open, and a topic start has changed the device's record within the hour.
-    private func status(of device: DeviceName, in request: StartRequest) -> StartLedger.Status? {
+    private func status(of device: DeviceName, in request: StartRequest) -> StoredStatus? {
         guard request.closure == nil, let place = request.plan.ledger.place(of: device) else { return nil }
-        let status: StartLedger.Status = request.plan.ledger.status(at: place)
+        let status: StoredStatus = request.plan.ledger.status(at: place)
         let isRecent: Bool = context.now.isWithin(Self.hourMilliseconds, ofStored: status.since)
         return status.marks.contains(.ofTopic) && isRecent ? status : nil
     }

@@ -24,8 +24,8 @@ enum StaleDate {
     /// The payload with the date that `stale_after_s` gives an event that is due at `time`. Its layout stays valid.
     static func payload(of record: EventRecord, countingFrom time: Int64) -> [UInt8] {
         var payload: [UInt8] = Array(record.payload)
-        guard hasDefault(record), let aps = place(of: "aps", in: payload, within: payload.indices),
-            let digits = place(of: "stale-date", in: payload, within: aps),
+        guard hasDefault(record), let aps = range(of: "aps", in: payload, within: payload.indices),
+            let digits = range(of: "stale-date", in: payload, within: aps),
             let date = Int64(String(decoding: payload[digits], as: UTF8.self))
         else { return payload }
         let delay: Int64 = (time + 999) / 1_000 - (record.dueAtMilliseconds + 999) / 1_000
@@ -40,10 +40,10 @@ enum StaleDate {
             ?? false
     }
 
-    private static func place(of name: StaticString, in json: [UInt8], within range: Range<Int>) -> Range<Int>? {
-        let object: [UInt8] = Array(json[range])
+    private static func range(of name: StaticString, in json: [UInt8], within bounds: Range<Int>) -> Range<Int>? {
+        let object: [UInt8] = Array(json[bounds])
         var found: Range<Int>?
         try? JSONScanner.forEachMember(object.span) { if $0.isNamed(name, in: object.span) { found = $0.value } }
-        return found.map { range.lowerBound + $0.lowerBound..<range.lowerBound + $0.upperBound }
+        return found.map { bounds.lowerBound + $0.lowerBound..<bounds.lowerBound + $0.upperBound }
     }
 }

@@ -29,9 +29,7 @@ struct StartComposer {
             (generation, purpose, isQuiet) = (identifies ? choice.generation : 0, choice.purpose, choice.isQuiet)
             if isQuiet { alert = nil }
             if provider.deduplicates, let card {
-                var next: Card = Card(generation: generation)
-                next.follow(card, for: purpose)
-                floor = next.floor
+                floor = Card(generation: generation).following(card, for: purpose).floor
             }
             // Only the arrival of a new token ends a card that has one.
             if purpose != .first, card?.isOnChannel == false, case .channel = subscription { subscription = .token }

@@ -59,7 +59,7 @@ struct StartHistory {
     /// Takes back the device's latest time in a shard. Returns false if there is none.
     mutating func removeLast(of device: DeviceName, in shard: UInt16) -> Bool {
         let last = times[device]?.lastIndex { $0.shard == shard }
-        return !remove(of: device) { place, _ in place == last }.isEmpty
+        return !remove(of: device) { index, _ in index == last }.isEmpty
     }
 
     /// Drops the times of a shard that has moved away.
@@ -72,8 +72,8 @@ struct StartHistory {
     mutating func remove(of device: DeviceName, where goes: (Int, StartTime) -> Bool) -> [StartTime] {
         guard let all = times[device], all.enumerated().contains(where: goes) else { return [] }
         var (gone, kept) = ([StartTime](), [StartTime]())
-        for (place, time) in all.enumerated() {
-            if goes(place, time) { gone.append(time) } else { kept.append(time) }
+        for (index, time) in all.enumerated() {
+            if goes(index, time) { gone.append(time) } else { kept.append(time) }
         }
         if kept.isEmpty { times.removeValue(forKey: device) } else { times.updateValue(kept, forKey: device) }
         for time in gone {

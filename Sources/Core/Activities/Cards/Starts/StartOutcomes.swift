@@ -4,14 +4,9 @@ import CarillonEvents
 import CarillonKeys
 
 /// Gives start requests their outcomes and receipts.
-final class StartOutcomes {
-    private let events: EventLayer
-    private let records: StartRecords
-
-    init(events: EventLayer, records: StartRecords) {
-        self.events = events
-        self.records = records
-    }
+struct StartOutcomes {
+    let events: EventLayer
+    let records: StartRecords
 
     /// Settles a request whose first pass has no start left to send or in flight.
     func conclude(_ request: StartRequest) {

@@ -20,7 +20,7 @@ final class StartReconciler {
     /// Changed devices that have yet to be passed to their requests.
     private var changed: FIFO<DeviceName> = FIFO()
     /// `DeviceRegistry.generation` as last seen.
-    private var generation: Int = 0
+    private var registryVersion: Int = 0
     /// `OwnerContext.projectChangedAt` as last seen.
     private var projectChangedAt: [UInt16: Moment] = [:]
     /// The activities that have just sent starts, and have enough devices to be split.
@@ -116,8 +116,9 @@ final class StartReconciler {
 
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
     func follow(_ new: [DeviceName]) {
-        let mayAllHaveChanged: Bool = generation != registry.generation || projectChangedAt != context.projectChangedAt
-        (generation, projectChangedAt) = (registry.generation, context.projectChangedAt)
+        let mayAllHaveChanged: Bool =
+            registryVersion != registry.generation || projectChangedAt != context.projectChangedAt
+        (registryVersion, projectChangedAt) = (registry.generation, context.projectChangedAt)
         guard !index.isEmpty else { return changed = FIFO() }
         for request in mayAllHaveChanged ? index.all : [] {
             request.resetWalks()
@@ -240,9 +241,9 @@ final class StartReconciler {
             seen += max(request.hasTopics && request.partCount > 1 ? room / 2 : 0, 1, found.count)
             devices = found.filter { device in
                 guard let place = plan.ledger.place(of: device) else { return true }
-                let sent: Sent = plan.ledger.sent(at: place)
-                if !sent.isVacant { request.skip(sent.status) }
-                return sent.isVacant
+                let sent: CardRecord = plan.ledger.record(at: place)
+                if !sent.phase.isVacant { request.skip(sent) }
+                return sent.phase.isVacant
             }
         } while devices.isEmpty && room > 0 && request.walks[provider].isInPass && seen < Self.devicesPerTurn / 2
         if provider.hasChannels, awaitsChannel(for: devices, of: request) {

@@ -90,14 +90,13 @@ final class StartRequest {
     func noteAccepted() { finding = .apnsAccepted }
 
     /// Notes a device that the first pass leaves out because of its record.
-    func skip(_ status: StartLedger.Status) {
-        if storedEvent.acceptedHereAt == nil, status.marks.contains(.sent), status.since >= dueAt,
-            !status.state.hasFailed
-        {
+    func skip(_ record: CardRecord) {
+        let hasFailed: Bool = record.phase.failure != nil
+        if storedEvent.acceptedHereAt == nil, record.marks.contains(.sent), record.since >= dueAt, !hasFailed {
             // A former owner has sent this start.
-            if finding != .apnsAccepted { finding = status.marks.contains(.accepted) ? .apnsAccepted : .unknown }
-        } else if status.state.hasFailed || status.state == .dismissed || status.state == .ended {
-            finding = finding ?? .failed(reason: status.state.name)
+            if finding != .apnsAccepted { finding = record.marks.contains(.accepted) ? .apnsAccepted : .unknown }
+        } else if hasFailed || record.phase.state == .dismissed || record.phase.state == .ended {
+            finding = finding ?? .failed(reason: record.phase.state.name)
         } else {
             storedEvent.noteFoundRunning()
         }

@@ -11,21 +11,20 @@ import Wire
 final class StartSelector {
     private let context: OwnerContext
     private let registry: DeviceRegistry
-    private let judge: CardJudge
+    private let records: StartRecords
+    private let collector: FactCollector
     private let editor: CardEditor
     private let index: AudienceIndex
     private let limits: StartLimits
     private let fallbacks: FallbackSender
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, judge: CardJudge, editor: CardEditor, index: AudienceIndex,
-        limits: StartLimits, fallbacks: FallbackSender
+        context: OwnerContext, registry: DeviceRegistry, records: StartRecords, collector: FactCollector,
+        editor: CardEditor, index: AudienceIndex, limits: StartLimits, fallbacks: FallbackSender
     ) {
-        (self.context, self.registry, self.judge, self.editor) = (context, registry, judge, editor)
-        (self.index, self.limits, self.fallbacks) = (index, limits, fallbacks)
+        (self.context, self.registry, self.records, self.collector) = (context, registry, records, collector)
+        (self.editor, self.index, self.limits, self.fallbacks) = (editor, index, limits, fallbacks)
     }
-
-    private var records: StartRecords { editor.records }
 
     /// Whether a start for a running activity could reach a device that earlier starts do not.
     func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
@@ -47,7 +46,7 @@ final class StartSelector {
                 let earlier = open(index.requests(naming: device))
                 let state = plan.flatMap { $0.ledger.place(of: device).map($0.ledger.status) }?.state
                 guard state?.mayBeStarted ?? true, earlier.allSatisfy(\.outcome.isFinal),
-                    judge.updateToken(of: device, user: device.user, keyState) == nil
+                    collector.updateToken(of: device, user: device.user, keyState) == nil
                 else { return false }
                 return earlier.isEmpty || registry.table.startToken(of: device, for: attributesType) != nil
             }
@@ -81,7 +80,7 @@ final class StartSelector {
             request.keyState.channel(of: request.plan.instance, isMuted: true) == nil
         else { return false }
         return devices.contains {
-            judge.isMuted($0, in: request.plan) && registry.table.provider(of: $0).hasChannels
+            collector.isMuted($0, in: request.plan) && registry.table.provider(of: $0).hasChannels
                 && registry.table.candidate($0, attributesType: [])?.osMajor ?? 0 >= StartComposer.channelsSince
         }
     }
@@ -89,33 +88,35 @@ final class StartSelector {
     /// Returns the devices to start, whose records are then `sending`.
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [StartChoice] {
         let (plan, publisher) = (request.plan, request.storedEvent.record.producer)
-        let (producer, rules) = (StartTime.number(of: publisher), judge.rules(for: plan))
-        var common: Wanted = judge.wanted(by: request)
+        let producer: UInt32 = StartTime.number(of: publisher)
+        var common: Wanted = collector.wanted(by: request, in: plan)
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
         // Starts that waited were accepted below the limit, so it is checked again.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
         let isAtLimit = limits.hasReached(most, producer: publisher, plan.keyState)
-        let fresh: Sent = Sent(status: StartLedger.Status(state: .wanted, marks: request.hasTopics ? .ofTopic : []))
+        let fresh: CardRecord = CardRecord(marks: request.hasTopics ? .ofTopic : [])
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
         for name in devices where registry.table.isServed(name, by: plan.keyState) {
             var known: Int? = plan.ledger.place(of: name)
-            var facts: CardFacts = judge.facts(
-                of: name, common, known.map(plan.ledger.sent) ?? fresh, request, in: plan)
-            if let heir = editor.inherit(facts, at: known, in: plan) {
-                (known, facts.sent) = (heir, plan.ledger.sent(at: heir))
+            var facts: CardFacts = collector.facts(
+                of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
+            if facts.sent.phase.isVacant, let heir = inherit(facts, at: known, in: plan) {
+                (known, facts.rules.sent) = (heir, plan.ledger.record(at: heir))
+                // The inherited record stands for the former names.
+                facts.rules.seen.hadFallbackBefore = false
             }
             let decision: CardDecision =
-                facts.sent.isVacant ? judge.decide(facts, by: rules, producer: producer) : .wait(.shown)
+                facts.sent.phase.isVacant ? collector.decision(on: facts, producer: producer) : .wait(.shown)
             if case .wait(let time) = decision.action {
                 if let time, let known { records.schedule.check(known, in: plan, at: time) }
-                request.skip(facts.sent.status)
+                request.skip(facts.sent)
             } else if known != nil || request.hasTopics || !isAtLimit && limits.hasRoom(in: plan) {
                 if let choice = apply(decision, facts, at: known, of: request, producer) { chosen.append(choice) }
             } else {
-                if decision.action != .confirm { context.outbox.counters.startsDropped += 1 }
-                request.skip(StartLedger.Status(state: decision.action == .confirm ? .joined : .limited))
+                if decision.action != .adopt { context.outbox.counters.startsDropped += 1 }
+                request.skip(CardRecord(decision.action == .adopt ? .showing(.token) : .failed(.limited)))
             }
         }
         if context.outbox.counters.startsLimited > limitedBefore {
@@ -129,10 +130,9 @@ final class StartSelector {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
             let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
             let token = device.token, token.isOfOtherProject || registry.mayUse(token, ifRefused: true),
-            let place = purpose == .first ? record(.sending, facts, at: known, in: request.plan) : known
+            let place = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
-        if purpose == .first, facts.sent.fate != .unchanged { editor.endToken(at: place, in: request.plan) }
-        if token.isOfOtherProject { judge.projects.noteTrial(of: request) }
+        if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, producer, for: request) }
         // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
         let highest: UInt16 = facts.seen.cards.reduce(facts.sent.card?.generation ?? 0) { max($0, $1.generation) }
@@ -147,32 +147,48 @@ final class StartSelector {
         let plan: StartPlan = request.plan
         switch decision.action {
         case .start: return begin(decision, facts, at: known, producer: producer)
-        case .confirm:
-            editor.adopt(facts, at: record(.joined, facts, at: known, in: plan), for: request)
-            request.skip(StartLedger.Status(state: .joined))
-        case .fail(let state, let detail):
-            let place: Int = record(state, detail: detail, facts, at: known, in: plan)
-            request.skip(StartLedger.Status(state: state))
-            if state == .limited { context.outbox.counters.startsLimited += 1 }
-            if state == .limited, facts.seen.listsCards {
+        case .adopt:
+            record(.adopted(ownCard(facts, for: request)), facts, at: known, in: plan)
+            request.skip(CardRecord(.showing(.token)))
+        case .fail(let failure):
+            let place: Int = record(.blocked(failure), facts, at: known, in: plan)
+            request.skip(CardRecord(.failed(failure)))
+            if failure == .limited { context.outbox.counters.startsLimited += 1 }
+            if failure == .limited, facts.seen.listsCards {
                 records.schedule.check(place, in: plan, at: context.now.wallMilliseconds + 1_000)
             }
             // A fallback alerts like a start, so the hourly limit applies to it.
-            guard facts.wanted.isFirstPass, decision.getsFallback, !limits.isLimited(facts.name, producer),
+            guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, producer),
                 fallbacks.add(place, of: request)
             else { break }
             limits.count(facts.name, producer, for: request)
-        case .wait, .end, .subscribe: break
+        case .wait, .record, .subscribe: break
         }
         return nil
     }
 
-    private func record(
-        _ state: StartState, detail: String = "", _ facts: CardFacts, at known: Int?, in plan: StartPlan
-    ) -> Int {
-        let marks: StartLedger.Marks = facts.sent.status.marks.intersection([.ofTopic, .hadFallback]).union(
-            state == .joined ? .tokenReported : [])
-        return records.put(
-            StartLedger.Status(state: state, marks: marks, reason: detail), of: facts.name, at: known, in: plan)
+    @discardableResult
+    private func record(_ event: CardEvent, _ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int {
+        let place: Int = editor.apply(event, to: facts.name, at: known, marks: facts.sent.marks, in: plan)
+        if facts.seen.hadFallbackBefore { editor.apply(.fallbackSent, at: place, in: plan) }
+        return place
+    }
+
+    /// A card that the app started itself is renewed with the attributes of the start that it made unnecessary.
+    private func ownCard(_ facts: CardFacts, for request: StartRequest) -> Card? {
+        guard facts.rules.identifiesCards, let since = facts.seen.tokenSince else { return nil }
+        let generation: UInt16 = facts.sent.card?.generation ?? 0
+        return Card(request: request.storedEvent.record.eventMark, sentAt: since, generation: generation)
+    }
+
+    /// Moves the record of the phone's former name to its present one, and returns its place.
+    private func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
+        guard let former = collector.formerPlace(of: facts, in: plan),
+            let event = facts.rules.decideInheritance(
+                from: plan.ledger.record(at: former),
+                hasSameDeviceID: plan.ledger.device(at: former).device == facts.name.device, hasRecord: known != nil)
+        else { return nil }
+        editor.apply(.movedAway, at: former, in: plan)
+        return editor.apply(event, to: facts.name, at: known, in: plan)
     }
 }

@@ -21,21 +21,19 @@ final class StartSender {
     private let registry: DeviceRegistry
     private let records: StartRecords
     private let limits: StartLimits
-    private let overdue: OverdueStarts
+    private let collector: FactCollector
+    private let editor: CardEditor
     private let fallbacks: FallbackSender
-    let subscriptions: StartSubscriptions
+    private let subscriptions: StartSubscriptions
 
     init(
         context: OwnerContext, registry: DeviceRegistry, records: StartRecords, limits: StartLimits,
-        overdue: OverdueStarts, fallbacks: FallbackSender, subscriptions: StartSubscriptions
+        collector: FactCollector, editor: CardEditor, fallbacks: FallbackSender, subscriptions: StartSubscriptions
     ) {
-        self.subscriptions = subscriptions
-        self.context = context
-        self.registry = registry
-        self.records = records
-        self.limits = limits
-        self.overdue = overdue
-        self.fallbacks = fallbacks
+        (self.context, self.registry, self.records, self.limits) = (context, registry, records, limits)
+        (self.collector, self.editor, self.fallbacks, self.subscriptions) = (
+            collector, editor, fallbacks, subscriptions
+        )
     }
 
     private var now: Moment { context.now }
@@ -60,7 +58,7 @@ final class StartSender {
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former key.
             guard !plan.attempts.contains(choice.key) else {
-                records.set(.unknown, at: choice.place, in: plan)
+                editor.apply(.answerLost, at: choice.place, in: plan)
                 continue
             }
             let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
@@ -86,9 +84,7 @@ final class StartSender {
             let card: CardAddress? = subscriptions.address(of: variant, request)
             item.envelope = card.map { subscriptions.envelope(of: $0, request) }
             begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel, card: card)
-            if policy != nil || plan.ledger.hasCards {
-                storeCards(group, of: request, variant, item, isOnChannel: built.isOnChannel)
-            }
+            recordOffer(to: group, of: request, variant, item, isOnChannel: built.isOnChannel)
             offers.append(.offer(item, group.map(\.token.destination)))
         }
         records.flush(plan)
@@ -131,19 +127,15 @@ final class StartSender {
         keyState.current.flatMap { $0.record.event == .update && $0.isDue(now: now) ? $0 : nil }
     }
 
-    private func storeCards(
-        _ group: [StartChoice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
+    private func recordOffer(
+        to group: [StartChoice], of request: StartRequest, _ variant: StartComposer.Variant, _ item: PushItem,
         isOnChannel: Bool
     ) {
         let new = Card(
             request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
             isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)
-        for choice in group {
-            var card: Card = new
-            if let former = request.plan.ledger.card(at: choice.place) { card.follow(former, for: variant.purpose) }
-            records.setCard(variant.generation > 0 ? card : nil, at: choice.place, in: request.plan)
-        }
+        for choice in group { editor.apply(.offered(new, variant.purpose), at: choice.place, in: request.plan) }
         if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
         if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }
@@ -157,9 +149,6 @@ final class StartSender {
         busy.updateValue(plan, forKey: item.ticket)
         if state != request.storedEvent.born { plan.keyState.storedEvent(born: state)?.noteSentToOthers() }
         for choice in group {
-            if choice.purpose == .first {
-                records.set(.sending, adding: isOnChannel ? [.sent, .onChannel] : .sent, at: choice.place, in: plan)
-            }
             let attempt = StartPlan.Attempt(
                 request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
                 state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
@@ -202,8 +191,7 @@ final class StartSender {
         attempt.request.windows[provider].giveBack(after: now.bootMilliseconds - attempt.offeredAt)
         if report.offer.counts { tally(report, attempt) }
         guard plan.isCurrent else { return attempt.request }
-        if plan.ledger.hasCards { recordCard(report, attempt) }
-        if attempt.purpose == .first { record(report, attempt) } else { recordRepeat(report, attempt) }
+        record(report, attempt)
         if provider.subscribesAtStart, report.outcome == .accepted || report.outcome == .unknown {
             subscriptions.subscribe(report.destination, after: attempt)
         }
@@ -235,85 +223,44 @@ final class StartSender {
     }
 
     private func record(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
-        let (request, plan) = (attempt.request, attempt.request.plan)
-        let former = plan.ledger.status(at: attempt.place)
-        var status = former
-        var needsFallback = false
-        switch report.outcome {
-        case .accepted:
-            status.marks.insert(.accepted)
-            status.state = status.marks.contains(.onChannel) ? .channel : .pending
-        case .unknown, .deferred:
-            (status.state, needsFallback) = (.unknown, context.mutant == .fallbackAfterLostAnswer)
-        case .failed(_, let reason), .gone(_, let reason, _):
-            (status.state, status.reason, needsFallback) = (.refused, reason, !attempt.isObsolete)
-        case .environmentUnavailable:
-            (status.state, status.reason) = (.refused, TokenFault.environmentUnavailable.name)
-            needsFallback = !attempt.isObsolete
-        case .expired, .superseded, .stale, .overloaded:
-            if context.mutant == .startNotPutBack, report.outcome == .superseded { return }
-            status.marks.subtract([.sent, .onChannel])
-            (status.state, status.reason) = takeBack(attempt, report)
-        }
-        if status.marks.contains(.onChannel), !status.state.hasFailed, let current = plan.keyState.current,
-            current.born != attempt.state, current.isReleased
-        {
-            plan.hasMissedBroadcast = true
-        }
-        // The app may have reported a token or a dismissal before APNs responded.
-        if former.state != .sending { (status.state, status.reason, needsFallback) = (former.state, "", false) }
-        records.set(status, at: attempt.place, in: plan)
-        if status.state == .wanted { records.flushSoon() }
-        if attempt.card == nil {
-            overdue.watch(attempt.place, in: plan, attributesType: request.options.attributesType)
-        }
-        if needsFallback, report.offer.counts { fallbacks.add(attempt.place, of: request) }
-    }
-
-    private func recordCard(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
-        let plan: StartPlan = attempt.request.plan
-        guard let sent = plan.ledger.card(at: attempt.place) else { return }
-        var card: Card? = sent
-        if report.isGivenBack {
-            // What was decided about the card meanwhile stands.
-            guard sent.fate == .unchanged else { return }
-            card = attempt.formerCard
-            if card?.isReplacing == true { card?.confirm(sent.confirmed) }
-        } else if report.outcome == .accepted {
-            card?.expiresAt = max(sent.expiresAt, now.wallMilliseconds)
-            if sent.isOnChannel, sent.isReplacing { card?.confirm(sent.generation) }
-        }
-        if card != sent { records.setCard(card, at: attempt.place, in: plan) }
-    }
-
-    /// A replacement that fails leaves the record's state alone, and has no fallback.
-    private func recordRepeat(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
         let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
-        guard !report.isGivenBack else {
-            limits.uncount(plan.ledger.device(at: place), for: request)
-            records.flushSoon()
-            return records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
+        if context.mutant == .startNotPutBack, attempt.purpose == .first, report.outcome == .superseded { return }
+        let answer: StartAnswer = answer(to: attempt, report)
+        let effects: CardEffects = editor.apply(
+            .answered(answer, attempt.purpose, subscribes: attempt.card != nil), at: place, in: plan,
+            attributesType: request.options.attributesType)
+        if effects.contains(.checkBroadcast), let current = plan.keyState.current, current.born != attempt.state {
+            plan.hasMissedBroadcast = plan.hasMissedBroadcast || current.isReleased
         }
-        let isOnChannel: Bool = plan.ledger.card(at: place)?.isOnChannel == true
-        if isOnChannel, let current = plan.keyState.current, current.born != attempt.state, current.isReleased {
-            plan.hasMissedBroadcast = true
+        if effects.contains(.considerFallback) || context.mutant == .fallbackAfterLostAnswer && answer == .unknown {
+            considerFallback(for: attempt, isFirstPass: report.offer.counts)
         }
-        var status = plan.ledger.status(at: place)
-        guard report.outcome == .accepted, status.state.mayHaveCard, status.state != .joined else { return }
-        status.state = isOnChannel ? .channel : .pending
-        status.marks = status.marks.subtracting(.onChannel).union(isOnChannel ? [.accepted, .onChannel] : .accepted)
-        records.set(status, at: place, in: plan)
-        if attempt.card == nil { overdue.watch(place, in: plan, attributesType: request.options.attributesType) }
+        guard report.isGivenBack, attempt.purpose != .first else { return }
+        limits.uncount(plan.ledger.device(at: place), for: request)
+        records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
     }
 
-    /// Handles a start that has certainly not arrived.
-    private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> (StartState, reason: String) {
+    private func answer(to attempt: StartPlan.Attempt, _ report: LaneReport) -> StartAnswer {
+        switch report.outcome {
+        case .accepted: return .accepted
+        case .unknown, .deferred: return .unknown
+        case .failed(_, let reason), .gone(_, let reason, _): return .refused(reason: reason)
+        case .environmentUnavailable: return .refused(reason: TokenFault.environmentUnavailable.name)
+        case .expired, .superseded, .stale, .overloaded:
+            let reason: String? = attempt.purpose == .first ? takeBack(attempt, report) : nil
+            return report.isGivenBack
+                ? .givenBack(former: attempt.formerCard, reason: reason) : .expired(reason: reason ?? "expired")
+        }
+    }
+
+    /// Queues a first start again that has certainly not arrived, or else returns why it has failed.
+    private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> String? {
         let request = attempt.request
         let device = request.plan.ledger.device(at: attempt.place)
         limits.uncount(device, for: request)
-        if attempt.isObsolete || !device.isNamed { return (.refused, "unregistered") }
+        if attempt.isObsolete || !device.isNamed { return "unregistered" }
         guard report.outcome != .expired, request.closure == nil else {
-            return (.refused, request.closure == .superseded ? "ended" : "expired")
+            return request.closure == .superseded ? "ended" : "expired"
         }
         let provider: PushProvider = report.destination.provider
         if report.offer.counts {
@@ -321,22 +268,24 @@ final class StartSender {
         } else {
             request.walks[provider].addLatecomer(device)
         }
-        return (.wanted, "")
+        return nil
+    }
+
+    private func considerFallback(for attempt: StartPlan.Attempt, isFirstPass: Bool) {
+        let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
+        var wanted: Wanted = collector.wanted(by: request, in: plan)
+        wanted.isFirstPass = isFirstPass
+        let facts: CardFacts = collector.facts(
+            of: plan.ledger.device(at: place), wanted, plan.ledger.record(at: place), request, in: plan)
+        if facts.rules.decideFallback(for: .refused(wasRecalled: attempt.isObsolete)) {
+            fallbacks.add(place, of: request)
+        }
     }
 
     // MARK: Recalls
 
-    /// Recalls the starts for a token, of all activities unless `plan` is given. Returns their requests.
-    @discardableResult func recall(from token: Destination, in plan: StartPlan? = nil) -> [StartRequest] {
-        let key = StartPlan.Token(token)
-        return (plan.map { [$0] } ?? busy.all.map(\.value)).compactMap { plan in
-            guard let attempt = plan.attempts[key] else { return nil }
-            plan.attempts.change(key) { $0.isObsolete = true }
-            context.buffer.afterWrites(
-                plan.keyState.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
-            return attempt.request
-        }
-    }
+    /// Recalls the starts of all activities for a token.
+    func recall(from token: Destination) { for (_, plan) in busy.all { editor.recallStart(for: token, in: plan) } }
 
     /// The lanes hear of it at once, and again after the writes that its offers may still wait for.
     func recall(_ plan: StartPlan) {

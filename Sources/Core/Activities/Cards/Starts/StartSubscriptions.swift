@@ -10,15 +10,12 @@ import Wire
 
 /// Subscribes the devices that have no update tokens: on Android, an accepted start takes the place of the app's
 /// registration. The subscriber is an ordinary token from then on.
-final class StartSubscriptions {
-    private let context: OwnerContext
-    private let registry: DeviceRegistry
-    private let events: EventLayer
-    private let records: StartRecords
-
-    init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords) {
-        (self.context, self.registry, self.events, self.records) = (context, registry, events, records)
-    }
+struct StartSubscriptions {
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let events: EventLayer
+    let records: StartRecords
+    let editor: CardEditor
 
     func address(of variant: StartComposer.Variant, _ request: StartRequest) -> CardAddress? {
         guard variant.provider.subscribesAtStart else { return nil }
@@ -38,7 +35,7 @@ final class StartSubscriptions {
     /// Call it when a start may have reached the device, after its record has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
         let (plan, place): (StartPlan, Int) = (attempt.request.plan, attempt.place)
-        let wasSubscribed: Bool = subscriber(at: place, in: plan)?.destination.deviceToken == device
+        let wasSubscribed: Bool = editor.subscriber(at: place, in: plan)?.destination.deviceToken == device
         guard let address = attempt.card, let sentAt = plan.ledger.card(at: place)?.sentAt,
             let token = add(address, of: device, at: place, in: plan, start: attempt.request),
             let newest = plan.keyState.newest, !newest.isStart
@@ -73,8 +70,8 @@ final class StartSubscriptions {
         _ address: CardAddress, of device: Destination, at place: Int, in plan: StartPlan, start: StartRequest
     ) -> TokenEntry? {
         let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: place))
-        guard name.isNamed, var card = plan.ledger.card(at: place) else { return nil }
-        cancel(at: place, in: plan)
+        guard name.isNamed, let card = plan.ledger.card(at: place) else { return nil }
+        editor.unsubscribe(at: place, in: plan)
         let destination: Destination = address.subscriber(of: device)
         guard events.tokens.active[destination] == nil else {
             context.outbox.counters.startsDropped += 1
@@ -87,44 +84,13 @@ final class StartSubscriptions {
             registeredAtMilliseconds: isCurrent ? registry.timeAfterSignOut(of: name) : card.sentAt, user: name.user,
             device: name.device)
         row.producer = start.storedEvent.record.producer
-        // The card may have been ended while its start was under way.
-        let state: StartState = plan.ledger.status(at: place).state
-        row.isReplaced = !state.mayHaveCard || address.generation < card.floor && card.fate != .restarted
+        row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: place))
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         token.setServed(true)
         context.buffer.write(keyState.shard, token.stored)
         guard !row.isReplaced else { return nil }
-        if state != .joined { records.set(.joined, adding: .onAndroid, at: place, in: plan) }
-        if card.confirmed < card.generation {
-            card.confirm(card.generation)
-            records.setCard(card, at: place, in: plan)
-        }
+        editor.apply(.subscribed, at: place, in: plan)
         if !isCurrent { records.schedule.check(place, in: plan, at: context.now.wallMilliseconds) }
         return token
-    }
-
-    /// Stops the updates of a card that has gone, without telling the phone. A token that an app has registered stays.
-    func cancel(at place: Int, in plan: StartPlan) {
-        if events.tokens.quarantine.count > 0 {
-            for held in events.tokens.quarantine.destinations(of: owner(at: place, in: plan))
-            where held.provider.subscribesAtStart {
-                events.tokens.removeQuarantined(held)
-            }
-        }
-        guard let token = subscriber(at: place, in: plan) else { return }
-        context.buffer.recall(from: token, of: plan.keyState)
-        events.settler.removeToken(token.destination)
-    }
-
-    private func subscriber(at place: Int, in plan: StartPlan) -> TokenEntry? {
-        guard plan.keyState.tokenCount > 0, let token = events.tokens.active[owner(at: place, in: plan)] else {
-            return nil
-        }
-        return token.destination.provider.subscribesAtStart ? token : nil
-    }
-
-    private func owner(at place: Int, in plan: StartPlan) -> TokenOwner {
-        let name: DeviceName = plan.ledger.device(at: place)
-        return TokenOwner(keyState: plan.keyState, instance: plan.instance, user: name.user, device: name.device)
     }
 }

@@ -41,7 +41,7 @@ enum DeviceStartRows {
         var reason = Array(start.reason.utf8.prefix(RecentEvents.reasonBytesMax))
         coder.bytes(&reason, limit: RecentEvents.reasonBytesMax)
         if coder.isReading { start.reason = String(decoding: reason, as: UTF8.self) }
-        if coder.isReading, coder.remaining > 0 { start.card = Card() }
+        if coder.isReading, coder.remaining > 0 { start.card = StoredCard() }
         start.card?.code(&coder)
     }
 

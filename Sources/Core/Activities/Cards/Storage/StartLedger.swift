@@ -4,39 +4,13 @@ import Wire
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.
 ///
-/// An instance may have millions, so a record is 24 bytes and its device's name. Records keep their places: an
-/// erased one only loses its name.
+/// An instance may have millions, so a record is packed into 24 bytes and its device's name. A record's *place* is
+/// its index here. It never changes: an erased record only loses its name.
 struct StartLedger: RandomAccessCollection {
-    /// What has happened to a start, whatever its state is now. Raw values are on disk.
-    struct Marks: OptionSet, Hashable {
-        var rawValue: UInt8
-
-        static let sent: Marks = Marks(rawValue: 1)
-        static let accepted: Marks = Marks(rawValue: 2)
-        static let tokenReported: Marks = Marks(rawValue: 4)
-        static let onChannel: Marks = Marks(rawValue: 8)
-        static let hadFallback: Marks = Marks(rawValue: 16)
-        /// The record was added by a topic start.
-        static let ofTopic: Marks = Marks(rawValue: 32)
-        /// Another partition serves the device. The record only says that its user's cards were ended.
-        static let elsewhere: Marks = Marks(rawValue: 64)
-        static let onAndroid: Marks = Marks(rawValue: 128)
-    }
-
-    struct Status: Hashable {
-        var state: StartState
-        var marks: Marks = []
-        var reason: String = ""
-        /// When the state was entered, in milliseconds since 1970.
-        var since: Int64 = 0
-
-        var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
-    }
-
     /// A status without its time. `reason` is an index into `reasons`.
     private struct Code: Hashable {
         var state: StartState
-        var marks: Marks
+        var marks: CardMarks
         var reason: UInt8
     }
 
@@ -56,7 +30,7 @@ struct StartLedger: RandomAccessCollection {
     private(set) var revokedUsers: [[UInt8]: [Int]] = [:]
     private var entries: [Entry] = []
     /// Empty unless the app identifies its cards.
-    private var cards: [Card?] = []
+    private var cards: [StoredCard?] = []
     private var names: [UInt8] = []
     private var index: HashIndex = HashIndex()
     private var reasons: [String] = [""]
@@ -71,25 +45,29 @@ struct StartLedger: RandomAccessCollection {
         let status = status(at: place)
         return DeviceStart(
             name: device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
-            reason: status.reason, card: card(at: place))
+            reason: status.reason, card: storedCard(at: place))
     }
 
     /// How many records have each status.
-    var totals: [(status: Status, count: Int)] { counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) } }
+    var totals: [(status: StoredStatus, count: Int)] {
+        counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) }
+    }
 
-    func status(at place: Int) -> Status { status(entries[place].code, since: entries[place].since) }
+    func status(at place: Int) -> StoredStatus { status(entries[place].code, since: entries[place].since) }
 
-    func sent(at place: Int) -> Sent { Sent(status: status(at: place), card: card(at: place)) }
+    func record(at place: Int) -> CardRecord { CardRecord(status(at: place), storedCard(at: place)) }
 
     var hasCards: Bool { !cards.isEmpty }
 
-    func card(at place: Int) -> Card? { place < cards.count ? cards[place] : nil }
+    func card(at place: Int) -> Card? { storedCard(at: place)?.card }
 
-    mutating func setCard(_ card: Card?, at place: Int) {
-        if card?.fate == .revokedForUser || self.card(at: place)?.fate == .revokedForUser {
+    func storedCard(at place: Int) -> StoredCard? { place < cards.count ? cards[place] : nil }
+
+    mutating func setCard(_ card: StoredCard?, at place: Int) {
+        if card?.revocation == .user || storedCard(at: place)?.revocation == .user {
             let user: [UInt8] = device(at: place).user
             let places: [Int] =
-                (revokedUsers[user] ?? []).filter { $0 != place } + (card?.fate == .revokedForUser ? [place] : [])
+                (revokedUsers[user] ?? []).filter { $0 != place } + (card?.revocation == .user ? [place] : [])
             revokedUsers[user] = places.isEmpty ? nil : places
         }
         while card != nil, cards.count <= place { cards.append(nil) }
@@ -120,7 +98,7 @@ struct StartLedger: RandomAccessCollection {
     }
 
     /// Adds the record of a device that has none.
-    mutating func append(user: UnsafeRawBufferPointer, device: UnsafeRawBufferPointer, _ status: Status) {
+    mutating func append(user: UnsafeRawBufferPointer, device: UnsafeRawBufferPointer, _ status: StoredStatus) {
         let code = code(status)
         if !device.isEmpty { index.insert(hash: Self.hash(user, device), position: entries.count) }
         entries.append(
@@ -139,7 +117,7 @@ struct StartLedger: RandomAccessCollection {
         (entries[place].userLength, entries[place].deviceLength) = (0, 0)
     }
 
-    mutating func set(_ status: Status, at place: Int) {
+    mutating func set(_ status: StoredStatus, at place: Int) {
         let code = code(status)
         count(entries[place].code, -1)
         count(code, 1)
@@ -147,12 +125,12 @@ struct StartLedger: RandomAccessCollection {
         entries[place].since = status.since
     }
 
-    private func status(_ code: Code, since: Int64 = 0) -> Status {
-        Status(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
+    private func status(_ code: Code, since: Int64 = 0) -> StoredStatus {
+        StoredStatus(state: code.state, marks: code.marks, reason: reasons[Int(code.reason)], since: since)
     }
 
     /// Reasons beyond the first 255 are dropped. Apple has about thirty.
-    private mutating func code(_ status: Status) -> Code {
+    private mutating func code(_ status: StoredStatus) -> Code {
         var code = Code(state: status.state, marks: status.marks, reason: 0)
         guard !status.reason.isEmpty else { return code }
         if !reasons.contains(status.reason), reasons.count <= UInt8.max { reasons.append(status.reason) }

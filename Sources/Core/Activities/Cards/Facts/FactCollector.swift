@@ -7,8 +7,8 @@ import CarillonPrimitives
 import CarillonRows
 import Wire
 
-/// Collects the facts about a device and an activity, and applies `CardRules` to them. It changes nothing.
-final class CardJudge {
+/// Collects the facts about a device and an activity, for `CardRules`. It decides and changes nothing.
+final class FactCollector {
     /// For how long a registration shows that a first start is not needed, in milliseconds. Few apps report that a
     /// user has closed an activity.
     private static let runningMilliseconds: Int64 = 600_000
@@ -31,79 +31,75 @@ final class CardJudge {
         projects = ProjectRetests(context: context)
     }
 
-    func rules(for plan: StartPlan) -> CardRules {
-        CardRules(
-            policy: context.settings.cardPolicies[plan.ledger.app],
-            lateStartMilliseconds: context.settings.lateStartMilliseconds)
-    }
-
-    /// The hourly limit is costly to count, so that is done only for a device that would be started.
-    func decide(_ facts: CardFacts, by rules: CardRules, producer: UInt32? = nil) -> CardDecision {
-        let now: Int64 = context.now.wallMilliseconds
-        let decision: CardDecision = rules.decide(facts.wanted, facts.sent, facts.seen, now: now)
+    /// Asks the rules. The hourly limit is costly to count, so that is done only for a device that would be started.
+    func decision(on facts: CardFacts, producer: UInt32? = nil) -> CardDecision {
+        let decision: CardDecision = facts.rules.decide()
         guard case .start = decision.action, let request = facts.request, !facts.isCounted,
             limits.isLimited(facts.name, producer ?? StartTime.number(of: request.storedEvent.record.producer))
         else { return decision }
-        var wanted: Wanted = facts.wanted
-        wanted.isLimited = true
-        return rules.decide(wanted, facts.sent, facts.seen, now: now)
+        var rules: CardRules = facts.rules
+        rules.wanted.isLimited = true
+        return rules.decide()
     }
 
-    /// What all devices of a start have in common.
-    func wanted(by request: StartRequest) -> Wanted {
-        var wanted: Wanted = Wanted(dueAt: request.dueAt, isByTopic: request.hasTopics)
-        if request.storedEvent.record.notBeforeMilliseconds ?? .min > context.now.wallMilliseconds {
-            wanted.phase = .scheduled
-        }
+    /// What all devices of a start have in common, or those that no start includes.
+    func wanted(by request: StartRequest?, in plan: StartPlan) -> Wanted {
+        var wanted: Wanted = Wanted(
+            policy: context.settings.cardPolicies[plan.ledger.app],
+            lateStartMilliseconds: context.settings.lateStartMilliseconds, stage: .paused, isClosed: true)
+        guard let request else { return wanted }
+        let isAhead: Bool = request.storedEvent.record.notBeforeMilliseconds ?? .min > context.now.wallMilliseconds
+        (wanted.stage, wanted.dueAt) = (isAhead ? .scheduled : .running, request.dueAt)
+        wanted.isByTopic = request.hasTopics
         wanted.isClosed = request.closure != nil || request.storedEvent.isExpired(now: context.now)
         (wanted.hasFallback, wanted.choosesChannel) = (request.options.fallback, request.wantsChannel)
         return wanted
     }
 
-    func facts(of name: DeviceName, in plan: StartPlan) -> CardFacts {
+    /// `stranger` is the standing of a device without a record that no open start includes.
+    func facts(of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never) -> CardFacts {
         let place: Int? = plan.ledger.place(of: name)
-        let sent: Sent = place.map(plan.ledger.sent) ?? Sent()
+        let sent: CardRecord = place.map(plan.ledger.record) ?? CardRecord()
         let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
-        var wanted: Wanted = request.map(wanted) ?? Wanted(phase: .paused, isClosed: true)
-        if request == nil { wanted.audience = place == nil ? .never : departure(of: name, sent, from: plan) }
+        var wanted: Wanted = wanted(by: request, in: plan)
+        if request == nil { wanted.audience = place == nil ? stranger : departure(of: name, sent, from: plan) }
         // A start that is not due yet does not keep the card of an ended topic.
-        if wanted.phase == .scheduled, sent.state.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
+        if wanted.stage == .scheduled, sent.phase.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
             wanted.audience = .dropped
         }
-        if plan.hasEnded(now: context.now) { wanted.phase = .ended }
+        if plan.hasEnded(now: context.now) { wanted.stage = .ended }
         var facts: CardFacts = facts(of: name, wanted, sent, request, in: plan)
-        facts.seen.missingSince = place.flatMap { plan.missingSince[$0] }
+        facts.rules.seen.missingSince = place.flatMap { plan.missingSince[$0] }
         if facts.device == nil, let signOut = registry.signOuts.covering(name),
             signOut.endsUpTo >= (sent.card?.sentAt ?? wanted.dueAt) - Self.lagMilliseconds, signOut.endsUpTo > 0
         {
-            facts.wanted.audience = .signedOut
+            facts.rules.wanted.audience = .signedOut
         }
         if !plan.attempts.isEmpty, let token = facts.device?.token {
-            facts.sent.isInLane = plan.attempts.contains(StartPlan.Token(token.destination))
+            facts.rules.isStartInLane = plan.attempts.contains(StartPlan.Token(token.destination))
         }
         return facts
     }
 
     /// Adds what the registry and the tokens say.
-    func facts(of name: DeviceName, _ common: Wanted, _ sent: Sent, _ request: StartRequest?, in plan: StartPlan)
+    func facts(of name: DeviceName, _ common: Wanted, _ sent: CardRecord, _ request: StartRequest?, in plan: StartPlan)
         -> CardFacts
     {
         let table: DeviceTable = registry.table
         let device: StartCandidate? = table.candidate(
             name, attributesType: (request ?? plan.anchor)?.options.attributesType ?? [])
-        var (wanted, sent, seen): (Wanted, Sent, Seen) = (common, sent, Seen())
-        (wanted.activitiesEnabled, wanted.startToken) = (device?.activitiesEnabled, device?.token)
+        var (wanted, seen): (Wanted, Seen) = (common, Seen())
+        wanted.activitiesEnabled = device?.activitiesEnabled
+        wanted.startToken = device?.token.map { .init(registeredAt: $0.registeredAtMilliseconds, fault: $0.fault) }
         if wanted.mayTryToken, let token = device?.token, token.fault != nil {
             wanted.mayTryToken = registry.isWorthATrial(token)
         }
-        wanted.isRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
+        wanted.isUserRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
         if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
-            // A reinstalled app has a new name, but its phone has heard the fallback.
-            if wanted.hasFallback, sent.isVacant, hadFallback(as: profile.formerNames, in: plan) {
-                sent.status.marks.insert(.hadFallback)
-            }
+            seen.hadFallbackBefore =
+                wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
         if device != nil, !plan.routineLists.isEmpty,
             let entry = plan.ledger.place(of: name).flatMap({ plan.routineLists[$0] }),
@@ -111,16 +107,20 @@ final class CardJudge {
         {
             let card: ReportedCard = ReportedCard(
                 instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
-            seen = Seen(reportedAt: entry.reportedAt, cards: entry.generation > 0 ? [card] : [])
+            (seen.reportedAt, seen.cards, seen.isComplete) = (
+                entry.reportedAt, entry.generation > 0 ? [card] : [], true
+            )
         }
-        seen.provider = device?.token?.destination.provider ?? (sent.status.marks.contains(.onAndroid) ? .fcm : .apns)
+        let provider: PushProvider =
+            device?.token?.destination.provider ?? (sent.marks.contains(.subscribedByStart) ? .fcm : .apns)
+        seen.phone = Seen.Capabilities(provider)
         let token: Destination? =
             plan.keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, plan.keyState) : nil
-        if seen.provider.subscribesAtStart, let own = device?.token {
+        if provider.subscribesAtStart, let own = device?.token {
             wanted.hasUpdate = plan.keyState.current?.isStart == false
             wanted.hasGainedKey = projects.mayHaveGainedKey(since: sent, for: own, request)
             if own.isOfOtherProject {
-                wanted.mayTryToken = wanted.hasGainedKey || sent.isVacant && registry.isWorthATrial(own)
+                wanted.mayTryToken = wanted.hasGainedKey || sent.phase.isVacant && registry.isWorthATrial(own)
             }
             wanted.hasRoom = token != nil || tokens.hasRoom(for: own.destination, plan.keyState, plan.instance)
         }
@@ -129,14 +129,16 @@ final class CardJudge {
             if token.deviceToken.map({ $0 == device?.token?.destination ?? $0 }) != false {
                 seen.tokenSince = tokens.active[token]?.followsSinceMilliseconds
             }
-            if let request, seen.hasToken, sent.isVacant {
+            if let request, seen.hasToken, sent.phase.isVacant {
                 seen.startedItself = runsAlready(on: name, request, wanted.isFirstPass)
             }
         }
         if !seen.hasToken, let token = tokens.suspendedToken(of: name, instance: plan.instance, plan.keyState) {
             seen.tokenSince = tokens.quarantine[token]?.row.registeredAtMilliseconds
         }
-        return CardFacts(wanted: wanted, sent: sent, seen: seen, name: name, device: device, request: request)
+        return CardFacts(
+            rules: CardRules(wanted: wanted, sent: sent, seen: seen, now: context.now.wallMilliseconds), name: name,
+            device: device, provider: provider, request: request)
     }
 
     func isMuted(_ name: DeviceName, in plan: StartPlan) -> Bool {
@@ -150,9 +152,9 @@ final class CardJudge {
     }
 
     /// The standing of a device that has a record, and that no known start includes.
-    private func departure(of name: DeviceName, _ sent: Sent, from plan: StartPlan) -> Wanted.Audience {
+    private func departure(of name: DeviceName, _ sent: CardRecord, from plan: StartPlan) -> Wanted.Audience {
         // The start of a single user may have been forgotten.
-        guard sent.status.marks.contains(.ofTopic) || sent.card.flatMap({ plan.requests[$0.request] }) != nil else {
+        guard sent.marks.contains(.ofTopic) || sent.card.flatMap({ plan.requests[$0.request] }) != nil else {
             return .member
         }
         let since: Int64 = (sent.card?.sentAt ?? plan.anchor?.dueAt ?? 0) - Self.lagMilliseconds
@@ -198,24 +200,18 @@ final class CardJudge {
         tokens.active[TokenOwner(keyState: keyState, instance: keyState.instance, user: user, device: device.device)]
     }
 
-    /// Why a card that the phone shows should go; nil if it may stay. The activity's end is left to its own push.
-    func reasonToRemove(_ generation: UInt16, from name: DeviceName, in plan: StartPlan) -> CardReason? {
-        var facts: CardFacts = facts(of: name, in: plan)
-        facts.wanted.phase = .running
-        let decision: CardDecision = decide(facts, by: rules(for: plan))
-        if decision.reason == .endedByProducer { return decision.reason }
-        // The app has started the card itself.
-        guard generation > 0 else { return nil }
-        if facts.wanted.audience == .never { return isForeign(to: name, plan) ? .notInAudience : nil }
-        if [.dropped, .signedOut].contains(facts.wanted.audience)
-            || [.dismissed, .endedByApp].contains(decision.reason)
-        {
-            return decision.reason
+    /// The record of a former name of the phone that the device may inherit.
+    func formerPlace(of facts: CardFacts, in plan: StartPlan) -> Int? {
+        guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true else { return nil }
+        let stored: [StartTargets.Recipient] = registry.table.profileWithoutTopics(of: facts.name)?.formerNames ?? []
+        let guest: StartTargets.Recipient = StartTargets.Recipient(user: [], device: facts.name.device)
+        for former in StartTargets(recipients: stored.reversed() + [guest]).names(app: facts.name.app) {
+            guard former != facts.name, let place = plan.ledger.place(of: former),
+                !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
+            else { continue }
+            if CardRules.isWorthInheriting(plan.ledger.record(at: place)) { return place }
         }
-        guard let card = facts.sent.card else { return nil }
-        let awaitsSuccessor: Bool = facts.sent.state.mayHaveCard && (card.fate == .restarted || card.isReplacing)
-        let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !facts.seen.provider.deduplicates
-        return generation < card.floor && !awaitsSuccessor || isDuplicate ? .replaced : nil
+        return nil
     }
 
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
@@ -223,7 +219,8 @@ final class CardJudge {
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
         // A guest's card may be about to pass to this user, unless it has passed to another.
         let guest: Int? = plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device))
-        return plan.ledger.place(of: name) == nil && guest.map { plan.ledger.sent(at: $0).fate == .withdrawn } != false
+        return plan.ledger.place(of: name) == nil
+            && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false
             && plan.anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } == true
             && audiences.request(including: name, card: nil, in: plan) == nil
     }

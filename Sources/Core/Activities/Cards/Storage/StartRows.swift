@@ -88,7 +88,7 @@ struct StartRequestRow {
 /// The two rows of a page of start records.
 enum StartPageRows {
     /// Where a record's user and device lie in the row of names.
-    typealias NamePlace = (user: Range<Int>, device: Range<Int>)
+    typealias NameRanges = (user: Range<Int>, device: Range<Int>)
 
     static func encodeNames(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
         Coder.encode(capacity: 96 * places.count) { coder in
@@ -97,9 +97,9 @@ enum StartPageRows {
         }
     }
 
-    static func decodeNames(_ bytes: [UInt8]) -> [NamePlace]? {
+    static func decodeNames(_ bytes: [UInt8]) -> [NameRanges]? {
         let none = UnsafeRawBufferPointer(start: nil, count: 0)
-        var names: [NamePlace] = []
+        var names: [NameRanges] = []
         let isValid = Coder.decode(bytes) { coder in
             for _ in 0..<codeHead(0, &coder) { names.append(codeName(none, none, &coder)) }
         }
@@ -108,20 +108,20 @@ enum StartPageRows {
 
     static func encodeStates(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
         var states = places.map(ledger.status)
-        var cards: [Card?] = ledger.hasCards ? places.map(ledger.card) : []
+        var cards: [StoredCard?] = ledger.hasCards ? places.map(ledger.storedCard) : []
         return Coder.encode(capacity: 16 + 2 * places.count + 4 * cards.count) { coder in
             code(&states, &coder)
-            if !cards.isEmpty { Card.code(&cards, &coder) }
+            if !cards.isEmpty { StoredCard.code(&cards, &coder) }
         }
     }
 
-    static func decodeStates(_ bytes: [UInt8]) -> (states: [StartLedger.Status], cards: [Card?])? {
-        var states: [StartLedger.Status] = []
-        var cards: [Card?] = []
+    static func decodeStates(_ bytes: [UInt8]) -> (states: [StoredStatus], cards: [StoredCard?])? {
+        var states: [StoredStatus] = []
+        var cards: [StoredCard?] = []
         let isValid = Coder.decode(bytes) { coder in
             code(&states, &coder)
             guard coder.remaining > 0 else { return }
-            Card.code(&cards, &coder)
+            StoredCard.code(&cards, &coder)
             coder.require(cards.count == states.count)
         }
         return isValid ? (states, cards) : nil
@@ -134,17 +134,17 @@ enum StartPageRows {
 
     private static func codeName(
         _ user: UnsafeRawBufferPointer, _ device: UnsafeRawBufferPointer, _ coder: inout Coder
-    ) -> NamePlace {
+    ) -> NameRanges {
         let first = coder.place(of: user, limit: DeviceName.bytesMax, prefix: .oneByte)
         return (first, coder.place(of: device, limit: DeviceName.bytesMax, prefix: .oneByte))
     }
 
     /// Only failed records keep their own time, which decides about a retry. The others get the page's latest.
-    private static func code(_ states: inout [StartLedger.Status], _ coder: inout Coder) {
+    private static func code(_ states: inout [StoredStatus], _ coder: inout Coder) {
         coder.version(1)
         var latest: Int64 = states.reduce(0) { max($0, $1.since) }
         coder.time(&latest)
-        let blank = StartLedger.Status(state: .unknown, since: latest)
+        let blank = StoredStatus(state: .unknown, since: latest)
         coder.list(&states, limit: StartPages.recordsMax, smallest: 2, blank: blank) { status, coder in
             coder.choice(&status.state)
             coder.field(&status.marks.rawValue)

@@ -8,24 +8,16 @@ package import Codes
 import Wire
 
 /// Lists, moves, cancels and replaces scheduled starts.
-package final class ScheduleEditor {
+package struct ScheduleEditor {
     /// Most starts that one request changes, because it does so in one turn.
     private static let changesMax: Int = 10_000
 
-    private let context: OwnerContext
-    private let events: EventLayer
-    private let records: StartRecords
-    private let index: AudienceIndex
-    private let timetable: Timetable
-    private let reconciler: StartReconciler
-
-    init(
-        context: OwnerContext, events: EventLayer, records: StartRecords, index: AudienceIndex, timetable: Timetable,
-        reconciler: StartReconciler
-    ) {
-        (self.context, self.events, self.records) = (context, events, records)
-        (self.index, self.timetable, self.reconciler) = (index, timetable, reconciler)
-    }
+    let context: OwnerContext
+    let events: EventLayer
+    let records: StartRecords
+    let index: AudienceIndex
+    let timetable: Timetable
+    let reconciler: StartReconciler
 
     private var now: Int64 { context.now.wallMilliseconds }
 

@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonPrimitives
 import Wire
 
 /// What the phone's list says about the latest start.
@@ -9,7 +8,7 @@ enum Sighting: Equatable {
     case arrived
     case running
     /// The user or the app has removed this generation, which may precede the latest.
-    case refused(StartState, generation: UInt16)
+    case closed(ActivityEnd, generation: UInt16)
     /// It went for a cause that is nobody's choice.
     case gone(atTimeLimit: Bool)
     /// A list from after the start lacks it.
@@ -21,12 +20,10 @@ enum Sighting: Equatable {
     /// A list may have been made this long before it came, and so before a token that has overtaken it.
     private static let transitMilliseconds: Int64 = 10_000
 
-    init(_ sent: Sent, _ seen: Seen) {
-        self = sent.card.map { Self.read($0, sent.status, seen) } ?? .unknown
-    }
+    init(_ sent: CardRecord, _ seen: Seen) { self = sent.card.map { Self.read($0, sent, seen) } ?? .unknown }
 
-    private static func read(_ card: Card, _ status: StartLedger.Status, _ seen: Seen) -> Sighting {
-        let noticedAt: Int64 = status.state == .ended ? min(status.since, seen.reportedAt) : seen.reportedAt
+    private static func read(_ card: Card, _ sent: CardRecord, _ seen: Seen) -> Sighting {
+        let noticedAt: Int64 = sent.phase == .closed(.ended) ? min(sent.since, seen.reportedAt) : seen.reportedAt
         let isOld: Bool = noticedAt >= card.sentAt + seen.lifetime - lifetimeMarginMilliseconds
         // Generation 0 is a card that the app has started itself.
         let current: [ReportedCard] = seen.cards.filter {
@@ -38,23 +35,20 @@ enum Sighting: Equatable {
         }
         for entry in stopped {
             let isLatest: Bool = entry.generation == card.generation
-            switch entry.status {
-            case .dismissed,
-                .vanished where !isLatest || !isOld:
-                return .refused(.dismissed, generation: entry.generation)
-            case .closed,
-                .ended where isLatest && !isOld:
-                return .refused(.ended, generation: entry.generation)
-            default: break
+            if entry.status == .dismissed || entry.status == .vanished && !(isLatest && isOld) {
+                return .closed(.dismissed, generation: entry.generation)
+            }
+            if entry.status == .closed || entry.status == .ended && isLatest && !isOld {
+                return .closed(.ended, generation: entry.generation)
             }
         }
         if current.contains(where: { $0.status == .running }) { return .running }
         if current.contains(where: { $0.status == nil }) { return .arrived }
         if stopped.contains(where: { $0.generation == card.generation }) { return .gone(atTimeLimit: isOld) }
         let hasNewerToken: Bool =
-            !card.isReplacing && !seen.provider.subscribesAtStart
+            !card.isReplacing && !seen.phone.subscribesAtStart
             && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
-        return seen.reportedAt > card.sentAt && seen.isComplete && !hasNewerToken && card.generation > 0
-            ? .missing : .unknown
+        let shouldBeListed: Bool = card.generation > 0 && seen.reportedAt > card.sentAt && seen.isComplete
+        return shouldBeListed && !hasNewerToken ? .missing : .unknown
     }
 }

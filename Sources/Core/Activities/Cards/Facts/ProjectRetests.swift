@@ -20,19 +20,15 @@ final class ProjectRetests {
     init(context: OwnerContext) { self.context = context }
 
     /// Whether a start has failed for want of the right service account, which this node may have.
-    func mayHaveGainedKey(since sent: Sent, for token: DeviceToken, _ request: StartRequest?) -> Bool {
-        let status: StartLedger.Status = sent.status
-        guard status.state == .refused || status.state == .unknown,
-            context.settings.androidApps.contains(token.destination.app)
-        else { return false }
+    func mayHaveGainedKey(since sent: CardRecord, for token: DeviceToken, _ request: StartRequest?) -> Bool {
+        guard context.settings.androidApps.contains(token.destination.app) else { return false }
         // A node that stops may have stored the token's refusal, and not yet the start's.
-        if status.state == .unknown { return sent.card.map { isDue(token, refusedAt: $0.sentAt, request) } ?? false }
-        if status.reason == FCMClassifier.notConfigured { return true }
-        guard status.reason == FCMClassifier.otherProject || status.reason == TokenFault.wrongTopic.name else {
-            return false
-        }
+        if sent.phase == .sent(.unknown), let card = sent.card { return isDue(token, refusedAt: card.sentAt, request) }
+        guard case .failed(.refused(let reason)) = sent.phase else { return false }
+        if reason == FCMClassifier.notConfigured { return true }
+        guard reason == FCMClassifier.otherProject || reason == TokenFault.wrongTopic.name else { return false }
         // FCM has accepted the token for another activity, or the app has registered again.
-        return token.fault == nil || isDue(token, refusedAt: status.since, request)
+        return token.fault == nil || isDue(token, refusedAt: sent.since, request)
     }
 
     private func isDue(_ token: DeviceToken, refusedAt: Int64, _ request: StartRequest?) -> Bool {

@@ -9,7 +9,7 @@ import Wire
 
 /// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
 /// request then goes through its audience again, and finds the devices that have no record.
-final class StartLoader {
+struct StartLoader {
     /// The rows of one activity.
     private struct Rows {
         let shard: UInt16
@@ -17,26 +17,13 @@ final class StartLoader {
         var parts: [(key: StartRowKey, value: [UInt8])] = []
     }
 
-    private let context: OwnerContext
-    private let registry: DeviceRegistry
-    private let keys: KeyStore
-    private let records: StartRecords
-    private let overdue: OverdueStarts
-    private let reconciler: StartReconciler
-    private let channels: ActivityChannels
-
-    init(
-        context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, records: StartRecords, overdue: OverdueStarts,
-        reconciler: StartReconciler, channels: ActivityChannels
-    ) {
-        self.context = context
-        self.registry = registry
-        self.keys = keys
-        self.records = records
-        self.overdue = overdue
-        self.reconciler = reconciler
-        self.channels = channels
-    }
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let keys: KeyStore
+    let records: StartRecords
+    let editor: CardEditor
+    let reconciler: StartReconciler
+    let channels: ActivityChannels
 
     /// Loads the plans, and returns the rows that a former owner had not finished deleting.
     func load(_ staged: StagedCards, _ summary: inout RecoverySummary) -> [CardRemains] {
@@ -92,9 +79,9 @@ final class StartLoader {
 
     private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
         for start in rows.starts.filter({ $0.instance == plan.instance }).sorted(by: Self.isEarlier) {
-            var status: StartLedger.Status = Self.status(of: start)
+            var status: StoredStatus = Self.status(of: start)
             if registry.table.provider(of: start.name).subscribesAtStart, status.marks.contains(.accepted) {
-                status.marks = status.marks.subtracting(.tokenReported).union(.onAndroid)
+                status.marks = status.marks.subtracting(.tokenReported).union(.subscribedByStart)
             }
             start.name.withParts { plan.ledger.append(user: $0, device: $1, status) }
             plan.ledger.setCard(start.card, at: plan.ledger.count - 1)
@@ -110,11 +97,14 @@ final class StartLoader {
         summary.starts += plan.ledger.count
         var lastSent: Int64 = 0
         for place in plan.ledger.indices {
-            if plan.ledger.status(at: place).state == .sending {
-                records.set(context.mutant == .startSentAgain ? .wanted : .unknown, at: place, in: plan)
+            if plan.ledger.status(at: place).phase == .sending {
+                let unsent: StartAnswer = .givenBack(former: plan.ledger.card(at: place), reason: nil)
+                let isSentAgain: Bool = context.mutant == .startSentAgain
+                editor.apply(
+                    isSentAgain ? .answered(unsent, .first, subscribes: false) : .answerLost, at: place, in: plan)
                 summary.startsUnknown += 1
             }
-            overdue.watch(place, in: plan, attributesType: [])
+            records.awaitToken(at: place, in: plan)
             let status = plan.ledger.status(at: place)
             if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
             lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
@@ -141,16 +131,16 @@ final class StartLoader {
     }
 
     private func loadPage(_ number: UInt64, names: [UInt8], states: [UInt8], into plan: StartPlan) -> Bool {
-        guard let places = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
-            places.count == states.count
+        guard let ranges = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
+            ranges.count == states.count
         else { return false }
-        plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + places.count)
+        plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + ranges.count)
         let first: Int = plan.ledger.count
         names.withUnsafeBytes { bytes in
-            for (place, status) in zip(places, states) {
+            for (name, status) in zip(ranges, states) {
                 plan.ledger.append(
-                    user: UnsafeRawBufferPointer(rebasing: bytes[place.user]),
-                    device: UnsafeRawBufferPointer(rebasing: bytes[place.device]), status)
+                    user: UnsafeRawBufferPointer(rebasing: bytes[name.user]),
+                    device: UnsafeRawBufferPointer(rebasing: bytes[name.device]), status)
             }
         }
         for (place, card) in zip(first..., cards) { plan.ledger.setCard(card, at: place) }
@@ -186,9 +176,9 @@ final class StartLoader {
     }
 
     /// A record's own row has no marks, so they follow from its state.
-    private static func status(of start: DeviceStart) -> StartLedger.Status {
-        let marks = StartLedger.Marks(rawValue: start.state.impliedMarks)
-        return StartLedger.Status(
+    private static func status(of start: DeviceStart) -> StoredStatus {
+        let marks = CardMarks(rawValue: start.state.impliedMarks)
+        return StoredStatus(
             state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
     }
 
@@ -198,21 +188,5 @@ final class StartLoader {
         }
         return (left.name.user + [0] + left.name.device).lexicographicallyPrecedes(
             right.name.user + [0] + right.name.device)
-    }
-}
-
-extension StartState {
-    /// The `StartLedger.Marks` of a record that was stored without them.
-    package var impliedMarks: UInt8 {
-        let marks: StartLedger.Marks =
-            switch self {
-            case .sending, .unknown: .sent
-            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
-            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
-            case .channel: [.sent, .accepted, .onChannel]
-            case .refused, .limited, .tokenless: .hadFallback
-            case .wanted: []
-            }
-        return marks.rawValue
     }
 }

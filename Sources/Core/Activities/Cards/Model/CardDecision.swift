@@ -6,19 +6,19 @@ struct CardDecision: Equatable {
         /// Nothing to do until a fact changes, or until a time in milliseconds since 1970.
         case wait(until: Int64?)
         case start(StartPurpose, isQuiet: Bool)
-        /// Records why no start can be sent.
-        case fail(StartState, detail: String)
-        /// Records that the card is on the phone.
-        case confirm
+        /// Records why no first start can be sent.
+        case fail(StartFailure)
+        /// Records that the app has started the card itself.
+        case adopt
         /// Sends the activity's events to a card that the phone may have, without another start.
         case subscribe
-        /// Records that the card is gone or must go. With `sendsEnd`, its token gets an end.
-        case end(StartState, Card.Fate, sendsEnd: Bool)
+        /// Records that the card is there, is gone or must go. The rules then decide again.
+        case record(CardEvent)
     }
 
     let action: Action
     let reason: CardReason
-    /// Whether an alert with `fallback` goes to the device as an ordinary notification.
+    /// Whether the alert of an update or end with `fallback` goes to the device as an ordinary notification.
     var getsFallback: Bool = false
 
     init(_ action: Action, _ reason: CardReason) { (self.action, self.reason) = (action, reason) }
@@ -27,9 +27,8 @@ struct CardDecision: Equatable {
         CardDecision(.wait(until: time), reason)
     }
 
-    /// The card goes, and returns when it is wanted again.
-    static func withdraw(_ reason: CardReason, sendsEnd: Bool = false) -> CardDecision {
-        CardDecision(.end(.ended, .withdrawn, sendsEnd: sendsEnd), reason)
+    static func record(_ event: CardEvent, _ reason: CardReason) -> CardDecision {
+        CardDecision(.record(event), reason)
     }
 }
 

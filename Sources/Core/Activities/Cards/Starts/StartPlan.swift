@@ -129,7 +129,7 @@ final class StartPlan {
             if marks.contains(.sent) { funnel.sent += count }
             if marks.contains(.accepted) { funnel.accepted += count }
             if marks.contains([.accepted, .onChannel]) { funnel.onChannel += count }
-            if marks.contains([.accepted, .onAndroid]) { funnel.onAndroid += count }
+            if marks.contains([.accepted, .subscribedByStart]) { funnel.onAndroid += count }
             if marks.contains(.tokenReported) { funnel.tokenReported += count }
             if state == .dismissed { funnel.dismissed += count }
             if state == .unknown || state == .overdue && !marks.contains(.accepted) { funnel.unknown += count }

@@ -3,14 +3,14 @@ import CarillonDelivery
 import CarillonEvents
 import CarillonKeys
 
-/// The start of one instance of an activity on one device.
+/// A record with its device, as its own row has it.
 struct DeviceStart: Hashable, Sendable {
     var name: DeviceName
     var instance: UInt32
     var state: StartState
     var sinceMilliseconds: Int64
     var reason = ""
-    var card: Card?
+    var card: StoredCard?
 }
 
 extension UpdateTokens {

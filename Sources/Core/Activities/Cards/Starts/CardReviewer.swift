@@ -22,30 +22,33 @@ final class CardReviewer {
     private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
     /// The records that a routine list has been about.
     private var listed: FIFO<(plan: StartPlan, place: Int)> = FIFO()
-    /// The settings and the registry's generation under which the checks were scheduled.
+    /// The settings and the registry's version under which the checks were scheduled.
     private var policies: [UInt16: CardPolicy]
-    private var generation: Int = 0
+    private var registryVersion: Int = 0
     private var projectChangedAt: [UInt16: Moment] = [:]
     private var lastTurnAt: Int64 = 0
     private let context: OwnerContext
     private let registry: DeviceRegistry
+    private let records: StartRecords
     private let audiences: Audiences
-    private let judge: CardJudge
+    private let collector: FactCollector
     private let editor: CardEditor
+    private let subscriptions: StartSubscriptions
     private let conditions: StartConditions
     private let reconciler: StartReconciler
 
     init(
-        context: OwnerContext, registry: DeviceRegistry, audiences: Audiences, judge: CardJudge, editor: CardEditor,
-        conditions: StartConditions, reconciler: StartReconciler
+        context: OwnerContext, registry: DeviceRegistry, records: StartRecords, audiences: Audiences,
+        collector: FactCollector, editor: CardEditor, subscriptions: StartSubscriptions, conditions: StartConditions,
+        reconciler: StartReconciler
     ) {
-        (self.context, self.registry, self.audiences, self.judge) = (context, registry, audiences, judge)
-        (self.editor, self.conditions, self.reconciler) = (editor, conditions, reconciler)
+        (self.context, self.registry, self.records, self.audiences) = (context, registry, records, audiences)
+        (self.collector, self.editor, self.subscriptions) = (collector, editor, subscriptions)
+        (self.conditions, self.reconciler) = (conditions, reconciler)
         policies = context.settings.cardPolicies
     }
 
     private var now: Int64 { context.now.wallMilliseconds }
-    private var records: StartRecords { editor.records }
 
     /// In milliseconds since boot.
     var deadline: Int64 {
@@ -91,8 +94,8 @@ final class CardReviewer {
         lastTurnAt = now
         let hasNewSettings: Bool =
             policies != context.settings.cardPolicies || projectChangedAt != context.projectChangedAt
-        if wasClockSetBack || hasNewSettings || generation != registry.generation {
-            (policies, generation) = (context.settings.cardPolicies, registry.generation)
+        if wasClockSetBack || hasNewSettings || registryVersion != registry.generation {
+            (policies, registryVersion) = (context.settings.cardPolicies, registry.generation)
             projectChangedAt = context.projectChangedAt
             for (_, plan) in records.plans.all {
                 records.schedule.checkAll(of: plan, at: now, hasEndedTopics: registry.table.hasEndedTopics)
@@ -133,14 +136,14 @@ final class CardReviewer {
             records.schedule.check(places.lowerBound, in: plan, at: now + 100 + Int64(places.lowerBound % 997))
             return 0
         }
-        let rules: CardRules = judge.rules(for: plan)
         var due: LargeMap<UInt64, [Due]> = LargeMap()
-        for place in places where plan.ledger.status(at: place).state != .wanted || plan.ledger.card(at: place) != nil {
+        for place in places where plan.ledger.status(at: place).phase != .waiting || plan.ledger.card(at: place) != nil
+        {
             if hasEnded, !registry.table.provider(of: plan.ledger.device(at: place)).subscribesAtStart { continue }
-            guard let start = review(place, in: plan, by: rules), let request = start.facts.request else { continue }
-            if start.facts.sent.isVacant, request.closure == nil {
+            guard let start = review(place, in: plan), let request = start.facts.request else { continue }
+            if start.facts.sent.phase.isVacant, request.closure == nil {
                 reconciler.admit(start.facts.name, to: request)
-            } else if isFull[start.facts.seen.provider] {
+            } else if isFull[start.facts.provider] {
                 records.schedule.check(place, in: plan, at: now + 1_000 + Int64(places.lowerBound % 997))
             } else {
                 due.change(request.storedEvent.record.eventMark, from: []) { $0.append(start) }
@@ -154,16 +157,15 @@ final class CardReviewer {
     }
 
     /// Carries out the decisions about one record, apart from a start, which it returns.
-    private func review(_ place: Int, in plan: StartPlan, by rules: CardRules) -> Due? {
+    private func review(_ place: Int, in plan: StartPlan) -> Due? {
         let name: DeviceName = plan.ledger.device(at: place)
         // A start that a fast clock has dated would be neither renewed nor repeated until that time.
-        if var card = plan.ledger.card(at: place), context.now.isFarBefore(stored: card.sentAt) {
-            (card.sentAt, card.expiresAt) = (now, now + max(0, card.expiresAt - card.sentAt))
-            records.setCard(card, at: place, in: plan)
+        if let card = plan.ledger.card(at: place), context.now.isFarBefore(stored: card.sentAt) {
+            editor.apply(.clockCorrected, at: place, in: plan)
         }
         for _ in 0..<Self.stepsMax where name.isNamed {
-            let facts: CardFacts = judge.facts(of: name, in: plan)
-            let decision: CardDecision = judge.decide(facts, by: rules)
+            let facts: CardFacts = collector.facts(of: name, in: plan)
+            let decision: CardDecision = collector.decision(on: facts)
             plan.missingSince.removeValue(forKey: place)
             switch decision.action {
             case .wait(let time):
@@ -172,13 +174,12 @@ final class CardReviewer {
                 }
                 if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
                 return nil
-            case .subscribe: editor.subscriptions.resume(facts, at: place, in: plan)
-            case .confirm where !facts.sent.isVacant: editor.confirm(facts, at: place, in: plan)
-            case .end(let state, let fate, let sendsEnd):
-                // Older nodes could not store that the card is to return.
-                guard context.featureLevel.supports(.cardControl) else { return nil }
-                editor.end(as: state, fate, sendsEnd: sendsEnd, at: place, in: plan)
-            case .start, .fail, .confirm: return (place, facts, decision)
+            case .subscribe: subscriptions.resume(facts, at: place, in: plan)
+            case .record(let event):
+                // Older nodes could not store that a card which has gone is to return.
+                guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
+                editor.apply(event, at: place, in: plan)
+            case .start, .fail, .adopt: return (place, facts, decision)
             }
         }
         return nil

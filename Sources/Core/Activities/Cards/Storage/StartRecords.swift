@@ -5,7 +5,7 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
-/// The start plans of this node's activities. All changes to their records and rows go through here.
+/// The start plans of this node's activities. It counts their records and writes their rows.
 final class StartRecords {
     /// How long a changed page may wait for further changes before it is written, in milliseconds.
     private static let flushMilliseconds: Int64 = 250
@@ -20,6 +20,8 @@ final class StartRecords {
     /// When changed pages are written, in milliseconds since boot.
     private(set) var flushAt: Int64 = .max
     let schedule: CardSchedule = CardSchedule()
+    /// The records that await an update token, by the boot clock. `since` identifies the phase that began the wait.
+    var tokenWaits: TimeLine<(plan: StartPlan, place: Int, since: Int64, attributesType: [UInt8])> = TimeLine()
     private var dirty: LargeMap<KeyState, StartPlan> = LargeMap()
     private var serial: UInt64 = 0
 
@@ -56,17 +58,8 @@ final class StartRecords {
 
     // MARK: Records
 
-    /// Records a device's status as of now. `known` is its place, if it has one. Returns its place.
-    @discardableResult
-    func put(
-        _ status: StartLedger.Status, of device: DeviceName, at known: Int?, in plan: StartPlan, since: Int64? = nil
-    ) -> Int {
-        if let known {
-            set(status, at: known, in: plan)
-            return known
-        }
-        var status = status
-        status.since = since ?? context.now.wallMilliseconds
+    /// Adds the record of a device that has none, and returns its place.
+    func add(_ status: StoredStatus, of device: DeviceName, in plan: StartPlan) -> Int {
         let place = plan.ledger.count
         device.withParts { plan.ledger.append(user: $0, device: $1, status) }
         let isLarge = place >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)
@@ -76,26 +69,30 @@ final class StartRecords {
         return place
     }
 
-    func set(_ status: StartLedger.Status, at place: Int, in plan: StartPlan) {
-        var status = status
-        status.since = context.now.wallMilliseconds
+    /// Stores a record that an event has changed.
+    func store(_ record: CardRecord, withCard: Bool, at place: Int, in plan: StartPlan) {
+        let status: StoredStatus = record.storedStatus
         count(plan.ledger.status(at: place), -1, plan)
         count(status, 1, plan)
         plan.ledger.set(status, at: place)
+        if withCard { setCard(record.storedCard, at: place, in: plan) }
         write(place, plan)
     }
 
-    /// Changes a record's state and keeps its marks.
-    func set(_ state: StartState, adding marks: StartLedger.Marks = [], at place: Int, in plan: StartPlan) {
-        let marks = plan.ledger.status(at: place).marks.union(marks)
-        set(StartLedger.Status(state: state, marks: marks), at: place, in: plan)
+    /// Adds a record as an export has it.
+    func restore(_ status: StoredStatus, _ card: StoredCard?, of device: DeviceName, in plan: StartPlan) {
+        let place: Int = add(status, of: device, in: plan)
+        awaitToken(at: place, in: plan)
+        guard let card else { return }
+        setCard(card, at: place, in: plan)
+        write(place, plan)
     }
 
     /// Removes the device from a record, which goes on counting in the funnel.
-    func erase(at place: Int, in plan: StartPlan) {
+    func eraseName(at place: Int, in plan: StartPlan) {
         let device = plan.ledger.device(at: place)
         plan.ledger.eraseName(at: place)
-        set(.ended, at: place, in: plan)
+        write(place, plan)
         guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
         context.buffer.write(plan.keyState, .start, DeviceStartRows.startKey(plan.keyState.rowKey, device), nil)
     }
@@ -104,12 +101,19 @@ final class StartRecords {
 
     func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
 
-    /// Stores a card and schedules its renewal. No card is added while a member could not read it.
-    func setCard(_ card: Card?, at place: Int, in plan: StartPlan) {
+    /// No card is added while a member could not read it.
+    private func setCard(_ card: StoredCard?, at place: Int, in plan: StartPlan) {
         guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
         plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: place)
-        write(place, plan)
         scheduleRenewal(at: place, in: plan)
+    }
+
+    /// Begins the wait that `OverdueStarts` ends, if the record awaits a token.
+    func awaitToken(at place: Int, in plan: StartPlan, attributesType: [UInt8] = []) {
+        let status: StoredStatus = plan.ledger.status(at: place)
+        guard status.awaitsToken else { return }
+        let time: Int64 = context.now.bootMilliseconds(ofStored: status.since)
+        tokenWaits.append(TimeLine.Entry(item: (plan, place, status.since, attributesType), milliseconds: time))
     }
 
     /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
@@ -129,7 +133,7 @@ final class StartRecords {
     /// Removed records count against their creator until their rows are deleted.
     func countUndeleted(_ change: Int, of creator: [UInt8]) { countsByCreator.add(creator, change) }
 
-    private func count(_ status: StartLedger.Status, _ change: Int, _ plan: StartPlan) {
+    private func count(_ status: StoredStatus, _ change: Int, _ plan: StartPlan) {
         if status.awaitsToken { awaitedCount += change }
         guard !status.marks.contains(.ofTopic) else { return topicCount += change }
         countsByCreator.add(plan.keyState.creator, change)
@@ -191,7 +195,7 @@ final class StartRecords {
         }
         let start = plan.ledger[place]
         guard start.name.isNamed else { return }
-        let value = start.state == .wanted && start.card?.floor ?? 0 == 0 ? nil : DeviceStartRows.startValue(start)
+        let value = start.state == .wanted && start.card?.card.floor ?? 0 == 0 ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)
         holdHandoff(keyState.shard)
     }

@@ -1,0 +1,32 @@
+import CarillonActivityTypes
+import CarillonDevices
+import CarillonPrimitives
+
+/// What is known about one device and activity in this turn.
+struct CardFacts {
+    /// The rules, with all the facts that they may read.
+    var rules: CardRules
+    let name: DeviceName
+    /// Nil if the registry does not know the device.
+    let device: StartCandidate?
+    let provider: PushProvider
+    /// The start whose attributes the device gets.
+    let request: StartRequest?
+
+    var wanted: Wanted { rules.wanted }
+    var sent: CardRecord { rules.sent }
+    var seen: Seen { rules.seen }
+
+    /// Whether the hourly limit has counted the next start already, as one that was sent and never reached the phone.
+    var isCounted: Bool {
+        rules.wanted.hasGainedKey && rules.sent.phase.failure != .refused(reason: TokenFault.wrongTopic.name)
+    }
+}
+
+extension Seen.Capabilities {
+    init(_ provider: PushProvider) {
+        self.init(
+            subscribesAtStart: provider.subscribesAtStart, deduplicates: provider.deduplicates,
+            limitsCardLifetime: provider.limitsCardLifetime)
+    }
+}

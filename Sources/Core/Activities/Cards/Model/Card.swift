@@ -1,0 +1,88 @@
+/// The latest start of an activity on one device. Times are in milliseconds since 1970.
+///
+/// A *generation* numbers the starts that one device has had for one instance, and the cards that they create.
+struct Card: Hashable, Sendable {
+    /// What has been decided about the card since its start.
+    enum Fate {
+        case unchanged
+        /// It is gone or has to go.
+        case withdrawn
+        /// It is to be replaced, and may stay until then.
+        case restarted
+    }
+
+    /// `EventID.mark` of the start request that holds the attributes.
+    var request: UInt64 = 0
+    var sentAt: Int64 = 0
+    /// When APNs stops trying to deliver the start.
+    var expiresAt: Int64 = 0
+    /// 0 for a card that the app started itself.
+    var generation: UInt16 = 0
+    /// Cards of lower generations have been replaced.
+    var confirmed: UInt16 = 0
+    /// How many starts the current renewal has sent; 0 if none is in progress.
+    var attempts: UInt8 = 0
+    var isOnChannel: Bool = false
+    /// Whether its channel is the one without alerts.
+    var isMuted: Bool = false
+    /// Lower generations were retired, so what the phone says of them no longer counts.
+    var floor: UInt16 = 0
+    /// How many starts in a row have made up for a lost one.
+    var repeats: UInt8 = 0
+    /// Whether an older card stays until this one has its token, although no renewal is timed.
+    var hasPredecessor: Bool = false
+    var fate: Fate = .unchanged
+
+    var isRetired: Bool { fate != .unchanged }
+    var isRenewing: Bool { attempts > 0 }
+    var isReplacing: Bool { isRenewing || hasPredecessor }
+    /// Whether the phone has shown that it has this generation, or else the one that it replaces.
+    var wasSeen: Bool { confirmed == generation || hasPredecessor && attempts == 0 && repeats == 0 }
+
+    /// Whether a pushed card of this generation has been retired.
+    func hasRetired(_ other: UInt16) -> Bool { other > 0 && other < floor }
+
+    /// Retires all generations so far.
+    func retired(as new: Fate) -> Card {
+        var card: Card = self
+        (card.fate, card.floor, card.repeats) = (new, min(generation, .max - 1) + 1, 0)
+        (card.hasPredecessor, card.attempts) = (isReplacing, 0)
+        return card
+    }
+
+    /// This new start, with what it keeps of the one before.
+    func following(_ former: Card?, for purpose: StartPurpose) -> Card {
+        guard let former else { return self }
+        var card: Card = self
+        guard purpose != .first else {
+            card.floor = former.floor > 0 ? generation : 0
+            return card
+        }
+        (card.floor, card.confirmed) = (former.floor, former.isReplacing ? former.confirmed : former.generation)
+        if case .renewal(let attempt) = purpose { card.attempts = attempt } else { card.hasPredecessor = true }
+        if purpose == .repeated {
+            (card.repeats, card.attempts) = (min(former.repeats, .max - 1) + 1, min(former.attempts, 1))
+        }
+        return card
+    }
+
+    /// The card once the phone has listed it. A predecessor still waits for the new token, which ends it.
+    func listed() -> Card {
+        var card: Card = self
+        (card.hasPredecessor, card.attempts, card.repeats) = (isReplacing, 0, 0)
+        if isOnChannel || !isReplacing { card.confirm(generation) }
+        return card
+    }
+
+    func redated(to time: Int64) -> Card {
+        var card: Card = self
+        (card.sentAt, card.expiresAt) = (time, time + max(0, expiresAt - sentAt))
+        return card
+    }
+
+    /// Notes that the card of a generation has reached the phone.
+    mutating func confirm(_ arrived: UInt16) {
+        confirmed = max(confirmed, min(arrived, generation))
+        if confirmed == generation { (attempts, hasPredecessor) = (0, false) }
+    }
+}

@@ -1,0 +1,98 @@
+import CarillonActivityTypes
+import Wire
+
+/// Where a device stands with the card of one activity instance. `CardRecord.apply` has the transitions.
+enum CardPhase: Hashable {
+    /// No start has left, or a lane has given it back.
+    case waiting
+    /// The first start is stored and on its way to the provider.
+    case sending
+    /// The start may have reached the phone, but nothing carries updates to its card yet.
+    case sent(Progress)
+    /// Updates have a way to the card. A start that replaces it leaves the phase alone until it has arrived.
+    case showing(Route)
+    /// The start has certainly created no card.
+    case failed(StartFailure)
+    /// The user, the app or the system has closed the card. Only a restart brings it back.
+    case closed(ActivityEnd)
+    /// The card is gone without anybody having refused it. It returns when it is wanted.
+    case withdrawn
+    /// A sign-out has taken the card. It returns with its user.
+    case signedOut
+    /// A producer has ended the card. Only a producer's restart brings it back.
+    case revoked(Revocation)
+
+    enum Progress: Hashable {
+        case accepted
+        /// The provider's response was lost.
+        case unknown
+        /// No update token came in time.
+        case overdue
+    }
+
+    enum Route: Hashable {
+        case token, channel
+    }
+
+    /// Whose cards a producer has ended.
+    enum Revocation: Hashable {
+        case device, user
+    }
+
+    /// Whether the phone has no card, and nobody has refused one.
+    var isVacant: Bool {
+        switch self {
+        case .waiting, .failed, .withdrawn, .signedOut: true
+        case .sending, .sent, .showing, .closed, .revoked: false
+        }
+    }
+
+    /// Whether a start is known or suspected to have put a card on the phone.
+    var mayHaveCard: Bool {
+        switch self {
+        case .sent, .showing: true
+        default: false
+        }
+    }
+
+    var isSent: Bool { if case .sent = self { true } else { false } }
+    var isClosed: Bool { if case .closed = self { true } else { false } }
+    var isRevoked: Bool { if case .revoked = self { true } else { false } }
+    var failure: StartFailure? { if case .failed(let failure) = self { failure } else { nil } }
+}
+
+/// Why a start has created no card.
+enum StartFailure: Hashable {
+    case activitiesOff
+    case noStartToken
+    /// The device has had its starts for this hour.
+    case limited
+    /// The provider has refused the start or its token, or the start has expired.
+    case refused(reason: String)
+
+    var reason: CardReason {
+        switch self {
+        case .activitiesOff: .activitiesOff
+        case .noStartToken: .noStartToken
+        case .limited: .limited
+        case .refused: .refused
+        }
+    }
+}
+
+/// What has happened to a start, whatever its phase is now. The funnel counts these. Raw values are on disk.
+struct CardMarks: OptionSet, Hashable {
+    var rawValue: UInt8
+
+    static let sent: CardMarks = CardMarks(rawValue: 1)
+    static let accepted: CardMarks = CardMarks(rawValue: 2)
+    static let tokenReported: CardMarks = CardMarks(rawValue: 4)
+    static let onChannel: CardMarks = CardMarks(rawValue: 8)
+    static let hadFallback: CardMarks = CardMarks(rawValue: 16)
+    /// The record was added by a topic start.
+    static let ofTopic: CardMarks = CardMarks(rawValue: 32)
+    /// Another partition serves the device. The record only says that its user's cards were ended.
+    static let elsewhere: CardMarks = CardMarks(rawValue: 64)
+    /// The start itself has subscribed the device, as on Android.
+    static let subscribedByStart: CardMarks = CardMarks(rawValue: 128)
+}

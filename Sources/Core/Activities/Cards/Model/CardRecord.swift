@@ -1,0 +1,222 @@
+import CarillonActivityTypes
+import Wire
+
+/// What Carillon has done for one device and activity instance. Only `apply` changes it.
+///
+/// These invariants hold after every event:
+/// - In the phases `withdrawn` and `revoked` the record has a card, and that card is retired.
+/// - In the phase `closed(.ended)` the card is not retired, because such a record is `withdrawn`.
+/// - A card is retired exactly when its floor lies above its generation.
+/// - A card's confirmed generation never exceeds its generation.
+/// - A revoked card leaves its phase only by a restart, by moving to another name, or by erasure.
+struct CardRecord: Hashable {
+    private(set) var phase: CardPhase
+    private(set) var marks: CardMarks
+    /// When the phase or the marks were last set, in milliseconds since 1970.
+    private(set) var since: Int64
+    /// Nil if the app does not identify its cards, until a producer ends or withdraws one.
+    private(set) var card: Card?
+
+    /// A new record, or one as it was stored.
+    init(_ phase: CardPhase = .waiting, marks: CardMarks = [], since: Int64 = 0, card: Card? = nil) {
+        (self.phase, self.marks, self.since, self.card) = (phase, marks, since, card)
+        withdrawIfRetired()
+    }
+
+    var isRetired: Bool { card?.isRetired == true }
+
+    /// A card's whole life. An event that does not fit the phase changes nothing.
+    mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
+        defer { withdrawIfRetired() }
+        switch event {
+        case .chosen where phase.isVacant: return [begin(.sending, now), .endRetiredToken.when(isRetired)]
+        case .blocked(let failure) where phase.isVacant: return begin(.failed(failure), now)
+        case .adopted(let own) where phase.isVacant:
+            return [begin(.showing(.token), adding: .tokenReported, now), own == nil ? [] : setCard(own)]
+        case .inherited(let former, let keepsCard) where phase.isVacant: return inherit(former, keepsCard, now)
+
+        case .offered(let new, .first) where phase == .sending:
+            return [
+                enter(.sending, adding: [.sent, new.isOnChannel ? .onChannel : []], now), succeed(by: new, .first),
+            ]
+        case .offered(let new, let purpose) where purpose != .first && phase.mayHaveCard:
+            return succeed(by: new, purpose)
+        case .answered(let answer, .first, let subscribes):
+            return [noteInCard(answer, now), settleFirstStart(answer, now), .awaitToken.when(!subscribes)]
+        case .answered(let answer, _, let subscribes):
+            return [noteInCard(answer, now), settleReplacement(answer, subscribes, now)]
+        case .answerLost where phase == .sending || phase.mayHaveCard: return enter(.sent(.unknown), now)
+        case .fallbackSent: return enter(phase, adding: .hadFallback, now)
+
+        case .tokenRegistered(let generation, let isCertain) where takesToken(of: generation, isCertain):
+            return enter(.showing(.token), adding: .tokenReported, now)
+        case .successorRegistered(let generation) where card != nil: return confirmSuccessor(generation, now)
+        case .subscribed where phase.mayHaveCard: return confirmSubscription(now)
+        case .listedRunning(let hasToken) where phase.mayHaveCard || phase.isClosed: return confirmListed(hasToken, now)
+        case .tokenOverdue where phase.isSent: return enter(.sent(.overdue), now)
+
+        case .reportedClosed(let end): return enter(phase.isRevoked ? phase : .closed(end), now)
+        case .listedClosed(let end, let endsToken) where phase.mayHaveCard || phase.isClosed:
+            let isNewDismissal: Bool = end == .dismissed && phase != .closed(.dismissed)
+            return [takeAway(as: .closed(end), endsToken: endsToken, now), .reportDismissal.when(isNewDismissal)]
+        case .withdrawn(let endsToken) where phase.mayHaveCard || phase.isClosed:
+            return [takeAway(as: .withdrawn, endsToken: endsToken, now), retire(as: .withdrawn, now)]
+        // The sign-out itself ends the token or subscriber.
+        case .signedOut where phase.mayHaveCard:
+            return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
+        case .tokenSignedOut where phase == .showing(.token):
+            return [enter(.signedOut, now), card == nil ? [] : [retire(as: .withdrawn, now), .review]]
+        case .revoked(let scope):
+            let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
+            return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
+        case .restarted:
+            if phase == .closed(.dismissed) { since = now }
+            if phase.isClosed || phase.isRevoked { phase = .withdrawn }
+            return [retire(as: .restarted, now), .review]
+        // The name may come back, as a guest does after a sign-out.
+        case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
+        case .erased:
+            card = nil
+            return enter(.closed(.ended), now)
+
+        case .clockCorrected where card != nil: return setCard(card?.redated(to: now))
+        default: return []
+        }
+    }
+
+    // MARK: Steps
+
+    private mutating func enter(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
+        (phase, marks, since) = (next, marks.union(added), now)
+        return .store
+    }
+
+    /// Enters a phase without the marks of earlier starts.
+    private mutating func begin(_ next: CardPhase, adding added: CardMarks = [], _ now: Int64) -> CardEffects {
+        marks.formIntersection([.ofTopic, .hadFallback])
+        return enter(next, adding: added, now)
+    }
+
+    private mutating func takeAway(as next: CardPhase, endsToken: Bool, _ now: Int64) -> CardEffects {
+        [.recallStart, .endToken.when(endsToken), .unsubscribe, enter(next, now)]
+    }
+
+    private mutating func setCard(_ new: Card?) -> CardEffects {
+        card = new
+        return .storeCard
+    }
+
+    private mutating func retire(as fate: Card.Fate, _ now: Int64) -> CardEffects {
+        setCard((card ?? Card(sentAt: now)).retired(as: fate))
+    }
+
+    private mutating func withdrawIfRetired() { if isRetired, phase == .closed(.ended) { phase = .withdrawn } }
+
+    // MARK: Starts
+
+    private mutating func succeed(by new: Card, _ purpose: StartPurpose) -> CardEffects {
+        guard new.generation > 0 else { return card == nil ? [] : setCard(nil) }
+        return setCard(new.following(card, for: purpose))
+    }
+
+    private mutating func noteInCard(_ answer: StartAnswer, _ now: Int64) -> CardEffects {
+        guard let sent = card else { return [] }
+        var next: Card? = sent
+        if answer == .accepted {
+            next?.expiresAt = max(sent.expiresAt, now)
+            // No token will confirm a card on a channel.
+            if sent.isOnChannel, sent.isReplacing { next?.confirm(sent.generation) }
+        } else if case .givenBack(let former, _) = answer, !sent.isRetired {
+            next = former
+            if former?.isReplacing == true { next?.confirm(sent.confirmed) }
+        }
+        return next == sent ? [] : setCard(next)
+    }
+
+    private mutating func settleFirstStart(_ answer: StartAnswer, _ now: Int64) -> CardEffects {
+        let (next, effects): (CardPhase, CardEffects)
+        switch answer {
+        case .accepted:
+            marks.insert(.accepted)
+            (next, effects) =
+                marks.contains(.onChannel) ? (.showing(.channel), .checkBroadcast) : (.sent(.accepted), [])
+        case .unknown: (next, effects) = (.sent(.unknown), .checkBroadcast.when(marks.contains(.onChannel)))
+        case .refused(let reason):
+            (next, effects) = (.failed(.refused(reason: reason)), .considerFallback.when(phase == .sending))
+        case .expired(let reason), .givenBack(_, let reason?):
+            marks.subtract([.sent, .onChannel])
+            (next, effects) = (.failed(.refused(reason: reason)), [])
+        case .givenBack:
+            marks.subtract([.sent, .onChannel])
+            (next, effects) = (.waiting, [])
+        }
+        // The app may have reported a token or a dismissal before the provider responded.
+        return [enter(phase == .sending ? next : phase, now), effects, .flush.when(phase == .waiting)]
+    }
+
+    /// A replacement that fails leaves the phase alone, and so does one whose predecessor has a token.
+    private mutating func settleReplacement(_ answer: StartAnswer, _ subscribes: Bool, _ now: Int64) -> CardEffects {
+        if case .givenBack = answer { return .flush }
+        let isOnChannel: Bool = card?.isOnChannel == true
+        guard answer == .accepted, phase.mayHaveCard, phase != .showing(.token) else {
+            return .checkBroadcast.when(isOnChannel)
+        }
+        marks.remove(.onChannel)
+        guard isOnChannel else {
+            return [enter(.sent(.accepted), adding: .accepted, now), .awaitToken.when(!subscribes)]
+        }
+        return [enter(.showing(.channel), adding: [.accepted, .onChannel], now), .checkBroadcast]
+    }
+
+    // MARK: Signs of the card
+
+    private func takesToken(of generation: UInt16?, _ isCertain: Bool) -> Bool {
+        switch phase {
+        case .sending, .sent: true
+        case .waiting: isCertain
+        // iOS may list no activities for a moment, which an app takes for an end.
+        case .closed(.ended): card != nil && card?.generation == generation
+        default: false
+        }
+    }
+
+    private mutating func confirmSuccessor(_ generation: UInt16?, _ now: Int64) -> CardEffects {
+        card?.confirm(generation ?? .max)
+        guard phase == .showing(.channel) else { return [.storeCard, .flush] }
+        marks.remove(.onChannel)
+        return [.storeCard, .flush, enter(.showing(.token), adding: .tokenReported, now)]
+    }
+
+    private mutating func confirmSubscription(_ now: Int64) -> CardEffects {
+        let entered: CardEffects =
+            phase == .showing(.token) ? [] : enter(.showing(.token), adding: .subscribedByStart, now)
+        guard var card, card.confirmed < card.generation else { return entered }
+        card.confirm(card.generation)
+        return [entered, setCard(card)]
+    }
+
+    private mutating func confirmListed(_ hasToken: Bool, _ now: Int64) -> CardEffects {
+        guard let listed = card?.listed() else { return [] }
+        guard listed.isOnChannel || phase.isClosed else { return setCard(listed) }
+        let next: CardPhase = listed.isOnChannel ? .showing(.channel) : hasToken ? .showing(.token) : .sent(.accepted)
+        return [setCard(listed), enter(next, adding: .accepted, now), .awaitToken]
+    }
+
+    // MARK: Another name
+
+    private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {
+        var (next, inherited): (CardPhase, Card?) = (former.phase, former.card)
+        let isLive: Bool = next == .sending || next.mayHaveCard
+        if next.isVacant || isLive && !keepsCard {
+            // The next start must exceed the generations of both names.
+            inherited?.generation = max(former.card?.generation ?? 0, card?.generation ?? 0)
+            (next, inherited) = (.closed(.ended), inherited?.retired(as: .withdrawn))
+        } else if isLive, inherited == nil, next != .showing(.channel) {
+            next = .showing(.token)
+        } else if next == .sending {
+            next = .sent(.unknown)
+        }
+        marks = former.marks.intersection([.ofTopic, .onChannel])
+        return [enter(next, now), setCard(inherited), .awaitToken, .review.when(inherited != nil)]
+    }
+}

@@ -1,0 +1,41 @@
+import CarillonActivityTypes
+
+/// The rules for sending an alert as an ordinary notification.
+extension CardRules {
+    enum FailedStart {
+        /// The rules have just found an obstacle.
+        case blocked
+        /// The provider has refused it. One that `wasRecalled` was no longer wanted by then.
+        case refused(wasRecalled: Bool)
+    }
+
+    /// Whether the alert of a start that has failed becomes a fallback. A phone gets one for each instance at most.
+    func decideFallback(for start: FailedStart) -> Bool {
+        guard wanted.hasFallback, wanted.isFirstPass, !wanted.isMuted else { return false }
+        switch start {
+        case .blocked: return !hasHeardFallback && decide().getsFallback
+        case .refused(let wasRecalled): return !wasRecalled && !sent.marks.contains(.hadFallback)
+        }
+    }
+
+    var hasHeardFallback: Bool { sent.marks.contains(.hadFallback) || seen.hadFallbackBefore }
+
+    /// `CardDecision.getsFallback` of a decision with this reason.
+    func getsFallback(_ reason: CardReason) -> Bool { wanted.audience.isMember && !wanted.isMuted && lacksCard(reason) }
+
+    /// Whether it is certain that no card can show an alert, although the user has refused none.
+    private func lacksCard(_ reason: CardReason) -> Bool {
+        if reason == .activitiesOff || reason == .noUpdateToken { return true }
+        if sent.phase.isVacant {
+            let getsNoStart: Bool = reason == .noStartToken || reason == .refused || reason == .tooLate
+            let hasOwnCard: Bool = seen.hasToken || seen.cards.contains(where: \.isCurrent)
+            return getsNoStart && !hasOwnCard
+        }
+        let isOnChannel: Bool = sent.phase == .showing(.channel) || sent.card?.isOnChannel == true
+        if sent.phase.isClosed || isOnChannel { return reason == .timeLimit }
+        guard let since = seen.tokenSince else {
+            return sent.phase == .sent(.overdue) || reason == .renewing || reason == .startLost
+        }
+        return identifiesCards && now >= since + seen.lifetime
+    }
+}

@@ -1,0 +1,141 @@
+import CarillonActivityTypes
+import Wire
+
+/// What a newly registered update token means for the device's current one.
+package enum TokenRole {
+    /// A first token, or another one of the same card.
+    case ordinary
+    /// The token of a renewed card, whose predecessor is to be ended.
+    case successor
+    /// A late token of a card that has been replaced or taken away, or that is another user's.
+    case outdated
+}
+
+/// An app's request to remove an update token, or all tokens of its device.
+struct TokenRemoval {
+    enum Token {
+        /// The request names no token, or an unknown one that stands beside no other.
+        case unknown
+        /// The token is unknown, and the device has another.
+        case other
+        case current
+        /// Its card has a successor.
+        case replaced
+    }
+
+    var token: Token
+    var end: ActivityEnd?
+    var generation: UInt16?
+}
+
+/// What the owner has of the instance whose card a phone checks.
+enum CheckedInstance {
+    /// It has no event that the card could take.
+    case unknown
+    /// A later instance has taken over, and nothing is left of this one.
+    case superseded
+    /// Its latest event has been released. An older one that `awaitsOlder` may carry an alert.
+    case released(isEnd: Bool, isExpired: Bool, awaitsOlder: Bool)
+}
+
+enum CardVerdict: Equatable {
+    case keep
+    /// The card stays, and takes the instance's latest event.
+    case refresh
+    case remove(CardReason)
+}
+
+/// The rules for what a phone presents: a card, a token, or the record of its former name.
+extension CardRules {
+    // MARK: Cards
+
+    /// Why a card that the phone shows should go; nil if it may stay. The activity's end is left to its own push.
+    /// `isForeign` means that the card was pushed for another user of the phone.
+    func decideRemoval(ofCard generation: UInt16, isForeign: Bool) -> CardReason? {
+        let reason: CardReason = decideApartFromEnd().reason
+        if isRevoked { return reason }
+        let isStartedByApp: Bool = generation == 0
+        if isStartedByApp { return nil }
+        if wanted.audience == .never { return isForeign ? .notInAudience : nil }
+        if wanted.audience == .dropped || wanted.audience == .signedOut { return reason }
+        if reason == .dismissed || reason == .endedByApp { return reason }
+        guard let card = sent.card else { return nil }
+        let awaitsSuccessor: Bool = sent.phase.mayHaveCard && (card.fate == .restarted || card.isReplacing)
+        let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !seen.phone.deduplicates
+        return card.hasRetired(generation) && !awaitsSuccessor || isDuplicate ? .replaced : nil
+    }
+
+    /// The verdict on a card that has no reason of its own to go.
+    static func decideCheck(in instance: CheckedInstance) -> CardVerdict {
+        switch instance {
+        case .unknown: .keep
+        case .superseded: .remove(.activityEnded)
+        case .released(let isEnd, isExpired: true, _): isEnd ? .remove(.activityEnded) : .keep
+        // The card would drop an older alert that is still on its way.
+        case .released(_, _, let awaitsOlder): awaitsOlder ? .keep : .refresh
+        }
+    }
+
+    /// Unless the system ends it, nothing else would take away the card of a forgotten activity.
+    static func decideCheck(ofForgottenOn phone: Seen.Capabilities) -> CardVerdict {
+        phone.limitsCardLifetime ? .keep : .remove(.activityEnded)
+    }
+
+    // MARK: Tokens
+
+    /// A token without a generation is taken for the newest card's. It needs few facts, since every start brings one.
+    static func decideRole(ofToken named: UInt16?, _ sent: CardRecord, isForeign: Bool) -> TokenRole {
+        guard let card = sent.card else { return isForeign && named ?? 0 > 0 ? .outdated : .ordinary }
+        let generation: UInt16 = named ?? card.generation
+        let isReplaced: Bool = generation > 0 && generation < card.confirmed
+        if sent.phase.isRevoked || isReplaced || card.hasRetired(generation) { return .outdated }
+        return card.isReplacing && generation > card.confirmed ? .successor : .ordinary
+    }
+
+    /// Whether a start that may have arrived subscribes its device. The card may have gone while it was under way.
+    static func keepsSubscriber(of generation: UInt16, _ sent: CardRecord) -> Bool {
+        guard sent.phase.mayHaveCard, let card = sent.card else { return false }
+        return generation >= card.floor || card.fate == .restarted
+    }
+
+    /// Whether a removal is only that of a card with a successor. Until the successor is confirmed, a dismissal of the
+    /// old card is the user's and counts.
+    func isOfOldCard(_ removal: TokenRemoval) -> Bool {
+        guard let card = sent.card else { return false }
+        if card.isRetired || card.hasRetired(removal.generation ?? 0) { return true }
+        if removal.end == .ended, endsForSuccessor(removal, card) { return true }
+        if removal.token == .current || removal.token == .replaced { return removal.token == .replaced }
+        guard let generation = removal.generation else { return card.confirmed > 0 && removal.token == .other }
+        // APNs may have accepted a channel's renewal that never arrived, and only the phone's list shows that.
+        let isNewestListed: Bool = seen.listsCards && !seen.cards.contains { $0.generation > generation }
+        if removal.end == .dismissed, card.isOnChannel, isNewestListed { return false }
+        return generation < card.confirmed
+    }
+
+    /// The app ends a card for its successor, and iOS ends one whose renewal is late.
+    private func endsForSuccessor(_ removal: TokenRemoval, _ card: Card) -> Bool {
+        let isKnown: Bool = removal.token == .current || removal.token == .replaced
+        let isOlder: Bool = removal.generation ?? (isKnown ? 0 : .max) < card.generation
+        let isRenewalLate: Bool = !card.isRenewing && wanted.policy?.renewalTime(of: card) ?? .max <= now
+        return card.isReplacing && isOlder || isRenewalLate
+    }
+
+    // MARK: Former names
+
+    /// Whether the record says something that the phone's next name needs to know.
+    static func isWorthInheriting(_ former: CardRecord) -> Bool {
+        if former.phase.isVacant { return former.phase == .withdrawn }
+        return former.card != nil || former.phase != .closed(.ended)
+    }
+
+    /// How a device without a card takes over the record of its phone's former name; nil if it does not. A guest who
+    /// signs in keeps the card. A new device ID may be a new installation, so it gets another, quietly, if the app can
+    /// remove a duplicate.
+    func decideInheritance(from former: CardRecord, hasSameDeviceID: Bool, hasRecord: Bool) -> CardEvent? {
+        let isFormerNewer: Bool = sent.card?.generation ?? 0 < former.card?.generation ?? 0
+        if former.phase.isVacant, hasRecord, !isFormerNewer { return nil }
+        let keepsCard: Bool = former.card == nil || hasSameDeviceID && isFormerNewer
+        // A producer's end for the user also covers the user's new installations.
+        return !keepsCard && isRevoked ? nil : .inherited(former, keepsCard: keepsCard)
+    }
+}

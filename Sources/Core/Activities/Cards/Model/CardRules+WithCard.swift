@@ -1,0 +1,152 @@
+import CarillonActivityTypes
+import Wire
+
+/// The rules for a phone that may have a card, or has closed it.
+extension CardRules {
+    /// A phone that has just come online may still get the start that APNs has stored.
+    static let graceMilliseconds: Int64 = 5_000
+    /// An older report no longer shows that the phone is online.
+    static let freshMilliseconds: Int64 = 600_000
+    /// The least age of a start that is repeated.
+    private static let arrivalMilliseconds: Int64 = 15_000
+    /// iOS allows only about ten starts in a short time, so further repeats wait.
+    private static let quickRepeatsMax: UInt8 = 3
+    private static let repeatPauseMilliseconds: Int64 = 900_000
+    /// For how long a phone remembers a card.
+    private static let memoryMilliseconds: Int64 = 24 * 3_600_000
+
+    func decideWithCard() -> CardDecision {
+        let sighting: Sighting = Sighting(sent, seen)
+        return correction(for: sighting) ?? upkeep(for: sighting)
+    }
+
+    /// The phone's list is more precise than its report of the end, and may be newer.
+    func decideAfterClosing(_ end: ActivityEnd) -> CardDecision {
+        switch Sighting(sent, seen) {
+        case .closed(let listed, let generation):
+            let wasSwiped: Bool = end == .ended && listed == .dismissed
+            let hasNewerCard: Bool = seen.hasToken && generation != sent.card?.generation
+            if wasSwiped || hasNewerCard { return close(listed, generation) }
+        case .running where seen.reportedAt > sent.since: return confirmation
+        case .gone(let atTimeLimit) where end == .ended:
+            return atTimeLimit && !renews ? .wait(.timeLimit) : withdrawal(.starting)
+        default: break
+        }
+        if end == .dismissed { return .wait(.dismissed) }
+        if wanted.audience == .dropped || wanted.audience == .left && sent.card != nil {
+            return withdrawal(.unfollowed)
+        }
+        return .wait(hasActivitiesOff ? .activitiesOff : .endedByApp)
+    }
+
+    /// Whether a card that its start subscribes is cut off, as after a crash or with a new token or name.
+    var lacksSubscriber: Bool {
+        guard seen.phone.subscribesAtStart, !seen.hasToken, sent.phase.mayHaveCard, !isStartInLane,
+            let card = sent.card, card.generation > 0, !card.isRetired,
+            let token = wanted.startToken, token.fault == nil, wanted.hasRoom
+        else { return false }
+        return wanted.audience.isMember || wanted.audience == .left
+    }
+
+    // MARK: Corrections
+
+    /// Brings the record in line with the phone, and takes away a card that is no longer wanted.
+    private func correction(for sighting: Sighting) -> CardDecision? {
+        if case .closed(let end, let generation) = sighting { return close(end, generation) }
+        let canRemoveCard: Bool = identifiesCards || seen.hasToken
+        if wanted.audience == .dropped, canRemoveCard { return .record(.withdrawn(endsToken: true), .unfollowed) }
+        guard identifiesCards, let card = sent.card else { return nil }
+        if wanted.audience == .signedOut { return .record(.signedOut, .signedOut) }
+        if hasActivitiesOff { return withdrawal(.activitiesOff) }
+        switch sighting {
+        case .gone(atTimeLimit: true) where !renews: return .record(.listedClosed(.ended, endsToken: false), .timeLimit)
+        case .gone: return withdrawal(.starting)
+        case .running where awaitsListing(card): return confirmation
+        default: return nil
+        }
+    }
+
+    /// Whether it is news that the card runs. Without a token, only a list can show that, and few lists are stored.
+    private func awaitsListing(_ card: Card) -> Bool {
+        if card.isRenewing || card.repeats > 0 { return true }
+        if card.isOnChannel { return sent.phase != .showing(.channel) }
+        return !seen.hasToken && !card.wasSeen && sent.phase != .showing(.token)
+    }
+
+    private var confirmation: CardDecision { .record(.listedRunning(hasToken: seen.hasToken), .shown) }
+
+    private func withdrawal(_ reason: CardReason) -> CardDecision { .record(.withdrawn(endsToken: false), reason) }
+
+    /// A newer card that was on its way goes too.
+    private func close(_ end: ActivityEnd, _ generation: UInt16) -> CardDecision {
+        let event: CardEvent = .listedClosed(end, endsToken: generation != sent.card?.generation)
+        return .record(event, end == .dismissed ? .dismissed : .endedByApp)
+    }
+
+    // MARK: Upkeep
+
+    /// Replaces a card that is lost, old or on the wrong channel.
+    private func upkeep(for sighting: Sighting) -> CardDecision {
+        if hasActivitiesOff { return .wait(.activitiesOff) }
+        if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left { return CardDecision(.subscribe, .tokenLost) }
+        guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
+        let present: CardReason = condition(sighting)
+        guard let policy = wanted.policy, let card = sent.card, card.generation < .max - 1 else {
+            return .wait(present)
+        }
+        if card.fate == .restarted { return start(.replacement, .replacing) }
+        if let time = repeatTime(ofUnsubscribed: card) ?? (sighting == .missing ? repeatTime(ofMissing: card) : nil) {
+            return time <= now ? start(.repeated, .startLost) : .wait(.startLost, until: time)
+        }
+        if needsOtherChannel(card) { return start(.replacement, .replacing) }
+        guard seen.phone.limitsCardLifetime, let time = policy.renewalTime(of: card) else { return .wait(present) }
+        guard time <= now else { return .wait(present, until: time) }
+        return hasSign(of: card) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
+    }
+
+    /// Without an update, only another start can create a card that a phone without a subscriber may lack.
+    private func repeatTime(ofUnsubscribed card: Card) -> Int64? {
+        guard seen.phone.subscribesAtStart, !seen.hasToken, !wanted.isClosed || sent.phase == .showing(.token) else {
+            return nil
+        }
+        return card.sentAt + (card.repeats < Self.quickRepeatsMax ? 0 : Self.repeatPauseMilliseconds)
+    }
+
+    /// Nil if the list that lacks the card is no reason to start it again.
+    private func repeatTime(ofMissing card: Card) -> Int64? {
+        let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
+        let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
+        guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
+        let pause: Int64 = card.repeats < Self.quickRepeatsMax ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
+        let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
+        // Whole seconds let neighboring records share a check.
+        let time: Int64 = (earliest + 999) / 1_000 * 1_000
+        return max(time, now) < seen.reportedAt + Self.freshMilliseconds ? time : nil
+    }
+
+    /// Only an app that lists its cards is known to remove the old one.
+    private func needsOtherChannel(_ card: Card) -> Bool {
+        card.isOnChannel && wanted.choosesChannel && card.isMuted != wanted.isMuted && seen.listsCards
+    }
+
+    /// Without any sign of the card, the user has probably removed it or never had it.
+    private func hasSign(of card: Card) -> Bool {
+        card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.phase != .showing(.token)
+    }
+
+    /// The reason of a card that needs no start.
+    private func condition(_ sighting: Sighting) -> CardReason {
+        if sighting == .missing { return .startLost }
+        if sent.card?.isRenewing == true { return .renewing }
+        if let card = sent.card, now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + seen.lifetime {
+            return .timeLimit
+        }
+        if seen.hasToken { return .shown }
+        switch sent.phase {
+        case .showing(.channel): return seen.listsCards && sighting == .unknown ? .awaitingPhone : .shown
+        case .showing(.token): return sighting == .running ? .noUpdateToken : .tokenLost
+        case .sent(.overdue): return .noUpdateToken
+        default: return sighting == .running ? .noUpdateToken : .awaitingPhone
+        }
+    }
+}

@@ -1,0 +1,66 @@
+import CarillonActivityTypes
+
+/// The rules for a phone that has no card and has refused none.
+extension CardRules {
+    /// A follower that this node learns of so soon after the start has probably followed before it.
+    private static let registryLagMilliseconds: Int64 = 2_000
+
+    func decideWithoutCard() -> CardDecision {
+        if sent.phase == .signedOut, !hasSignedInAgain { return .wait(.signedOut) }
+        guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
+        if wanted.stage == .scheduled { return .wait(.scheduled, until: wanted.dueAt) }
+        // A retired card returns however late it is.
+        if sent.isRetired { return firstStart }
+        guard takesDevice, mayTryAgain else {
+            return .wait(hasActivitiesOff ? .activitiesOff : sent.phase.failure?.reason ?? .tooLate)
+        }
+        if seen.startedItself { return CardDecision(.adopt, .shown) }
+        if let obstacle, wanted.isFirstPass || obstacle != sent.phase.failure {
+            return CardDecision(.fail(obstacle), obstacle.reason)
+        }
+        return firstStart
+    }
+
+    private var firstStart: CardDecision { start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting) }
+    private var startAge: Int64 { now - wanted.dueAt }
+
+    /// A new owner's registry may lag, and still have the token from before the sign-out.
+    private var hasSignedInAgain: Bool {
+        wanted.startToken.map { $0.registeredAt >= sent.card?.sentAt ?? 0 } ?? false
+    }
+
+    /// After `late_start_ms`, a named user's device is started only if its app lists its cards.
+    private var takesDevice: Bool {
+        if wanted.isClosed { return false }
+        if !identifiesCards || wanted.isByTopic || wanted.isFirstPass { return true }
+        if startAge < wanted.lateStartMilliseconds || wanted.hasGainedKey { return true }
+        return seen.listsCards && (renews || startAge < Sighting.lifetimeMilliseconds)
+    }
+
+    /// A start that has certainly failed is tried again for a later request, or when its cause may have gone.
+    private var mayTryAgain: Bool {
+        guard let failure = sent.phase.failure else { return true }
+        let isLaterRequest: Bool = wanted.isFirstPass && sent.since < wanted.dueAt
+        if isLaterRequest || wanted.hasGainedKey { return true }
+        if failure == .activitiesOff { return wanted.activitiesEnabled == true }
+        guard let token = wanted.startToken, token.fault == nil else { return false }
+        let hasNewToken: Bool = failure == .noStartToken || failure != .limited && token.registeredAt > sent.since
+        guard seen.listsCards else { return hasNewToken && abs(now - sent.since) < wanted.lateStartMilliseconds }
+        let hasListedSince: Bool = seen.reportedAt > sent.since && seen.reportedAt <= max(sent.since + 1, now)
+        return hasNewToken || failure == .limited || hasListedSince
+    }
+
+    /// The alert announces the start, so it is for those who were waiting for it and have not heard it.
+    private var deservesAlert: Bool {
+        guard identifiesCards else { return !sent.isRetired }
+        if hasHeardAlert || wanted.hasFallback && hasHeardFallback { return false }
+        let patience: Int64 = wanted.isByTopic ? Self.registryLagMilliseconds : wanted.lateStartMilliseconds
+        return wanted.isFirstPass || startAge < patience
+    }
+
+    /// Whether an earlier start may have arrived: it has not failed, or it followed a card that was retired.
+    private var hasHeardAlert: Bool {
+        guard let card = sent.card, card.generation > 0 else { return false }
+        return card.floor > 0 || sent.phase.failure == nil
+    }
+}

@@ -1,0 +1,37 @@
+import Wire
+
+/// What the phone has said. Times are in milliseconds since 1970.
+struct Seen {
+    /// What the phone's system does with cards, as `PushProvider` describes it. The rules never learn the platform.
+    struct Capabilities {
+        var subscribesAtStart: Bool = false
+        var deduplicates: Bool = false
+        var limitsCardLifetime: Bool = true
+    }
+
+    var phone: Capabilities = Capabilities()
+    /// When the card's update token was first registered; nil if there is none.
+    var tokenSince: Int64?
+    /// Whether that token shows that the app has started this instance itself.
+    var startedItself: Bool = false
+    /// Whether the phone got the start's fallback under a former name, as before a reinstall.
+    var hadFallbackBefore: Bool = false
+    /// When the phone last listed its cards; 0 if it never has.
+    var reportedAt: Int64 = 0
+    /// The first of the lists in a row that lack the latest start, so that further ones do not put its repeat off.
+    var missingSince: Int64?
+    /// The entries of the last list for this instance.
+    var cards: [ReportedCard] = []
+    /// False if the list may have been cut short.
+    var isComplete: Bool = true
+
+    /// After how many milliseconds the system ends a card.
+    var lifetime: Int64 { phone.limitsCardLifetime ? Sighting.lifetimeMilliseconds : .max / 4 }
+    var hasToken: Bool { tokenSince != nil }
+    var listsCards: Bool { reportedAt > 0 }
+}
+
+extension ReportedCard {
+    /// Whether the card runs, as far as the list says.
+    var isCurrent: Bool { status == nil || status == .running }
+}

@@ -1,0 +1,71 @@
+import CarillonActivityTypes
+
+/// What a device should show. It is derived from the requests and the registry, and never stored. Times are in
+/// milliseconds since 1970.
+struct Wanted {
+    enum Audience {
+        case member
+        /// Was awaited by a start that the activity's end has cancelled.
+        case cancelled
+        /// Has left the topic, and keeps a card that it has.
+        case left
+        /// Has left the topic together with its cards.
+        case dropped
+        case signedOut
+        case never
+
+        var isMember: Bool { self == .member || self == .cancelled }
+
+        /// Why a device that is no member gets no start.
+        var reason: CardReason {
+            switch self {
+            case .left, .dropped: .unfollowed
+            case .signedOut: .signedOut
+            case .member, .cancelled, .never: .notInAudience
+            }
+        }
+    }
+
+    enum Stage {
+        case scheduled, running, ended
+        /// Nothing can be started now, as after an import or while the producer lacks the right.
+        case paused
+    }
+
+    struct StartToken {
+        var registeredAt: Int64
+        var fault: TokenFault?
+    }
+
+    /// Nil if the app does not identify its cards. It then gets first starts only.
+    var policy: CardPolicy?
+    var lateStartMilliseconds: Int64
+    var audience: Audience = .member
+    var stage: Stage = .running
+    /// When the start that includes the device is due.
+    var dueAt: Int64 = 0
+    var isByTopic: Bool = false
+    /// Whether that start is going through its audience for the first time.
+    var isFirstPass: Bool = false
+    /// Whether that start takes no further device.
+    var isClosed: Bool = false
+    var hasFallback: Bool = false
+    /// Whether Carillon chooses the channel, and so can mute it.
+    var choosesChannel: Bool = false
+    /// Whether a producer has ended the cards of the device's user.
+    var isUserRevoked: Bool = false
+    var isMuted: Bool = false
+    var activitiesEnabled: Bool?
+    var startToken: StartToken?
+    /// Whether a start token that APNs has refused may be tried again.
+    var mayTryToken: Bool = false
+    /// Whether the device has had its starts for this hour. It is counted only for one that would be started.
+    var isLimited: Bool = false
+    /// Whether an update or an end has followed the start.
+    var hasUpdate: Bool = false
+    /// False if the subscriber that a start would add exceeds a limit on tokens.
+    var hasRoom: Bool = true
+    /// Whether the last start failed because its node had no service account, or one of another project, and this node
+    /// may have the right one.
+    var hasGainedKey: Bool = false
+}

@@ -1,0 +1,120 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Applies events to records, and carries out their effects. No other type changes a record.
+final class CardEditor {
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let events: EventLayer
+    private let records: StartRecords
+
+    init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, records: StartRecords) {
+        (self.context, self.registry, self.events, self.records) = (context, registry, events, records)
+    }
+
+    /// `attributesType` is that of the start, for the metric of overdue tokens.
+    @discardableResult
+    func apply(_ event: CardEvent, at place: Int, in plan: StartPlan, attributesType: [UInt8] = []) -> CardEffects {
+        var record: CardRecord = plan.ledger.record(at: place)
+        let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
+        perform(effects, of: record, at: place, in: plan, attributesType)
+        return effects
+    }
+
+    /// The same for a device that may have no record yet. A new one begins with `marks`. Returns its place.
+    @discardableResult
+    func apply(_ event: CardEvent, to device: DeviceName, at known: Int?, marks: CardMarks = [], in plan: StartPlan)
+        -> Int
+    {
+        if let known {
+            apply(event, at: known, in: plan)
+            return known
+        }
+        var record: CardRecord = CardRecord(marks: marks)
+        let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
+        let place: Int = records.add(record.storedStatus, of: device, in: plan)
+        perform(effects.subtracting(.store), of: record, at: place, in: plan, [])
+        return place
+    }
+
+    private func perform(
+        _ effects: CardEffects, of record: CardRecord, at place: Int, in plan: StartPlan, _ attributesType: [UInt8]
+    ) {
+        if effects.contains(.recallStart) { recallStarts(at: place, in: plan) }
+        if effects.contains(.endToken) { endToken(at: place, in: plan) }
+        if effects.contains(.unsubscribe) { unsubscribe(at: place, in: plan) }
+        if !effects.isDisjoint(with: [.store, .storeCard]) {
+            records.store(record, withCard: effects.contains(.storeCard), at: place, in: plan)
+        }
+        if effects.contains(.endRetiredToken) { endToken(at: place, in: plan) }
+        if effects.contains(.awaitToken) { records.awaitToken(at: place, in: plan, attributesType: attributesType) }
+        if effects.contains(.review) { records.schedule.check(place, in: plan, at: context.now.wallMilliseconds) }
+        if effects.contains(.flush) { records.flushSoon() }
+        if effects.contains(.reportDismissal), context.settings.emitsFeedback {
+            let (key, device) = (plan.keyState.key.with(instance: plan.instance), plan.ledger.device(at: place))
+            context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
+        }
+    }
+
+    // MARK: Starts
+
+    /// Recalls the starts for all tokens of a record's device. Returns their requests.
+    @discardableResult func recallStarts(at place: Int, in plan: StartPlan) -> [StartRequest] {
+        guard !plan.attempts.isEmpty else { return [] }
+        return registry.table.tokens(of: plan.ledger.device(at: place)).compactMap {
+            recallStart(for: $0.destination, in: plan)
+        }
+    }
+
+    @discardableResult func recallStart(for token: Destination, in plan: StartPlan) -> StartRequest? {
+        let key = StartPlan.Token(token)
+        guard let attempt = plan.attempts[key] else { return nil }
+        plan.attempts.change(key) { $0.isObsolete = true }
+        context.buffer.afterWrites(
+            plan.keyState.shard, .offer(PushItem(recalling: plan.ticket, upTo: attempt.offer), [token]))
+        return attempt.request
+    }
+
+    // MARK: Tokens
+
+    private func endToken(at place: Int, in plan: StartPlan) {
+        let device: DeviceName = plan.ledger.device(at: place)
+        guard let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState) else { return }
+        token.markReplaced()
+        context.buffer.recall(from: token, of: plan.keyState)
+        events.tokens.remove(token.destination)
+        events.signOutEnds.begin(for: token)
+        events.settler.review(plan.keyState)
+    }
+
+    /// Removes the subscriber that a start has added. A token that an app has registered stays.
+    func unsubscribe(at place: Int, in plan: StartPlan) {
+        if events.tokens.quarantine.count > 0 {
+            for held in events.tokens.quarantine.destinations(of: owner(at: place, in: plan))
+            where held.provider.subscribesAtStart {
+                events.tokens.removeQuarantined(held)
+            }
+        }
+        guard let token = subscriber(at: place, in: plan) else { return }
+        context.buffer.recall(from: token, of: plan.keyState)
+        events.settler.removeToken(token.destination)
+    }
+
+    func subscriber(at place: Int, in plan: StartPlan) -> TokenEntry? {
+        guard plan.keyState.tokenCount > 0, let token = events.tokens.active[owner(at: place, in: plan)] else {
+            return nil
+        }
+        return token.destination.provider.subscribesAtStart ? token : nil
+    }
+
+    private func owner(at place: Int, in plan: StartPlan) -> TokenOwner {
+        let name: DeviceName = plan.ledger.device(at: place)
+        return TokenOwner(keyState: plan.keyState, instance: plan.instance, user: name.user, device: name.device)
+    }
+}

@@ -1,0 +1,120 @@
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
+import Wire
+
+/// A card as rows and exports have it. They keep a producer's end in the card, and not in the state.
+struct StoredCard: Hashable, Sendable {
+    /// Raw values are on disk.
+    enum Fate: UInt8, CaseIterable {
+        case unchanged, withdrawn, restarted, revoked, revokedForUser
+    }
+
+    /// Raw values are on disk.
+    private enum Form: UInt8 {
+        case absent, same, counts, whole
+    }
+
+    var card: Card = Card()
+    var revocation: CardPhase.Revocation?
+
+    var fate: Fate {
+        get {
+            if let revocation { return revocation == .user ? .revokedForUser : .revoked }
+            return card.fate == .unchanged ? .unchanged : card.fate == .restarted ? .restarted : .withdrawn
+        }
+        set {
+            revocation = newValue == .revokedForUser ? .user : newValue == .revoked ? .device : nil
+            card.fate = newValue == .unchanged ? .unchanged : newValue == .restarted ? .restarted : .withdrawn
+        }
+    }
+
+    /// The part that nodes without `FeatureLevel.Feature.cardControl` can read.
+    var basic: StoredCard {
+        StoredCard(
+            card: Card(
+                request: card.request, sentAt: card.sentAt, expiresAt: card.expiresAt, generation: card.generation,
+                confirmed: card.confirmed, attempts: card.attempts, isOnChannel: card.isOnChannel))
+    }
+
+    mutating func code(_ coder: inout Coder) {
+        coder.field(&card.request)
+        coder.time(&card.sentAt)
+        coder.time(&card.expiresAt)
+        codeCounts(&coder)
+    }
+
+    /// The cards of a page. Most were started together, so a card omits what it shares with the one before.
+    static func code(_ cards: inout [StoredCard?], _ coder: inout Coder) {
+        var last = StoredCard()
+        coder.list(&cards, limit: StartPages.recordsMax, smallest: 1, blank: nil) { card, coder in
+            var form: Form = card?.form(after: last) ?? .absent
+            coder.choice(&form)
+            last = card ?? last
+            if form == .whole { last.code(&coder) } else if form == .counts { last.codeCounts(&coder) }
+            card = form == .absent ? nil : last
+        }
+    }
+
+    private func form(after last: StoredCard) -> Form {
+        guard card.request == last.card.request, card.sentAt == last.card.sentAt, card.expiresAt == last.card.expiresAt
+        else { return .whole }
+        return self == last ? .same : .counts
+    }
+
+    private mutating func codeCounts(_ coder: inout Coder) {
+        coder.field(&card.generation)
+        coder.field(&card.confirmed)
+        coder.field(&card.attempts)
+        // Bit 1 says that more fields follow.
+        let bits: UInt8 = coder.coded((card.isOnChannel ? 1 : 0) | (self == basic ? 0 : 2))
+        coder.require(bits <= 3)
+        card.isOnChannel = bits & 1 == 1
+        guard bits & 2 != 0 else { return self = basic }
+        coder.field(&card.isMuted)
+        coder.field(&card.floor)
+        coder.field(&card.repeats)
+        coder.field(&card.hasPredecessor)
+        coder.choice(&fate)
+    }
+}
+
+extension StoredCard.Fate {
+    fileprivate var exported: TransferRecord.Card.Fate {
+        switch self {
+        case .unchanged: .unchanged
+        case .withdrawn: .withdrawn
+        case .restarted: .restarted
+        case .revoked: .endedForDevice
+        case .revokedForUser: .endedForUser
+        }
+    }
+}
+
+extension StoredCard {
+    init(_ line: TransferRecord.Card) {
+        card = Card(
+            request: EventID.mark(of: line.startID), sentAt: line.sentAt, expiresAt: line.expiresAt,
+            generation: line.generation, confirmed: line.confirmed, attempts: line.attempts,
+            isOnChannel: line.isOnChannel)
+        guard let more = line.control else { return }
+        (card.isMuted, card.floor) = (more.isMuted, more.floor)
+        (card.repeats, card.hasPredecessor) = (more.repeats, more.hasPredecessor)
+        fate = Fate.allCases.first { $0.exported == more.fate } ?? .unchanged
+    }
+
+    /// `startID` is nil if the card's request is gone. Such a card cannot be started again, and is left out.
+    func exported(startID: [UInt8]?) -> TransferRecord.Card? {
+        guard startID != nil || card.isRetired else { return nil }
+        var line = TransferRecord.Card()
+        (line.startID, line.sentAt, line.expiresAt) = (startID ?? [], card.sentAt, card.expiresAt)
+        (line.generation, line.confirmed) = (card.generation, card.confirmed)
+        (line.attempts, line.isOnChannel) = (card.attempts, card.isOnChannel)
+        guard self != basic else { return line }
+        var more = TransferRecord.Card.Control()
+        (more.isMuted, more.floor, more.repeats) = (card.isMuted, card.floor, card.repeats)
+        (more.hasPredecessor, more.fate) = (card.hasPredecessor, fate.exported)
+        line.control = more
+        return line
+    }
+}

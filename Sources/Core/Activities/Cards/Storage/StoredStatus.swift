@@ -1,0 +1,87 @@
+import CarillonActivityTypes
+import Wire
+
+/// A record without its card, in the released states that rows, exports and the API have.
+struct StoredStatus: Hashable {
+    var state: StartState
+    var marks: CardMarks = []
+    var reason: String = ""
+    /// In milliseconds since 1970.
+    var since: Int64 = 0
+
+    var awaitsToken: Bool { state.awaitsToken && !marks.contains(.onChannel) }
+
+    /// The card tells which records in `closed(.ended)` are withdrawn or revoked.
+    var phase: CardPhase {
+        switch state {
+        case .wanted: .waiting
+        case .sending: .sending
+        case .pending: .sent(.accepted)
+        case .unknown: .sent(.unknown)
+        case .overdue: .sent(.overdue)
+        case .joined: .showing(.token)
+        case .channel: .showing(.channel)
+        case .refused: .failed(reason == StartState.activitiesOff ? .activitiesOff : .refused(reason: reason))
+        case .limited: .failed(.limited)
+        case .tokenless: .failed(.noStartToken)
+        case .dismissed: .closed(.dismissed)
+        case .ended: .closed(.ended)
+        case .signedOut: .signedOut
+        }
+    }
+}
+
+extension CardPhase {
+    var state: StartState {
+        switch self {
+        case .waiting: .wanted
+        case .sending: .sending
+        case .sent(.accepted): .pending
+        case .sent(.unknown): .unknown
+        case .sent(.overdue): .overdue
+        case .showing(.token): .joined
+        case .showing(.channel): .channel
+        case .failed(.refused), .failed(.activitiesOff): .refused
+        case .failed(.limited): .limited
+        case .failed(.noStartToken): .tokenless
+        case .closed(.dismissed): .dismissed
+        case .closed(.ended), .withdrawn, .revoked: .ended
+        case .signedOut: .signedOut
+        }
+    }
+}
+
+extension CardRecord {
+    init(_ status: StoredStatus, _ stored: StoredCard?) {
+        let phase: CardPhase = stored?.revocation.map(CardPhase.revoked) ?? status.phase
+        self.init(phase, marks: status.marks, since: status.since, card: stored?.card)
+    }
+
+    var storedStatus: StoredStatus {
+        var status: StoredStatus = StoredStatus(state: phase.state, marks: marks, since: since)
+        if case .failed(.activitiesOff) = phase { status.reason = StartState.activitiesOff }
+        if case .failed(.refused(let reason)) = phase { status.reason = reason }
+        return status
+    }
+
+    var storedCard: StoredCard? {
+        guard case .revoked(let revocation) = phase else { return card.map { StoredCard(card: $0) } }
+        return card.map { StoredCard(card: $0, revocation: revocation) }
+    }
+}
+
+extension StartState {
+    /// The `CardMarks` of a record that was stored without them.
+    package var impliedMarks: UInt8 {
+        let marks: CardMarks =
+            switch self {
+            case .sending, .unknown: .sent
+            case .pending, .overdue, .dismissed, .ended: [.sent, .accepted]
+            case .joined, .signedOut: [.sent, .accepted, .tokenReported]
+            case .channel: [.sent, .accepted, .onChannel]
+            case .refused, .limited, .tokenless: .hadFallback
+            case .wanted: []
+            }
+        return marks.rawValue
+    }
+}
