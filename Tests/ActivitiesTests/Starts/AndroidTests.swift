@@ -2,6 +2,7 @@ import CarillonCoreFixtures
 import CarillonDelivery
 import CarillonOwner
 import CarillonPrimitives
+import CarillonTransfer
 import LiveActivity
 import Testing
 import Wire
@@ -76,6 +77,33 @@ extension Stadium {
         stadium.add([android, iphone])
         stadium.deliver(Stadium.start())
         #expect(stadium.starts.map { $0.has(version == nil ? "input-push-token" : "input-push-channel") } == [true])
+    }
+
+    @Test(arguments: [false, true]) func aQuietCardGetsItsEndWhileItCanBeOnTheScreen(restarts: Bool) {
+        var stadium = Stadium(androids: 1)
+        stadium.deliver(Stadium.start())
+        for _ in 0..<47 { stadium.wait(Stadium.hour) }
+        if restarts { stadium.crash() }
+        stadium.wait(Stadium.hour)
+        stadium.deliver(Stadium.event("over", .end))
+        #expect(stadium.phones(with: "state-over") == 1)
+        for _ in 0..<13 { stadium.wait(Stadium.hour) }
+        #expect(stadium.driver.core.status.keyCount == 0)
+    }
+
+    @Test func anActivityWithoutAnEndIsForgottenAfterItsLastCard() {
+        var stadium = Stadium(androids: 1)
+        stadium.deliver(Stadium.start())
+        stadium.wait(6 * Stadium.hour)
+        var late = Stadium.fan("late")
+        late.tokens = [DeviceUpdate.Token(CoreDriver.startToken("@token-of-the-droid:late"))]
+        stadium.add([late])
+        stadium.run()
+        #expect(stadium.phones(with: "state-s") == 2)
+        for _ in 0..<55 { stadium.wait(Stadium.hour) }
+        #expect(stadium.driver.core.status.keyCount == 1)
+        for _ in 0..<2 { stadium.wait(Stadium.hour) }
+        #expect(stadium.driver.core.status.keyCount == 0)
     }
 
     @Test(arguments: [1, 2]) func aGoalOutlivesFailoversOnAndroidAndKeepsItsTimestamp(failovers: Int) throws {

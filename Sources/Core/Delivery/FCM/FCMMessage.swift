@@ -9,7 +9,7 @@ package struct FCMMessage {
     /// An update that has waited this long in its lane may miss its reminder, so it is not fleeting.
     private static let fleetingAgeSecondsMax: Int64 = 45
     /// For how long a phone keeps a card that gets no message.
-    private static let cardSeconds: Int64 = 48 * 3_600
+    package static let cardSeconds: Int64 = 48 * 3_600
     private static let storedSecondsMax: Int64 = 2_419_200
     /// A phone sounds an alert only for a card that it shows, so an end with an alert stays at least this long.
     private static let alertSeconds: Int64 = 15

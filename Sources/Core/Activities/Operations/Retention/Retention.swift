@@ -65,6 +65,8 @@ package final class Retention {
         var wait =
             keepMilliseconds(keyState).map { $0 - keyState.lifetime.idleMilliseconds(now: now) }
             ?? min(3_600_000, context.settings.endedChannelMilliseconds[keyState.account.app] ?? .max)
+        // Android cards prolong its life only until the end, which may come at any time.
+        if wait <= 0, mayBeShownOnAndroid(keyState) { wait = min(3_600_000, context.settings.activityKeepMilliseconds) }
         wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)
         aging.append(TimeLine.Entry(item: keyState, milliseconds: now.bootMilliseconds + wait))
     }
@@ -98,7 +100,21 @@ package final class Retention {
     func isUnused(_ keyState: KeyState) -> Bool {
         keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } == true
             && keyState.waiting == nil && !mayAwaitReplicas(keyState) && !cards.isRenewing(keyState)
-            && !cards.hasScheduledStart(keyState)
+            && !cards.hasScheduledStart(keyState) && !mayBeShownOnAndroid(keyState)
+    }
+
+    /// Whether an Android card may still wait for the end. Such a card is never renewed, and stays for two days after
+    /// its last message, which FCM may have stored first. Starting a card does not count as a use of the key.
+    private func mayBeShownOnAndroid(_ keyState: KeyState) -> Bool {
+        guard !keyState.hasEnded, keyState.subscribers.count(of: keyState.instance, at: .fcm) > 0 else { return false }
+        let life: Int64 = (FCMMessage.cardSeconds + context.settings.storedSeconds) * 1_000
+        return keyState.lifetime.idleMilliseconds(now: now) < life
+            || keyState.subscribers.tokens(of: keyState.instance).contains { subscriber in
+                guard subscriber.destination.provider == .fcm, let token = subscriber as? TokenEntry else {
+                    return false
+                }
+                return now.age(ofStored: token.registeredAtMilliseconds) < life
+            }
     }
 
     /// The parts of split activities that were found unused. They are forgotten only together.
