@@ -59,6 +59,9 @@ import Wire
             let problem = checks.problem(with: push)
             #expect(problem?.1.hasSuffix(text) == true, "\(text)")
         }
+        let card = try #require(story.phones.first { $0.role == .mutes }?.cards.last { $0.activity == 1 })
+        checks.idlePhones.note(push("update", to: card.address, #""stale-date":5"#), priority: 5)
+        #expect(checks.idlePhones.problemAtRest(in: story)?.hasSuffix("only at priority 5") == true)
     }
 
     @Test func erasedUsersDoNotReturnWithABackup() throws {

@@ -16,6 +16,7 @@ package final class EventLayer {
     package let signOutEnds: SignOutEnds
     package let monitor: DeliveryMonitor
     package let scheduler: SendScheduler
+    package let repeats: PriorityRepeats
     package let settler: Settler
     package let recorder: EventRecorder
     package let dispatcher: Dispatcher
@@ -34,11 +35,12 @@ package final class EventLayer {
         reminders = StateReminders(context: context, envelopes: envelopes)
         monitor = DeliveryMonitor(context: context, keys: keys, tokens: tokens)
         scheduler = SendScheduler(context: context, admission: admission)
+        repeats = PriorityRepeats(context: context, registry: registry, scheduler: scheduler)
         settler = Settler(context: context, keys: keys, tokens: tokens, monitor: monitor, scheduler: scheduler)
         recorder = EventRecorder(context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler)
         let offers: OfferBuilder = OfferBuilder(
             context: context, writer: writer, registry: registry, monitor: monitor, scheduler: scheduler, mutes: mutes,
-            reminders: reminders)
+            reminders: reminders, repeats: repeats)
         dispatcher = Dispatcher(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, settler: settler, offers: offers)
         rejections = TokenRejections(context: context, keys: keys, registry: registry, tokens: tokens, settler: settler)
@@ -49,7 +51,8 @@ package final class EventLayer {
         tokenLoader = TokenLoader(
             context: context, keys: keys, tokens: tokens, settler: settler, rejections: rejections)
         recovery = KeyRecovery(
-            context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, idleEnds: idleEnds)
+            context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, idleEnds: idleEnds,
+            repeats: repeats)
     }
 
     /// A node may begin anew within its process, and names, their tokens and their starts hold each other.

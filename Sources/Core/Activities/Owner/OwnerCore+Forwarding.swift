@@ -92,7 +92,10 @@ extension OwnerCore {
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }
-    package func isRoutine(_ list: CardList) -> Bool { cards.isRoutine(list) && !fullPhones.mustStore(list) }
+    package func isRoutine(_ list: CardList) -> Bool {
+        cards.isRoutine(list) && !fullPhones.mustStore(list)
+            && !registry.table.changesSeveralCards(list.cards, of: list.device)
+    }
     package var shardsWithStarts: [UInt16] { cards.queries.busyShards }
 
     /// Notes the apps whose requests wait for the send budget, so that their keys give that as the reason.

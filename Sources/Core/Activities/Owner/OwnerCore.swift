@@ -222,7 +222,7 @@ package final class OwnerCore {
             mayRelease
                 ? min(
                     events.scheduler.admission.nextDeadline ?? .max, events.idleEnds.deadline(now: now),
-                    events.reminders.deadline) : .max,
+                    events.reminders.deadline, events.repeats.deadline) : .max,
             retention.deleter.remainsDeadline ?? .max, events.writer.settlementDeadline, events.signOutEnds.deadline,
             cards.deadline(mayRelease: mayRelease), partitions.deadline, partRequests.deadline, fullPhones.deadline,
             context.buffer.storeIsFailing ? .max : max(eraser.deadline, now.bootMilliseconds))

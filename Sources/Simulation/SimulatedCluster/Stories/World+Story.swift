@@ -70,6 +70,7 @@ extension World {
         trace(node, "pushes to \(user) \(address.prefix(8)) \(Self.text(of: [accepted.body]))")
         setTime(of: story)
         if let problem = storyChecks?.problem(with: push) { return fail(problem.0, node, problem.1) }
+        storyChecks?.idlePhones.note(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }
         if push.isFallback { report.fallbacks += 1 }
@@ -104,11 +105,20 @@ extension World {
         story.isPaused = true
         wait(for: "a request") { story.client.isIdle }
         advance(to: time + Story.latencyMilliseconds)
+        if story.plan == .lifecycle { awaitRepeats(in: story) }
         if let backup = story.backup, !story.hasMoved { check(backup, of: story) }
         for node in nodes where story.plan == .erasure {
             let rows: [[UInt8]] = node.disk.rows.map { $0.key.key + $0.value }
             guard let data = DepartureChecks(story: story).erasedData(in: rows) else { continue }
             fail(.departuresAreFinal, node, "still stores \(data) of an erased user")
+        }
+    }
+
+    private mutating func awaitRepeats(in story: Story) {
+        let end: Int64 = time + IdlePhoneChecks.repeatMilliseconds
+        while violation == nil, let text = storyChecks?.idlePhones.problemAtRest(in: story) {
+            guard time < end else { return fail(.cardsAreRenewed, nil, text) }
+            advance(to: time + 1_000)
         }
     }
 

@@ -3,7 +3,7 @@ import CarillonCoreTypes
 package import CarillonDelivery
 import CarillonPrimitives
 import CarillonRows
-import Wire
+package import Wire
 
 /// Devices with their tokens and profiles, found by name, user, token and topic.
 ///
@@ -49,6 +49,8 @@ package final class DeviceTable {
     private var tokenlessCount: Int = 0
     /// The hashed names of the devices that have frequent updates off.
     private var infrequent: LargeMap<Int, Void> = LargeMap()
+    /// The devices whose stored list has several running cards.
+    private var withSeveralCards: SlotSet = SlotSet()
     private var changed: [Int] = []
     private var departures: [TopicDeparture] = []
     private var reporters: [Int] = []
@@ -264,6 +266,7 @@ package final class DeviceTable {
         if let departure = TopicDeparture(of: key.name(app: app), from: old, to: new) { departures.append(departure) }
         if new.cardsReportedAt != old.cardsReportedAt, !new.cards.isEmpty { reporters.append(device) }
         if PushProvider.apns.isFull(with: new.cards) { crowded.insert(device) } else { crowded.remove(device) }
+        if Self.areSeveral(new.cards) { withSeveralCards.insert(device) } else { withSeveralCards.remove(device) }
         mutes.update(device, app: app, from: old, to: new)
         if new.formerNames != old.formerNames { homes[device] = key.home(after: new.formerNames) }
         endedTopicCount += new.endedTopics.count - old.endedTopics.count
@@ -315,6 +318,21 @@ package final class DeviceTable {
         guard isOff || hasInfrequentDevices else { return }
         let hash: Int = Self.wideHash(app, key.bytes[key.user], key.bytes[key.device])
         if isOff { infrequent.updateValue((), forKey: hash) } else { infrequent.removeValue(forKey: hash) }
+    }
+
+    package var hasDevicesWithSeveralCards: Bool { withSeveralCards.count > 0 }
+
+    package func hasSeveralCards(_ parts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>), app: UInt16) -> Bool {
+        slot(app, parts.user, parts.device).map(withSeveralCards.contains) ?? false
+    }
+
+    /// Whether storing this list would change `hasSeveralCards`.
+    package func changesSeveralCards(_ cards: [ReportedCard], of name: DeviceName) -> Bool {
+        Self.areSeveral(cards) != hasSeveralCards((name.user[...], name.device[...]), app: name.app)
+    }
+
+    private static func areSeveral(_ cards: [ReportedCard]) -> Bool {
+        cards.count { $0.status ?? .running == .running } > 1
     }
 
     /// The slots of a topic's devices, or with nil of all devices of the app.

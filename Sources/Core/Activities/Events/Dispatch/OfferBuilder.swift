@@ -16,14 +16,17 @@ final class OfferBuilder {
         /// Bad tokens then affect only the producer that brought them, and no phones that were served before.
         var registrant: UInt32
         var isChannel: Bool
-        /// Whether the device has used its reduced allowance of priority 10.
+        /// Whether the device has used its own allowance of priority 10.
         var isDemoted: Bool
+        /// Whether it is one of the `PriorityRepeats`.
+        var isRepeat: Bool
         /// Set for Android.
         var card: CardAddress?
 
         /// Apple's allowance does not apply to Android.
         func priority(of event: StoredEvent) -> UInt8 {
-            card != nil ? event.publishedPriority : isDemoted ? 5 : event.record.priority
+            if isRepeat { return 10 }
+            return card != nil ? event.publishedPriority : isDemoted ? 5 : event.record.priority
         }
     }
 
@@ -36,6 +39,10 @@ final class OfferBuilder {
 
         var all: [(treatment: Treatment, destinations: [Destination])] { cards.isEmpty ? others : others + cards }
         var hasCards: Bool { !cards.isEmpty }
+
+        func hasLowPriorityTokens(for event: StoredEvent) -> Bool {
+            others.contains { !$0.treatment.isChannel && $0.treatment.priority(of: event) != 10 }
+        }
 
         mutating func add(_ destination: Destination, _ treatment: Treatment) {
             guard treatment.card == nil else { return addCard(destination, treatment) }
@@ -67,12 +74,13 @@ final class OfferBuilder {
     private let scheduler: SendScheduler
     private let mutes: MuteFilter
     private let reminders: StateReminders
+    private let repeats: PriorityRepeats
 
     init(
         context: OwnerContext, writer: KeyWriter, registry: DeviceRegistry, monitor: DeliveryMonitor,
-        scheduler: SendScheduler, mutes: MuteFilter, reminders: StateReminders
+        scheduler: SendScheduler, mutes: MuteFilter, reminders: StateReminders, repeats: PriorityRepeats
     ) {
-        (self.mutes, self.reminders) = (mutes, reminders)
+        (self.mutes, self.reminders, self.repeats) = (mutes, reminders, repeats)
         self.context = context
         self.writer = writer
         self.registry = registry
@@ -91,24 +99,7 @@ final class OfferBuilder {
         if !event.isSettled { monitor.unmarkTokenless(keyState) }
         context.outbox.counters.offered += UInt64(subscribers.count)
         keyState.numberOffer()
-        var groups: Groups = Groups()
-        var flight: Subscriber.Flight?
-        let demotes: Bool =
-            registry.table.hasInfrequentDevices
-            && scheduler.priorities.exceedsReduced(event, of: keyState, now: now.bootMilliseconds)
-        let alerts: Bool = event.record.layout.hasAlert
-        let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
-        for subscriber in subscribers {
-            let treatment = Treatment(
-                isQuiet: subscriber.sent >= event.born || alerts && mutes.isMuted(subscriber, topics: topics),
-                counts: event.counts(subscriber),
-                registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
-                isDemoted: demotes && isInfrequent(subscriber), card: CardAddress(subscriber.destination))
-            groups.add(subscriber.destination, treatment)
-            if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
-            subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
-            if context.mutant == .importantNotHeld { subscriber.giveWay() }
-        }
+        let groups: Groups = assign(event, of: keyState, to: subscribers)
         let isOpen = !event.isSettled || groups.all.contains { !$0.treatment.isQuiet }
         var batch = event.batch
         if event.needsIntent && isOpen || keyState.protected != nil, !keyState.hasIntent(for: event) {
@@ -142,6 +133,32 @@ final class OfferBuilder {
         }
     }
 
+    /// Notes the offer in each subscriber, and groups those that can share an item.
+    private func assign(_ event: StoredEvent, of keyState: KeyState, to subscribers: [Subscriber]) -> Groups {
+        var groups: Groups = Groups()
+        var flight: Subscriber.Flight?
+        let excess: PriorityAllowance.Spending? = scheduler.priorities.excess(
+            of: event, keyState, in: registry.table, now: now.bootMilliseconds)
+        let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10)
+        let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
+        for subscriber in subscribers {
+            let isRepeat: Bool = subscriber.isOwedAgain(event)
+            let treatment = Treatment(
+                isQuiet: subscriber.sent >= event.born || alerts && mutes.isMuted(subscriber, topics: topics),
+                counts: !isRepeat && event.counts(subscriber),
+                registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
+                isDemoted: isDemoted(subscriber, by: excess), isRepeat: isRepeat,
+                card: CardAddress(subscriber.destination))
+            groups.add(subscriber.destination, treatment)
+            if treatment.counts { event.enterLanes(1) } else { event.noteSentToOthers() }
+            subscriber.notePriority(isLow: !isRepeat && (isLow || treatment.isDemoted), isRepeat: isRepeat)
+            subscriber.noteOffer(of: event, number: keyState.offerCount, sharing: &flight)
+            if context.mutant == .importantNotHeld { subscriber.giveWay() }
+        }
+        if groups.hasLowPriorityTokens(for: event) { repeats.noteOffer(of: event, keyState, to: subscribers) }
+        return groups
+    }
+
     private func envelope(of card: CardAddress, for event: StoredEvent, _ keyState: KeyState, isFleeting: Bool)
         -> CardEnvelope
     {
@@ -151,9 +168,9 @@ final class OfferBuilder {
         return CardEnvelope(content)
     }
 
-    private func isInfrequent(_ subscriber: Subscriber) -> Bool {
-        guard let token = subscriber as? TokenEntry else { return false }
-        return registry.table.isInfrequent(token.deviceParts, app: token.destination.app)
+    private func isDemoted(_ subscriber: Subscriber, by excess: PriorityAllowance.Spending?) -> Bool {
+        guard let excess, let token = subscriber as? TokenEntry else { return false }
+        return excess.room(for: token, in: registry.table) < 0
     }
 
     /// Returns the mark by which each provider's first item traces its arrival at the lanes. An effect of its own would

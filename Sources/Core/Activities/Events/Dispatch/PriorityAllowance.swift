@@ -1,5 +1,6 @@
 package import CarillonActivityTypes
 import CarillonDelivery
+import CarillonDevices
 package import CarillonKeys
 import CarillonPrimitives
 import LiveActivity
@@ -9,12 +10,34 @@ import Wire
 ///
 /// An event counts once when it is released, because each phone gets it once. A key's hour begins with its first such
 /// event. Only keys that use priority 10 have an entry. The allowance is Apple's, so Android devices neither count
-/// nor lose their priority.
+/// nor lose their priority. `PriorityRepeats` count only for the devices that get them.
 package struct PriorityAllowance {
+    /// What a key has used in its current hour.
+    struct Spending {
+        let events: Int
+        let repeats: Int
+        fileprivate let perHour: Int?
+
+        /// How much of a device's allowance is left; negative if it is exceeded.
+        func room(for token: TokenEntry, in table: DeviceTable) -> Int {
+            let (parts, app) = (token.deviceParts, token.destination.app)
+            return room(
+                isInfrequent: table.hasInfrequentDevices && table.isInfrequent(parts, app: app),
+                getsRepeats: repeats > 0 && table.hasSeveralCards(parts, app: app))
+        }
+
+        /// A device with frequent updates off has a quarter of the allowance.
+        func room(isInfrequent: Bool, getsRepeats: Bool) -> Int {
+            guard let perHour else { return .max }
+            return (isInfrequent ? (perHour + 3) / 4 : perHour) - events - (getsRepeats ? repeats : 0)
+        }
+    }
+
     private struct Hour {
         var end: Int64 = .min
         var instance: UInt32 = 0
         var count: Int32 = 0
+        var repeats: Int32 = 0
     }
 
     private struct App {
@@ -37,13 +60,10 @@ package struct PriorityAllowance {
         guard event.record.priority == 10, keyState.subscribers.count(of: event.record.instance, at: .apns) > 0 else {
             return
         }
-        let (app, instance) = (Int(keyState.account.app), event.record.instance)
+        let app: Int = Int(keyState.account.app)
         while apps.count <= app { apps.append(App()) }
-        var hour = hours[keyState.tickets.first] ?? Hour()
-        if hour.end <= now || hour.instance < instance {
-            hour = Hour(end: now + Self.hourMilliseconds, instance: instance)
-        }
-        if let perHour, hour.count >= perHour, !event.isImportant, !event.record.layout.hasAlert {
+        var hour: Hour = hour(of: keyState, instance: event.record.instance, now: now)
+        if let perHour, hour.count >= perHour, Self.isPlain(event) {
             apps[app].use.demoted += 1
             return event.demote()
         }
@@ -54,13 +74,31 @@ package struct PriorityAllowance {
         (apps[app].busiest, apps[app].use.busiestName) = (hour, keyState.key.name)
     }
 
-    /// Whether a released event goes at priority 5 to devices with frequent updates off, whose allowance is a quarter.
-    func exceedsReduced(_ event: StoredEvent, of keyState: KeyState, now: Int64) -> Bool {
-        guard let perHour, event.record.priority == 10, !event.isImportant, !event.record.layout.hasAlert,
-            let hour = hours[keyState.tickets.first]
-        else { return false }
-        return hour.end > now && Int(hour.count) > (perHour + 3) / 4
+    mutating func chargeRepeat(of keyState: KeyState, now: Int64) {
+        var hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
+        hour.repeats += 1
+        hours.set(hour, for: keyState.tickets.first)
     }
+
+    func spending(of keyState: KeyState, now: Int64) -> Spending {
+        let hour: Hour = hour(of: keyState, instance: keyState.instance, now: now)
+        return Spending(events: Int(hour.count), repeats: Int(hour.repeats), perHour: perHour)
+    }
+
+    /// The key's spending, if a released event has to go at priority 5 to some devices.
+    func excess(of event: StoredEvent, _ keyState: KeyState, in table: DeviceTable, now: Int64) -> Spending? {
+        guard perHour != nil, event.record.priority == 10, Self.isPlain(event) else { return nil }
+        let spending: Spending = spending(of: keyState, now: now)
+        return spending.room(isInfrequent: table.hasInfrequentDevices, getsRepeats: true) < 0 ? spending : nil
+    }
+
+    /// The key's current hour, or one that begins now.
+    private func hour(of keyState: KeyState, instance: UInt32, now: Int64) -> Hour {
+        if let hour = hours[keyState.tickets.first], hour.end > now, hour.instance >= instance { return hour }
+        return Hour(end: now + Self.hourMilliseconds, instance: instance)
+    }
+
+    private static func isPlain(_ event: StoredEvent) -> Bool { !event.isImportant && !event.record.layout.hasAlert }
 
     mutating func remove(_ keyState: KeyState) { hours.remove(keyState.tickets.first) }
 

@@ -75,6 +75,12 @@ package final class SendScheduler {
         priorities.charge(event, of: keyState, now: now.bootMilliseconds)
     }
 
+    /// Counts a repeat against the key's allowance, and asks for the turn that sends it.
+    func requestRepeat(_ keyState: KeyState) {
+        priorities.chargeRepeat(of: keyState, now: now.bootMilliseconds)
+        requestTurn(keyState)
+    }
+
     func remove(_ keyState: KeyState) {
         withdraw(ticket: keyState.tickets.first)
         priorities.remove(keyState)

@@ -18,10 +18,11 @@ package final class KeyRecovery {
     private let scheduler: SendScheduler
     private let handoff: EventHandoff
     private let idleEnds: IdleEnds
+    private let repeats: PriorityRepeats
 
     init(
         context: OwnerContext, keys: KeyStore, monitor: DeliveryMonitor, scheduler: SendScheduler,
-        handoff: EventHandoff, idleEnds: IdleEnds
+        handoff: EventHandoff, idleEnds: IdleEnds, repeats: PriorityRepeats
     ) {
         self.context = context
         self.keys = keys
@@ -29,6 +30,7 @@ package final class KeyRecovery {
         self.scheduler = scheduler
         self.handoff = handoff
         self.idleEnds = idleEnds
+        self.repeats = repeats
     }
 
     private var now: Moment { context.now }
@@ -83,6 +85,7 @@ package final class KeyRecovery {
         monitor.noteTokensBehind(keyState)
         monitor.noteChannelBehind(keyState)
         idleEnds.watch(loaded: keyState, now: now)
+        repeats.noteAdoption(of: keyState)
         scheduler.requestTurn(keyState)
     }
 

@@ -22,6 +22,12 @@ extension KeyState {
         owed.append(subscriber)
     }
 
+    /// Owes a settled event to a subscriber that has had it.
+    package func oweAgain(_ event: StoredEvent, to subscriber: Subscriber, now: Moment) {
+        subscriber.rewind(toRepeat: event)
+        owe(subscriber, now: now)
+    }
+
     /// Takes a subscriber out of use. Events that it was still waiting for count it as gone.
     func dismiss(_ subscriber: Subscriber, now: Moment) {
         for case let event? in [protected, newest] where event.waitingCount > 0 && event.counts(subscriber) {

@@ -19,10 +19,19 @@ package class Subscriber {
         }
     }
 
+    /// None of these is stored.
+    private struct Marks: OptionSet {
+        let rawValue: UInt8
+
+        static var forestallsStart: Marks { Marks(rawValue: 1) }
+        static var hadLowPriority: Marks { Marks(rawValue: 2) }
+        /// The event that `sent` names is owed, or was last offered, as a repeat.
+        static var repeats: Marks { Marks(rawValue: 4) }
+    }
+
     /// That of a `TokenEntry` must lie in the token's row, and moves when the row is written again.
     package internal(set) final var destination: Destination
-    /// Whether it is a token that named its instance before a start of that could leave. This is not stored.
-    package internal(set) final var forestallsStart = false
+    private var marks: Marks = []
     /// The name's `offerCount` when it joined.
     package let since: UInt64
     /// The subscriber needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
@@ -68,7 +77,30 @@ package class Subscriber {
     /// Nothing that the subscriber lacks has arrived, so it gets those events with their alerts.
     package final func allowAlerts() { sent = 0 }
 
-    package final func markForestallingStart() { forestallsStart = true }
+    /// Whether it is a token that named its instance before a start of that could leave.
+    package final var forestallsStart: Bool { marks.contains(.forestallsStart) }
+
+    package final func markForestallingStart() { marks.insert(.forestallsStart) }
+
+    // MARK: Repeats
+
+    /// Whether its latest offer had priority 5.
+    package final var hadLowPriority: Bool { marks.contains(.hadLowPriority) }
+
+    package final func isOwedAgain(_ event: StoredEvent) -> Bool { marks.contains(.repeats) && sent == event.born }
+
+    /// Call it for every offer.
+    package final func notePriority(isLow: Bool, isRepeat: Bool) {
+        marks.formIntersection(.forestallsStart)
+        if isLow { marks.insert(.hadLowPriority) }
+        if isRepeat { marks.insert(.repeats) }
+    }
+
+    /// Makes it lack an event that it has had, and that must not ring again.
+    func rewind(toRepeat event: StoredEvent) {
+        (has, sent) = (event.born - 1, event.born)
+        notePriority(isLow: false, isRepeat: true)
+    }
 
     // MARK: Offers
 

@@ -29,6 +29,7 @@ package final class Releaser {
         guard mayRelease else { return }
         cards.takeTurns()
         events.reminders.sendDue()
+        events.repeats.sendDue()
         var due = released
         released = []
         events.scheduler.takeDue(into: &due)

@@ -1,0 +1,117 @@
+import CarillonActivityTypes
+import CarillonDelivery
+import CarillonDevices
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+
+/// Repeats a state of priority 5 at priority 10 to the phones that list several running cards, because an idle phone
+/// applies only its last priority-5 push, whichever card that is for (Docs/APNs.md 5.1).
+///
+/// The pause before a repeat grows with each one in the key's hour. A quiet activity is thus repaired within seconds,
+/// and a busy one needs at most 27 repeats an hour. Times are in milliseconds since boot.
+package final class PriorityRepeats {
+    private static let pause: Int64 = 10_000
+    /// A former owner has repeated an older state, unless its allowance was spent.
+    private static let adoptionAgeMax: Int64 = 600_000
+    /// Looking up so many devices is cheaper than a timer. Larger audiences are looked at only when a repeat is due.
+    private static let lookupsMax: Int = 4
+
+    /// The event that each key has last offered at priority 5, by `StoredEvent.born`.
+    private var offered: LargeMap<KeyState, UInt64> = LargeMap()
+    /// One for each entry of `offered`.
+    private var checks: TimeLine<KeyState> = TimeLine()
+    /// Keys that wait for the node to know the devices.
+    private var adopted: [KeyState] = []
+
+    private let context: OwnerContext
+    private let registry: DeviceRegistry
+    private let scheduler: SendScheduler
+
+    init(context: OwnerContext, registry: DeviceRegistry, scheduler: SendScheduler) {
+        (self.context, self.registry, self.scheduler) = (context, registry, scheduler)
+    }
+
+    private var now: Int64 { context.now.bootMilliseconds }
+
+    package var deadline: Int64 {
+        if !adopted.isEmpty, context.knowsDevices { return now + 1 }
+        return checks.first.map { max($0.milliseconds, now + 1) } ?? .max
+    }
+
+    /// Notes that some of these subscribers get an event at priority 5.
+    func noteOffer(of event: StoredEvent, _ keyState: KeyState, to subscribers: [Subscriber]) {
+        guard registry.table.hasDevicesWithSeveralCards,
+            subscribers.count > Self.lookupsMax || subscribers.contains(where: { tokenToRepeat($0) != nil }),
+            offered.updateValue(event.born, forKey: keyState) == nil
+        else { return }
+        scheduleCheck(of: keyState)
+    }
+
+    private func scheduleCheck(of keyState: KeyState) {
+        let repeats: Int = scheduler.priorities.spending(of: keyState, now: now).repeats
+        checks.append(TimeLine.Entry(item: keyState, milliseconds: now + Self.pause * Int64(repeats + 1)))
+    }
+
+    /// No row says whether the former owner has repeated a recent state.
+    func noteAdoption(of keyState: KeyState) {
+        guard let state = keyState.current, state.record.priority != 10,
+            keyState.subscribers.tokenCount(of: state.record.instance) > 0,
+            context.now.isWithin(Self.adoptionAgeMax, ofStored: state.record.dueAtMilliseconds)
+        else { return }
+        adopted.append(keyState)
+    }
+
+    package func sendDue() {
+        if context.knowsDevices, !adopted.isEmpty { watchAdopted() }
+        var left: Int = context.settings.subscribersPerTurn
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard left > 0, let keyState = checks.takeDue(now) else { return }
+            guard let born = offered.removeValue(forKey: keyState), keyState.isUsed, let state = keyState.current,
+                state.born == born, !state.isExpired(now: context.now)
+            else { continue }
+            left -= keyState.subscribers.count(of: state.record.instance)
+            if repeatState(state, of: keyState) { continue }
+            offered.updateValue(born, forKey: keyState)
+            scheduleCheck(of: keyState)
+        }
+    }
+
+    private func watchAdopted() {
+        guard registry.table.hasDevicesWithSeveralCards else { return adopted = [] }
+        for _ in 0..<context.settings.releasesPerTurn {
+            guard let keyState = adopted.popLast() else { return }
+            guard keyState.isUsed, let state = keyState.current, state.record.priority != 10 else { continue }
+            let audience: [Subscriber] = keyState.audience(of: state)
+            for subscriber in audience { subscriber.notePriority(isLow: true, isRepeat: false) }
+            noteOffer(of: state, keyState, to: audience)
+        }
+    }
+
+    /// Owes the state again to the tokens that need it. Returns false if some have to wait.
+    private func repeatState(_ state: StoredEvent, of keyState: KeyState) -> Bool {
+        // Until the event is settled, a second offer would count in its receipt.
+        guard state.isSettled, context.shards.releases(keyState.shard) else { return false }
+        let spending: PriorityAllowance.Spending = scheduler.priorities.spending(of: keyState, now: now)
+        var (isComplete, repeats): (Bool, Bool) = (true, false)
+        for subscriber in keyState.audience(of: state) {
+            guard let token = tokenToRepeat(subscriber) else { continue }
+            if token.lacks(state) || spending.room(for: token, in: registry.table) <= 0 {
+                isComplete = false
+            } else {
+                keyState.oweAgain(state, to: token, now: context.now)
+                repeats = true
+            }
+        }
+        if repeats { scheduler.requestRepeat(keyState) }
+        return isComplete
+    }
+
+    private func tokenToRepeat(_ subscriber: Subscriber) -> TokenEntry? {
+        guard subscriber.hadLowPriority, subscriber.destination.provider == .apns,
+            let token = subscriber as? TokenEntry,
+            registry.table.hasSeveralCards(token.deviceParts, app: token.destination.app)
+        else { return nil }
+        return token
+    }
+}
