@@ -61,7 +61,7 @@ class AppPhoneTests(unittest.TestCase):
         bench.send("game0", "end", {})
         bench.expect(phone, "status", ["ended"] + ["active"] * 4)
         bench.send("game6", "start", {}, "user=cleo")
-        bench.expect(phone, "status", ["ended"] + ["active"] * 5)
+        bench.expect(phone, "status", ["active"] * 5)
 
     def test_a_card_without_a_token_is_updated_when_the_app_opens(self):
         bench = self.bench

@@ -13,7 +13,7 @@ class PassingCheckTests(unittest.TestCase):
         node = self.enterContext(Node())
         node.start()
         old = node.add_phone("anna", ios=18)
-        person = Person(node, node.add_phone("anna", ios=18), patience_s=60)
+        person = Person(node, node.add_phone("anna", ios=18, channel_start_wakes_app=True), patience_s=60)
         status, report = person.run("--wait", "60")
 
         self.assertEqual(status, 0, person.transcript)

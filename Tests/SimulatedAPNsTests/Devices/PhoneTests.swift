@@ -173,6 +173,33 @@ import Testing
         #expect(phone.world.shown(0) == 5 && phone.world.shown(1) == 6)
     }
 
+    @Test func aRealisticPhoneLosesPriorityFivePushesOnlyToOtherCards() throws {
+        var phone = try Phone { $0.lowPriorityDelaySeconds = 0 }
+        phone.start()
+        phone.send(priority: "5")
+        #expect(phone.world.shown(0) == 2)
+        phone.start()
+        phone.send(priority: "5")
+        phone.pass(1_500)
+        phone.send(priority: "5")
+        phone.pass(500)
+        #expect(phone.world.shown(0) == 4)
+        phone.send(priority: "5", by: TestWorld.deviceFields(phone.card(1)?.token ?? ""))
+        phone.pass(2_000)
+        #expect(phone.world.shown(0) == 4 && phone.world.shown(1) == 6)
+    }
+
+    @Test func fiveCardsRunAndAnEndedOneMakesRoom() throws {
+        var phone = try Phone { $0 = Rules().phones }
+        for _ in 0..<6 { phone.start() }
+        #expect(phone.counters.started == 5 && phone.counters.startsDropped == 1)
+        phone.send("end")
+        #expect(phone.status() == .ended)
+        phone.start()
+        #expect(phone.status() == .dismissed && phone.status(5) == .active)
+        #expect(phone.card()?.lifetime.end(by: phone.world.now)?.cause == .push)
+    }
+
     @Test(arguments: [true, false]) func updatesOverBudgetAreDroppedSilently(isFrequent: Bool) throws {
         var phone = try Phone { $0.lowPriorityDelaySeconds = 0 }
         try phone.set { $0.frequentUpdates = isFrequent }
@@ -189,8 +216,9 @@ import Testing
         #expect(phone.counters.overBudget == 2)
     }
 
-    @Test func startsHaveABudgetAndDismissedCardsTakeNoRoom() throws {
-        var phone = try Phone()
+    @Test(arguments: [true, false]) func startsHaveABudgetAndDismissedCardsTakeNoRoom(isRealistic: Bool) throws {
+        var phone = try Phone { $0.isRealistic = isRealistic }
+        try phone.set { $0.hasStartBudget = !isRealistic }
         for index in 0..<10 {
             phone.start()
             try phone.world.apns.endActivity(index, by: .user, immediately: true, now: TestWorld.startMilliseconds)

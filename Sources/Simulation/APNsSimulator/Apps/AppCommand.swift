@@ -41,12 +41,14 @@ enum AppCommand {
     /// The settings that a command names.
     struct Change {
         private static let iPhoneFields: [String] =
-            ["start_wakes_app", "swipe_wakes_app", "gives_update_tokens"] + ProfileChange.fields
+            ["start_wakes_app", "channel_start_wakes_app", "swipe_wakes_app", "gives_update_tokens"]
+            + ProfileChange.fields
         static let fields: [String] = ["online"] + iPhoneFields
 
         let isOnline: Bool?
         let profile: ProfileChange
         private let startWakesApp: Bool?
+        private let channelStartWakesApp: Bool?
         private let swipeWakesApp: Bool?
         private let givesUpdateTokens: Bool?
         private let iPhoneField: String?
@@ -55,6 +57,7 @@ enum AppCommand {
             isOnline = try members.boolIfGiven("online")
             profile = try ProfileChange(members)
             startWakesApp = try members.boolIfGiven("start_wakes_app")
+            channelStartWakesApp = try members.boolIfGiven("channel_start_wakes_app")
             swipeWakesApp = try members.boolIfGiven("swipe_wakes_app")
             givesUpdateTokens = try members.boolIfGiven("gives_update_tokens")
             iPhoneField = Self.iPhoneFields.first(where: members.has)
@@ -62,6 +65,7 @@ enum AppCommand {
 
         func apply(to behavior: inout IPhoneKit.Behavior) {
             behavior.startWakesApp = startWakesApp ?? behavior.startWakesApp
+            behavior.channelStartWakesApp = channelStartWakesApp ?? behavior.channelStartWakesApp
             behavior.swipeWakesApp = swipeWakesApp ?? behavior.swipeWakesApp
             behavior.givesUpdateTokens = givesUpdateTokens ?? behavior.givesUpdateTokens
         }

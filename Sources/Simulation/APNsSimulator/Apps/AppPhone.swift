@@ -81,6 +81,10 @@ struct AppPhone {
         _ action: AppCommand.Action, _ world: inout SimulatedAPNs, _ fcm: inout SimulatedFCM, now: Int64
     ) throws(Fault) {
         guard isSignedIn else { throw Fault(.simulatorCommand, "the user has signed out; add a phone", at: "phone") }
+        if case .ios(var iPhone) = kit, !action.isSwipe {
+            iPhone.wake(now: now)
+            kit = .ios(iPhone)
+        }
         switch action {
         case .open: run(&world, fcm, isOpened: true, now: now)
         case .request(let request): outbox.put(request)
@@ -116,4 +120,9 @@ struct AppPhone {
             try? world.endActivity(index, by: isSwipe ? .user : .app, immediately: true, now: now)
         }
     }
+}
+
+extension AppCommand.Action {
+    /// All other actions happen in the app.
+    fileprivate var isSwipe: Bool { if case .remove(_, _, let isSwipe) = self { isSwipe } else { false } }
 }

@@ -7,12 +7,14 @@ struct IPhoneKit {
     /// Where iOS can depart from what the kit hopes for.
     struct Behavior {
         var startWakesApp: Bool = true
+        /// Apple promises to wake the app only for a start that asks for a token.
+        var channelStartWakesApp: Bool = false
         var swipeWakesApp: Bool = true
         var givesUpdateTokens: Bool = true
     }
 
-    /// What tests on real iPhones report.
-    private static let runningCardsMax: Int = 5
+    /// How long the app runs after it was used or woken.
+    private static let awakeMilliseconds: Int64 = 30_000
     /// The wait before the list of cards, and again before their checks.
     private static let settlingMilliseconds: Int64 = 2_000
     /// A token that was registered this recently has had the latest state by push.
@@ -25,6 +27,7 @@ struct IPhoneKit {
     private var ledger: AppLedger = AppLedger()
     /// How many of the device's cards the app has seen.
     private var seen: Int = 0
+    private var awakeUntil: Int64
     private var listAt: Int64?
     private var checkAt: Int64?
 
@@ -34,8 +37,9 @@ struct IPhoneKit {
     {
         device = try world.addDevices(1).lowerBound
         environment = world.rules.environment.rawValue
+        awakeUntil = now + Self.awakeMilliseconds
         var profile = PhoneProfile()
-        profile.runningCardsMax = Self.runningCardsMax
+        (profile.keepsLastLowPriority, profile.hasStartBudget) = (true, true)
         try world.setProfile(profile, device: device, now: now)
         try change.apply(to: device, in: &world, now: now)
         if world.device(device)?.profile.supportsPushToStart == true {
@@ -55,7 +59,8 @@ struct IPhoneKit {
     /// Queues what has changed on the phone. `isOpened` says that the user has just brought the app to the foreground.
     mutating func run(_ world: inout SimulatedAPNs, _ outbox: inout AppOutbox, isOpened: Bool, now: Int64) {
         guard let phone: Device = world.device(device) else { return }
-        if isOpened || behavior.startWakesApp { addNewCards(of: phone, world, now: now) }
+        if isOpened || isWoken(byNewCardsOf: phone, world, now: now) { wake(now: now) }
+        if isOpened || behavior.startWakesApp && now < awakeUntil { addNewCards(of: phone, world, now: now) }
         observeCards(of: phone, world, isOpened: isOpened, now: now)
         let profile: JSONValue = [
             "os_version": .string("\(phone.profile.ios).2"), "language": "en",
@@ -81,6 +86,15 @@ struct IPhoneKit {
             remove(index, as: .removed, &world, now: now)
         } else if let payload = response["payload"], let timestamp = response["timestamp"]?.integer {
             world.showInApp(Array(payload.line.utf8), timestampSeconds: timestamp, activity: index, now: now)
+        }
+    }
+
+    mutating func wake(now: Int64) { awakeUntil = now + Self.awakeMilliseconds }
+
+    private func isWoken(byNewCardsOf phone: Device, _ world: SimulatedAPNs, now: Int64) -> Bool {
+        phone.activities.dropFirst(seen).compactMap(world.report(ofActivity:)).contains { card in
+            card.channelID == nil || behavior.channelStartWakesApp
+                || behavior.swipeWakesApp && card.lifetime.end(by: now)?.cause == .user
         }
     }
 
@@ -122,7 +136,11 @@ struct IPhoneKit {
 
     private mutating func listAndCheck(_ outbox: inout AppOutbox, isOpened: Bool, now: Int64) {
         let list: AppRequest = ledger.list
-        if listAt == nil, isOpened || !outbox.contains(list) { listAt = now + Self.settlingMilliseconds }
+        if listAt == nil, isOpened || !outbox.contains(list) {
+            listAt = now + Self.settlingMilliseconds
+            // An app that lists its cards is running, and so sees all of them.
+            wake(now: now)
+        }
         // An outdated list would make the server repeat a start.
         if listAt ?? .max <= now || outbox.holdsOutdated(list) {
             listAt = nil

@@ -9,8 +9,8 @@ public struct Device: Sendable {
     package internal(set) var lastBanner: Message?
     /// Starts that reached the phone and showed no card.
     package internal(set) var droppedStarts: Int = 0
-    /// The sequence of the latest low-priority message, if the phone keeps only that.
-    var lastLowPriority: UInt64 = 0
+    /// The latest low-priority message and its card, if the phone keeps only that.
+    var lastLowPriority: (sequence: UInt64, activity: Int)?
     /// APNs keeps one device push per bundle ID (Docs/APNs.md section 6).
     var stored: [StoredPush] = []
     package internal(set) var profile: PhoneProfile = PhoneProfile()
@@ -45,4 +45,6 @@ struct Delivery: Sendable {
     var start: StartOrder?
     /// Whether the phone already has the message and only delays it, so that going offline does not lose it.
     var isOnPhone: Bool = false
+    /// Whether a later low-priority message for another card takes its place.
+    var isDisplaceable: Bool = false
 }

@@ -7,10 +7,13 @@ package struct PhoneProfile: Hashable, Sendable {
     package var ios: Int = 18
     package var activitiesEnabled: Bool = true
     package var frequentUpdates: Bool = true
-    /// How many cards can run at once; ended ones take no room. With nil, `Limits.activitiesPerDevice` can be visible.
-    package var runningCardsMax: Int?
-    /// Whether a low-priority push waits briefly and is lost to the next one, even if that is for another card.
-    package var keepsLastLowPriority: Bool = false
+    /// How many cards can run at once. An ended card leaves the screen when a new one needs its place.
+    package var runningCardsMax: Int = Limits.activitiesPerDevice
+    /// Whether, while several cards run, a low-priority push waits briefly and is lost to one for another card.
+    /// Nil follows `PhoneRules.isRealistic`.
+    package var keepsLastLowPriority: Bool?
+    /// Whether the start budget applies even without `PhoneRules.isRealistic`.
+    package var hasStartBudget: Bool = false
 
     /// How long a push waits with `keepsLastLowPriority`.
     static let lowPriorityWaitMilliseconds: Int64 = 2_000

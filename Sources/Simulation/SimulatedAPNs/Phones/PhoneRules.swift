@@ -30,7 +30,8 @@ package struct PhoneRules: Hashable, Sendable {
 
     /// Takes one push from a budget of `size`. Returns false if the phone drops the push.
     func spend(_ budget: inout Bucket, size: Int, now: Int64) -> Bool {
-        guard size > 0, let period = realMilliseconds(budgetPeriodSeconds) else { return true }
+        guard size > 0 else { return true }
+        let period: Int64 = realMilliseconds(budgetPeriodSeconds) ?? Int64(budgetPeriodSeconds) * 1_000
         return budget.take(burst: size, refillMilliseconds: max(1, period / Int64(size)), nowMilliseconds: now)
     }
 

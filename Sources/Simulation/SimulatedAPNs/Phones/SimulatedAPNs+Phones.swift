@@ -106,22 +106,32 @@ extension SimulatedAPNs {
         Coverage(of: device.activities.map { activities[$0].lifetime }, now: clockMilliseconds)
     }
 
-    /// Whether a phone can take this card. Dismissed cards take no room.
+    /// Whether a phone can take this card. Ended cards take no room.
     func hasRoom(for activity: Activity, _ now: Int64) -> Bool {
         let device = devices[activity.device]
         if case .channel = activity.way, !device.profile.supportsChannels { return false }
         guard device.profile.activitiesEnabled else { return false }
-        if let limit = device.profile.runningCardsMax {
-            return device.activities.count { !activities[$0].hasEnded(by: now) } < limit
-        }
-        let visible = device.activities.count { activities[$0].lifetime.status(at: now) != .dismissed }
-        return visible < Limits.activitiesPerDevice
+        return runningCardCount(on: activity.device, now) < device.profile.runningCardsMax
+    }
+
+    func runningCardCount(on device: Int, _ now: Int64) -> Int {
+        devices[device].activities.count { !activities[$0].hasEnded(by: now) }
+    }
+
+    /// Dismisses the oldest ended card if the screen has no place for another.
+    mutating func makeRoom(on device: Int, _ now: Int64) {
+        let visible: [Int] = devices[device].activities.filter { activities[$0].lifetime.status(at: now) != .dismissed }
+        guard visible.count >= devices[device].profile.runningCardsMax,
+            let ended = visible.first(where: { activities[$0].hasEnded(by: now) })
+        else { return }
+        try? endActivity(ended, by: .timeLimit, immediately: true, now: now)
     }
 
     /// Charges a start to the phone's budget. Returns false if the phone drops it.
     mutating func admitStart(on device: Int, _ now: Int64) -> Bool {
         let (profile, phones) = (devices[device].profile, rules.phones)
         guard profile.activitiesEnabled, profile.supportsPushToStart else { return false }
+        guard phones.isRealistic || profile.hasStartBudget else { return true }
         if phones.spend(&devices[device].startBudget, size: phones.startBudget, now: now) { return true }
         counters.overBudget += 1
         return false

@@ -10,8 +10,8 @@ public enum Limits {
     public static let activities = 400_000
     /// Push tokens of all kinds.
     public static let tokens = 400_000
-    /// Activities one device carries; a start beyond is dropped (`targetMaximumExceeded`, Docs/APNs.md 4.7).
-    public static let activitiesPerDevice = 8
+    /// Cards that run on one device; a start beyond is dropped (`targetMaximumExceeded`, Docs/APNs.md 5.7).
+    public static let activitiesPerDevice = 5
     /// Groups of devices that follow every new channel.
     public static let standingFollowers = 1_000
     /// Bundle IDs for which one offline device has a message stored.

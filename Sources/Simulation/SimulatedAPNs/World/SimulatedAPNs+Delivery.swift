@@ -15,7 +15,7 @@ extension SimulatedAPNs {
                 continue
             }
             activities[index].offered = message.sequence
-            if isDirect, !isDisplaceable(message, on: activities[index].device) {
+            if isDirect, !isDisplaceable(message, forActivity: index, now) {
                 arrive(message, atActivity: index, now)
             } else {
                 dispatch(Delivery(target: .activity(index), message: message), now)
@@ -53,8 +53,10 @@ extension SimulatedAPNs {
             return
         }
         var delay = rules.phones.delayMilliseconds(of: delivery.message)
-        if case .activity(let index) = delivery.target, isDisplaceable(delivery.message, on: activities[index].device) {
-            devices[activities[index].device].lastLowPriority = delivery.message.sequence
+        var delivery = delivery
+        if case .activity(let index) = delivery.target, isDisplaceable(delivery.message, forActivity: index, now) {
+            devices[activities[index].device].lastLowPriority = (delivery.message.sequence, index)
+            delivery.isDisplaceable = true
             delay = max(delay, PhoneProfile.lowPriorityWaitMilliseconds)
         }
         guard faults.reorderMilliseconds > 0 || delay > 0 else { return arrive(delivery, now) }
@@ -62,13 +64,14 @@ extension SimulatedAPNs {
             counters.lost += 1
             return
         }
-        var delivery = delivery
         delivery.isOnPhone = delay > 0
         underWay.push(delivery, due: now + delay + random.below(faults.reorderMilliseconds + 1))
     }
 
-    private func isDisplaceable(_ message: Message, on device: Int) -> Bool {
-        message.timing.isLowPriority && devices[device].profile.keepsLastLowPriority
+    private func isDisplaceable(_ message: Message, forActivity index: Int, _ now: Int64) -> Bool {
+        let device: Int = activities[index].device
+        return message.timing.isLowPriority && devices[device].profile.keepsLastLowPriority ?? rules.phones.isRealistic
+            && runningCardCount(on: device, now) > 1
     }
 
     /// A delivery reaches its device, if that is still online.
@@ -80,7 +83,9 @@ extension SimulatedAPNs {
                 return
             }
             let (message, device) = (delivery.message, activities[index].device)
-            if isDisplaceable(message, on: device), message.sequence < devices[device].lastLowPriority {
+            if delivery.isDisplaceable, let last = devices[device].lastLowPriority, last.sequence > message.sequence,
+                last.activity != index
+            {
                 counters.lost += 1
                 return
             }

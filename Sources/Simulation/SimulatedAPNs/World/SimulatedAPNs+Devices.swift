@@ -183,6 +183,7 @@ extension SimulatedAPNs {
     /// Puts an activity into the world and on its device; nil when there is no room.
     mutating func add(_ activity: Activity, _ now: Int64) -> Int? {
         guard activities.count < Limits.activities, hasRoom(for: activity, now) else { return nil }
+        makeRoom(on: activity.device, now)
         let index = activities.count
         activities.append(activity)
         activities[index].lifetime = CardLifetime(startedAt: now, rules: rules.phones)

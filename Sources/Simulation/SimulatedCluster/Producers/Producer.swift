@@ -7,7 +7,7 @@ final class Producer {
     /// The producer makes no new events while this many are unanswered.
     static let unansweredMax = 12
     /// The most instances started by push, to stay within a device's limits on starts per hour and on activities.
-    static let startsMax = 6
+    static let startsMax = 5
     /// One of so many events is important. All of those ask for receipts.
     static let importantEvery = 21
     /// How many of a name's last events `status` is promised to know.
