@@ -33,15 +33,21 @@ package struct CardSuccession {
         return tokens.tokenToEnd(of: plan.ledger.device(at: place), instance: plan.instance, keyState)
     }
 
-    /// Whether a removal is only that of a card with a successor.
+    /// Whether a removal is only that of a card with a successor, or of a forgotten activity with the same name.
     package func isOfOldCard(_ input: RegisterInput, _ end: ActivityEnd?, in keyState: KeyState?) -> Bool {
-        guard let keyState, let plan = records[keyState], plan.ledger.hasCards else { return false }
+        guard let keyState, let plan = records[keyState], plan.ledger.hasCards || input.generation != nil else {
+            return false
+        }
         let row: TokenRow? = tokens.active[input.destination]?.row ?? tokens.quarantine[input.destination]?.row
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
         guard plan.instance == row?.instance ?? input.instance ?? keyState.instance else { return false }
+        // A guest who has just signed in reports cards whose record has not moved yet.
+        let guest: Int? = plan.ledger.place(of: DeviceName(app: device.app, user: [], device: device.device))
+        if let generation = input.generation, generation > 0, row == nil, device.isNamed, plan.hasAllRecords {
+            let own: [CardRecord] = [plan.place(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
+            guard own.contains(where: { $0.mayHaveSent(generation) }) else { return true }
+        }
         guard let place = place(of: device, in: plan) else {
-            // A guest who has just signed in reports cards whose record has not moved yet.
-            let guest: Int? = plan.ledger.place(of: DeviceName(app: device.app, user: [], device: device.device))
             return guest.flatMap(plan.ledger.card)?.hasRetired(input.generation ?? 0) == true
         }
         var removal: TokenRemoval = TokenRemoval(token: .unknown, end: end, generation: input.generation)

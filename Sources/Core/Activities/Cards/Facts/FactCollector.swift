@@ -111,6 +111,7 @@ final class FactCollector {
                 entry.reportedAt, entry.generation > 0 ? [card] : [], true
             )
         }
+        seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
         let provider: PushProvider =
             device?.token?.destination.provider ?? (sent.marks.contains(.subscribedByStart) ? .fcm : .apns)
         seen.phone = Seen.Capabilities(provider)
@@ -170,11 +171,13 @@ final class FactCollector {
         let cards: [ReportedCard] = profile.cards.filter { card in
             // A card that the app has started itself need not know its instance.
             card.activity[...] == plan.keyState.stem.ownNameBytes
-                && (card.generation == 0 || isCurrent && card.instance == plan.instance)
+                && (card.generation == 0 || card.instance == plan.instance)
         }
         let identifies: Bool = context.settings.cardPolicies[plan.ledger.app] != nil
         return Seen(
-            reportedAt: identifies ? profile.cardsReportedAt : 0, cards: cards,
+            reportedAt: identifies ? profile.cardsReportedAt : 0,
+            cards: isCurrent ? cards : cards.filter { $0.generation == 0 },
+            highestGeneration: cards.reduce(0) { max($0, $1.generation) },
             isComplete: profile.cards.count < ReportedCard.countMax)
     }
 
@@ -215,13 +218,11 @@ final class FactCollector {
     }
 
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
-    /// After a restore, records may merely be missing.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
         // A guest's card may be about to pass to this user, unless it has passed to another.
         let guest: Int? = plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device))
         return plan.ledger.place(of: name) == nil
-            && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false
-            && plan.anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } == true
+            && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
             && audiences.request(including: name, card: nil, in: plan) == nil
     }
 }

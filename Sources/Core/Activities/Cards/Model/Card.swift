@@ -52,10 +52,11 @@ struct Card: Hashable, Sendable {
 
     /// This new start, with what it keeps of the one before.
     func following(_ former: Card?, for purpose: StartPurpose) -> Card {
-        guard let former else { return self }
         var card: Card = self
-        guard purpose != .first else {
-            card.floor = former.floor > 0 ? generation : 0
+        guard let former, purpose != .first else {
+            // Generations that the record has not sent are those of an earlier activity of this name.
+            let skipsGenerations: Bool = Int(generation) > Int(former?.generation ?? 0) + 1
+            card.floor = skipsGenerations || former?.floor ?? 0 > 0 ? generation : 0
             return card
         }
         (card.floor, card.confirmed) = (former.floor, former.isReplacing ? former.confirmed : former.generation)

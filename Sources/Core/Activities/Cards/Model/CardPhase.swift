@@ -55,6 +55,8 @@ enum CardPhase: Hashable {
         }
     }
 
+    /// Whether the record of the phone's former name can still add something.
+    var mayInherit: Bool { isVacant || isRevoked }
     var isSent: Bool { if case .sent = self { true } else { false } }
     var isClosed: Bool { if case .closed = self { true } else { false } }
     var isRevoked: Bool { if case .revoked = self { true } else { false } }

@@ -25,6 +25,9 @@ struct CardRecord: Hashable {
 
     var isRetired: Bool { card?.isRetired == true }
 
+    /// Whether a start with this generation may have left.
+    func mayHaveSent(_ generation: UInt16) -> Bool { card.map { generation <= $0.generation } ?? marks.contains(.sent) }
+
     /// A card's whole life. An event that does not fit the phase changes nothing.
     mutating func apply(_ event: CardEvent, now: Int64) -> CardEffects {
         defer { withdrawIfRetired() }
@@ -34,18 +37,19 @@ struct CardRecord: Hashable {
         case .adopted(let own) where phase.isVacant:
             return [begin(.showing(.token), adding: .tokenReported, now), own == nil ? [] : setCard(own)]
         case .inherited(let former, let keepsCard) where phase.isVacant: return inherit(former, keepsCard, now)
+        case .inherited(let former, _) where phase.isRevoked: return retire(upTo: former, now)
 
         case .offered(let new, .first) where phase == .sending:
             return [
                 enter(.sending, adding: [.sent, new.isOnChannel ? .onChannel : []], now), succeed(by: new, .first),
             ]
         case .offered(let new, let purpose) where purpose != .first && phase.mayHaveCard:
-            return succeed(by: new, purpose)
+            return [keepChannel(beside: new, now), succeed(by: new, purpose)]
         case .answered(let answer, .first, let subscribes):
             return [noteInCard(answer, now), settleFirstStart(answer, now), .awaitToken.when(!subscribes)]
         case .answered(let answer, _, let subscribes):
             return [noteInCard(answer, now), settleReplacement(answer, subscribes, now)]
-        case .answerLost where phase == .sending || phase.mayHaveCard: return enter(.sent(.unknown), now)
+        case .answerLost where phase == .sending || phase.isSent: return enter(.sent(.unknown), now)
         case .fallbackSent: return enter(phase, adding: .hadFallback, now)
 
         case .tokenRegistered(let generation, let isCertain) where takesToken(of: generation, isCertain):
@@ -119,6 +123,11 @@ struct CardRecord: Hashable {
         return setCard(new.following(card, for: purpose))
     }
 
+    /// Once a card with a token is the latest, only the phase says that the older one may get the channel's alerts.
+    private mutating func keepChannel(beside new: Card, _ now: Int64) -> CardEffects {
+        card?.isOnChannel == true && !new.isOnChannel && phase.isSent ? enter(.showing(.channel), now) : []
+    }
+
     private mutating func noteInCard(_ answer: StartAnswer, _ now: Int64) -> CardEffects {
         guard let sent = card else { return [] }
         var next: Card? = sent
@@ -154,11 +163,11 @@ struct CardRecord: Hashable {
         return [enter(phase == .sending ? next : phase, now), effects, .flush.when(phase == .waiting)]
     }
 
-    /// A replacement that fails leaves the phase alone, and so does one whose predecessor has a token.
+    /// A replacement that fails leaves the phase alone, and so does one that a token has yet to confirm.
     private mutating func settleReplacement(_ answer: StartAnswer, _ subscribes: Bool, _ now: Int64) -> CardEffects {
         if case .givenBack = answer { return .flush }
         let isOnChannel: Bool = card?.isOnChannel == true
-        guard answer == .accepted, phase.mayHaveCard, phase != .showing(.token) else {
+        guard answer == .accepted, phase.isSent || isOnChannel && phase == .showing(.channel) else {
             return .checkBroadcast.when(isOnChannel)
         }
         marks.remove(.onChannel)
@@ -203,6 +212,12 @@ struct CardRecord: Hashable {
     }
 
     // MARK: Another name
+
+    private mutating func retire(upTo former: CardRecord, _ now: Int64) -> CardEffects {
+        guard let highest = former.card?.generation, highest > card?.generation ?? 0 else { return [] }
+        card?.generation = highest
+        return retire(as: .withdrawn, now)
+    }
 
     private mutating func inherit(_ former: CardRecord, _ keepsCard: Bool, _ now: Int64) -> CardEffects {
         var (next, inherited): (CardPhase, Card?) = (former.phase, former.card)

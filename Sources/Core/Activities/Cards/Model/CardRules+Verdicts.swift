@@ -135,7 +135,6 @@ extension CardRules {
         let isFormerNewer: Bool = sent.card?.generation ?? 0 < former.card?.generation ?? 0
         if former.phase.isVacant, hasRecord, !isFormerNewer { return nil }
         let keepsCard: Bool = former.card == nil || hasSameDeviceID && isFormerNewer
-        // A producer's end for the user also covers the user's new installations.
-        return !keepsCard && isRevoked ? nil : .inherited(former, keepsCard: keepsCard)
+        return .inherited(former, keepsCard: keepsCard && !isRevoked)
     }
 }

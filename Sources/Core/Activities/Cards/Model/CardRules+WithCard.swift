@@ -134,13 +134,25 @@ extension CardRules {
         card.isOnChannel || seen.hasToken || card.isRenewing || card.wasSeen && sent.phase != .showing(.token)
     }
 
+    /// Whether the token or channel that gets the updates is still that of an older card.
+    private var awaitsSuccessorToken: Bool {
+        sent.card.map { $0.isReplacing && !$0.isOnChannel && !seen.phone.subscribesAtStart } ?? false
+    }
+
+    private var hasLostPredecessor: Bool {
+        guard awaitsSuccessorToken, seen.isComplete, let card = sent.card else { return false }
+        return !seen.cards.contains { $0.isCurrent && $0.generation < card.generation }
+    }
+
     /// The reason of a card that needs no start.
     private func condition(_ sighting: Sighting) -> CardReason {
         if sighting == .missing { return .startLost }
+        if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }
         if let card = sent.card, now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + seen.lifetime {
             return .timeLimit
         }
+        if awaitsSuccessorToken, seen.hasToken || sent.phase == .showing(.channel) { return .replacing }
         if seen.hasToken { return .shown }
         switch sent.phase {
         case .showing(.channel): return seen.listsCards && sighting == .unknown ? .awaitingPhone : .shown

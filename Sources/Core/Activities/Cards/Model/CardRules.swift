@@ -37,7 +37,12 @@ struct CardRules {
     }
 
     /// A producer's end for a user also covers that user's devices without a card of their own.
-    var isRevoked: Bool { sent.phase.isRevoked || wanted.isUserRevoked && sent.card == nil }
+    var revocation: CardPhase.Revocation? {
+        if case .revoked(let scope) = sent.phase { return scope }
+        return wanted.isUserRevoked && sent.card == nil ? .user : nil
+    }
+
+    var isRevoked: Bool { revocation != nil }
     var identifiesCards: Bool { wanted.policy != nil }
     var renews: Bool { wanted.policy?.renews == true }
     var hasActivitiesOff: Bool { wanted.activitiesEnabled == false }

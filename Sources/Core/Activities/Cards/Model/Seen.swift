@@ -22,6 +22,8 @@ struct Seen {
     var missingSince: Int64?
     /// The entries of the last list for this instance.
     var cards: [ReportedCard] = []
+    /// The highest generation that a list has for this name and instance, even if it is older than the activity.
+    var highestGeneration: UInt16 = 0
     /// False if the list may have been cut short.
     var isComplete: Bool = true
 

@@ -74,6 +74,8 @@ final class StartPlan {
     }
 
     var instance: UInt32 { ledger.instance }
+    /// Whether every start that was sent is in the ledger. After a restore, some may be missing.
+    var hasAllRecords: Bool { anchor.map { !$0.storedEvent.isRetired || $0.isCancelled } ?? false }
 
     func hasEnded(now: Moment) -> Bool { !isCurrent || keyState.hasEnded && keyState.newest?.isDue(now: now) == true }
 

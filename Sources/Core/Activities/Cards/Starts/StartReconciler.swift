@@ -242,8 +242,8 @@ final class StartReconciler {
             devices = found.filter { device in
                 guard let place = plan.ledger.place(of: device) else { return true }
                 let sent: CardRecord = plan.ledger.record(at: place)
-                if !sent.phase.isVacant { request.skip(sent) }
-                return sent.phase.isVacant
+                if !sent.phase.mayInherit { request.skip(sent) }
+                return sent.phase.mayInherit
             }
         } while devices.isEmpty && room > 0 && request.walks[provider].isInPass && seen < Self.devicesPerTurn / 2
         if provider.hasChannels, awaitsChannel(for: devices, of: request) {

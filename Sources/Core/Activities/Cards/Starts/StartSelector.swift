@@ -102,7 +102,7 @@ final class StartSelector {
             var known: Int? = plan.ledger.place(of: name)
             var facts: CardFacts = collector.facts(
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
-            if facts.sent.phase.isVacant, let heir = inherit(facts, at: known, in: plan) {
+            if facts.sent.phase.mayInherit, let heir = inherit(facts, at: known, in: plan) {
                 (known, facts.rules.sent) = (heir, plan.ledger.record(at: heir))
                 // The inherited record stands for the former names.
                 facts.rules.seen.hadFallbackBefore = false
@@ -135,7 +135,7 @@ final class StartSelector {
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, producer, for: request) }
         // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
-        let highest: UInt16 = facts.seen.cards.reduce(facts.sent.card?.generation ?? 0) { max($0, $1.generation) }
+        let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(
             place: place, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
             generation: min(highest, .max - 2) + 1, isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
@@ -188,7 +188,13 @@ final class StartSelector {
                 from: plan.ledger.record(at: former),
                 hasSameDeviceID: plan.ledger.device(at: former).device == facts.name.device, hasRecord: known != nil)
         else { return nil }
+        var heir: Int? = known
+        // A producer's end covers the card that the phone brings along, and its token may be under either name.
+        if let scope = facts.rules.revocation {
+            editor.apply(.withdrawn(endsToken: true), at: former, in: plan)
+            heir = editor.apply(.revoked(scope), to: facts.name, at: known, marks: facts.sent.marks, in: plan)
+        }
         editor.apply(.movedAway, at: former, in: plan)
-        return editor.apply(event, to: facts.name, at: known, in: plan)
+        return editor.apply(event, to: facts.name, at: heir, in: plan)
     }
 }

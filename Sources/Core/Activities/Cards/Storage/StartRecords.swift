@@ -171,7 +171,8 @@ final class StartRecords {
                 let names = StartPageRows.encodeNames(page.places, of: plan.ledger)
                 context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
             }
-            let states = StartPageRows.encodeStates(page.places, of: plan.ledger)
+            let states = StartPageRows.encodeStates(
+                page.places, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes))
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
         holdHandoff(plan.keyState.shard)

@@ -106,12 +106,16 @@ enum StartPageRows {
         return isValid ? names : nil
     }
 
-    static func encodeStates(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
+    /// `withWaits` needs `FeatureLevel.Feature.waitTimes`.
+    static func encodeStates(_ places: Range<Int>, of ledger: StartLedger, withWaits: Bool = true) -> [UInt8] {
         var states = places.map(ledger.status)
+        let latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        let hasWaits: Bool = withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
         var cards: [StoredCard?] = ledger.hasCards ? places.map(ledger.storedCard) : []
         return Coder.encode(capacity: 16 + 2 * places.count + 4 * cards.count) { coder in
             code(&states, &coder)
-            if !cards.isEmpty { StoredCard.code(&cards, &coder) }
+            if !cards.isEmpty || hasWaits { StoredCard.code(&cards, &coder) }
+            if hasWaits { codeWaits(&states, &coder) }
         }
     }
 
@@ -122,7 +126,9 @@ enum StartPageRows {
             code(&states, &coder)
             guard coder.remaining > 0 else { return }
             StoredCard.code(&cards, &coder)
-            coder.require(cards.count == states.count)
+            let hasWaits: Bool = coder.remaining > 0
+            coder.require(cards.count == states.count || cards.isEmpty && hasWaits)
+            if hasWaits { codeWaits(&states, &coder) }
         }
         return isValid ? (states, cards) : nil
     }
@@ -137,6 +143,16 @@ enum StartPageRows {
     ) -> NameRanges {
         let first = coder.place(of: user, limit: DeviceName.bytesMax, prefix: .oneByte)
         return (first, coder.place(of: device, limit: DeviceName.bytesMax, prefix: .oneByte))
+    }
+
+    /// The seconds by which each wait for a token precedes the page's latest time, so that a new owner continues it.
+    private static func codeWaits(_ states: inout [StoredStatus], _ coder: inout Coder) {
+        let latest: Int64 = states.reduce(0) { max($0, $1.since) }
+        for index in states.indices where states[index].awaitsToken {
+            var seconds: UInt64 = UInt64(clamping: (latest &- states[index].since) / 1_000)
+            coder.scaled(&seconds)
+            states[index].since = latest - 1_000 * Int64(min(seconds, UInt64(latest / 1_000)))
+        }
     }
 
     /// Only failed records keep their own time, which decides about a retry. The others get the page's latest.
