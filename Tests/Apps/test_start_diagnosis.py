@@ -1,6 +1,7 @@
 """What `why` and `budget` say about devices with and without a card."""
 
 import json
+import re
 import time
 import unittest
 
@@ -80,6 +81,73 @@ class StartDiagnosisTests(unittest.TestCase):
         self.cluster.run(f"import {backup}")
         for text in ("on", "mixed"):
             self.expect(text, 1, "The channel of mixed was lost")
+
+    def publish(self, name, query, **aps):
+        self.cluster.call(f"POST {APP}/activities/{name}/events?{query}", {"aps": START["aps"] | aps}, name)
+
+    def says(self, text, pattern):
+        """Waits until the first line matches, and returns the whole answer."""
+        command = f"why {text}"
+
+        def first_line():
+            return self.cluster.run(command, statuses=(0, 1)).splitlines()[0]
+
+        wait_for(f"{command}: {pattern}", lambda: re.search(pattern, first_line()), 60, pause=0.1)
+        return self.cluster.run(command, statuses=(0, 1))
+
+    def test_everyday_causes_are_named(self):
+        self.begin("identify_cards = true")
+        topics = {"idle": [], "typo": [], "ends": ["u2"], "stays": ["u2"], "gone": ["u2"], "booked": [], "fan": ["cup"]}
+        for (user, followed), token in zip(topics.items(), self.tokens(len(topics)), strict=True):
+            self.follow(user, followed, token, os_version="17.4" if user == "ends" else "18.2")
+        self.follow("other", ["u5"], "ab" * 32)
+        later = f"not_before_ms={int(time.time()) + 3600}000"
+        self.publish("quiet", "user=idle&end_after_idle_s=1")
+        self.publish("parking", "user=typo", **{"attributes-type": "Mach"})
+        self.publish("order", "user=nobody")
+        self.publish("booking", f"user=booked&{later}")
+        self.publish("final", f"topic=cup&{later}")
+        self.start("u2")
+        for name in ("booking", "final"):
+            self.cluster.call(f"POST {APP}/activities/{name}/schedule/cancel", {})
+        wait_for("the starts", lambda: self.funnel("u2")["accepted"] == 3)
+
+        self.expect("booked", 0, "^The start of booking was cancelled .* ago")
+        self.expect("fan", 0, "^The start of final was cancelled .* ago")
+        self.expect("nobody", 1, "^The start of order is for user nobody, who has no registered device")
+        self.expect("stays", 0, "started on a channel.* the card is unconfirmed")
+        self.assertNotIn("u2", self.says("other", "has no activity"))
+        for text in ("typo", "parking"):
+            self.assertNotIn("Register", self.says(text, "attributes type Mach, but .* token is for Match"))
+        for text in ("idle", "quiet"):
+            self.says(text, r"^Carillon ended quiet at \d{4}-.* UTC, .* ago, because .* end_after_idle_s")
+
+        for user, field in [("ends", "end_topics"), ("gone", "end_topics"), ("stays", "remove_topics")]:
+            self.cluster.call(f"POST {APP}/devices", {"user": user, "device": "phone", field: ["u2"]})
+        self.says("ends", "^The device unfollowed u2 .* ago.* Carillon therefore ended the card of u2")
+        self.says("gone", "^The device unfollowed u2 .* That ended the card of u2.* the app removes it")
+        self.says("stays", "no longer follows a topic of u2. Its card still gets updates")
+
+    def test_a_restarted_simulator_has_forgotten_its_tokens(self):
+        self.begin("")
+        self.follow("ann", [], self.tokens(1)[0])
+        self.cluster.stop(["simulator"], kill=False)
+        self.cluster.start_simulator([])
+        self.publish("ride", "user=ann")
+        for text in ("ann", "ride"):
+            answer = self.says(text, "BadDeviceToken")
+            self.assertIn("forgets its phones when it restarts", answer)
+            self.assertNotIn("Xcode", answer)
+
+    def test_null_fields_do_not_refuse_an_event(self):
+        self.begin("")
+        self.follow("ann", [], self.tokens(1)[0])
+        nulls = {"stale-date": None, "dismissal-date": None, "relevance-score": None}
+        body = {"aps": nulls | START["aps"] | {"alert": ALERT | {"sound": None}}}
+        ack = self.cluster.call(f"POST {APP}/activities/ride/events?user=ann", body, "start")
+        self.assertEqual([warning["rule"] for warning in ack["warnings"]], ["date-null"] * 2 + ["aps-null"] * 2)
+        wait_for("the start", lambda: self.funnel("ride")["accepted"])
+        self.assertIn("(date-null)", self.cluster.run("lint --kind start --publish -", json.dumps(body)))
 
     def test_followers_behind_the_ceiling_are_shown_as_waiting(self):
         self.begin("cluster_per_second = 1")

@@ -200,7 +200,7 @@ def answer_a_customer(page, views):
     page.wait_for_selector(".lead:has-text('13 followers')")
     page.click("main a:has-text('fan0')")
     page.wait_for_selector(".verdict:has-text('It follows match/rde')")
-    page.wait_for_selector(".device:has-text('subscribed on a channel'):has-text('Starts of all types')")
+    page.wait_for_selector(".device:has-text('started on a channel'):has-text('Starts of all types')")
     page.click("nav a:text-is('Scheduled')")
     page.wait_for_selector("tr:has-text('match/replay'):has-text('in 1 h'):has-text('match/blue (no follower)')")
     page.goto(ADDRESS + "/console/names?status=live")

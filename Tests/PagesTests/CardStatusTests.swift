@@ -49,7 +49,7 @@ import Wire
             "token-lost": "no longer registered", "no-start-token": "push-to-start", "refused": "rejected",
             "limited": "hourly", "too-late": "no longer takes", "activities-off": "turned off",
             "dismissed": "The user dismissed", "not-in-audience": "no card", "signed-out": "signed out",
-            "of-a-later-release": "status of-a-later-release",
+            "phone-full": "five running cards", "of-a-later-release": "status of-a-later-release",
         ]
         for (reason, words) in Array(fine) + Array(causes) {
             expect(why(card: ["reason": .string(reason)]), isWell: fine[reason] != nil, words)
@@ -64,6 +64,20 @@ import Wire
         expect(why(card: ["reason": "shown"], key: ["is_channel_lost": true]), isWell: true, "APNs accepted")
         expect(why(card: onChannel, device: ["signed_out_at_ms": 1]), isWell: false, "only the app can end it")
         expect(why(card: ["reason": "scheduled"], device: ["activities_enabled": false]), isWell: false, "turned off")
+    }
+
+    @Test func aChannelCardIsCertainOnlyIfThePhoneListsIt() {
+        expect(why(card: ["reason": "shown", "is_on_channel": true]), isWell: true, "the card is unconfirmed")
+        let listed: JSONValue = ["reason": "shown", "is_on_channel": true, "reported_at_ms": 1]
+        expect(why(card: listed), isWell: true, "The card is subscribed on a channel.")
+    }
+
+    @Test func theUnrelatedTopicsOfAnOlderNodeAreLeftOut() {
+        let found: Answer = why([
+            "devices": [["user": "ann", "device": "new", "seen_at_ms": 1]],
+            "topics_in_use": [["activity": "line/u5", "topic": "line.u2", "likeness": 0]],
+        ])
+        #expect(found.text.contains("has no activity") && !found.text.contains("line"))
     }
 
     @Test func demotionIsNamedOnlyWhereItHappens() {

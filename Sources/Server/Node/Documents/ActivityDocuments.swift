@@ -154,6 +154,11 @@ struct ActivityDocuments {
                 if let token = row.token { json.object("token") { json in write(token, &json) } }
                 if let start = row.start { json.object("start") { json in write(start, &json) } }
             }
+            json.array("unregistered", found.unregistered) { row, json in
+                json.members(of: row.recipient)
+                if let time = row.cancelledAt { json.member("cancelled_at_ms", time) }
+                json.object("name") { json in write(row.name, &json) }
+            }
         }
     }
 
@@ -184,6 +189,7 @@ struct ActivityDocuments {
         if !row.deferral.isEmpty { json.member("deferral", row.deferral) }
         if let id = row.newChannelID { json.member("new_channel_id", String(decoding: id, as: UTF8.self)) }
         json.member("is_tokenless", row.isTokenless)
+        if isSimulated(settings.apps.first { $0.name == row.key.app }) { json.member("is_simulated", true) }
         json.count("tokens", row.tokenCount)
         json.count("on_channel", row.onChannelCount)
         json.count("refused", row.refusedCount)
@@ -321,7 +327,10 @@ struct ActivityDocuments {
         if token.destination.provider == .fcm { json.member("is_subscriber", token.destination.kind == .token) }
         if token.isOnChannel { json.member("is_on_channel", true) }
         json.member("quarantine", token.fault?.name ?? "")
+        if isSimulated(settings.apps[Int(token.destination.app)]) { json.member("is_simulated", true) }
     }
+
+    private func isSimulated(_ app: AppSettings?) -> Bool { app?.environment == .simulator }
 
     private func write(_ start: ActivityStart, _ json: inout JSONWriter) {
         json.members(of: start.name)

@@ -20,9 +20,11 @@ struct DeviceDocuments {
     /// The devices, and the topics in use that they may have meant to follow.
     func write(_ devices: [DeviceRow], _ json: inout JSONWriter) {
         json.array("devices", devices) { write($0, &$1) }
-        json.array("topics_in_use", topics.resembling(devices, atMost: 5)) { found, json in
-            write(found.row, &json)
-            json.count("likeness", found.likeness)
+        json.array("topics_in_use", topics.resembling(devices, atMost: 5)) { topic, json in
+            write(topic, &json)
+            // Release 0.4 lists unrelated topics too, and its readers sort them by this field.
+            json.count("likeness", topic.name.count)
+            json.member("is_misspelled", true)
         }
     }
 
@@ -63,6 +65,12 @@ struct DeviceDocuments {
         if let time = card.explanation.nextAt { json.member("next_at_ms", time) }
         if let time = card.explanation.reportedAt { json.member("reported_at_ms", time) }
         if let time = card.staleAt { json.member("stale_at_ms", time) }
+        if let time = card.cancelledAt { json.member("cancelled_at_ms", time) }
+        if let mismatch = card.typeMismatch { write(mismatch, &json) }
+        if let topic = card.endedTopic {
+            json.member("ended_topic", String(decoding: topic.name, as: UTF8.self))
+            json.member("topic_ended_at_ms", topic.atMilliseconds)
+        }
     }
 
     func write(_ diagnosis: KeyDiagnosis, _ json: inout JSONWriter) {
@@ -70,10 +78,20 @@ struct DeviceDocuments {
         json.member("platform", diagnosis.provider?.platform ?? "")
         json.tally("token_faults", diagnosis.tokenFaults)
         json.tally("start_refusals", diagnosis.startRefusals)
+        if let mismatch = diagnosis.typeMismatch { write(mismatch, &json) }
         if diagnosis.hasLostChannel { json.member("is_channel_lost", true) }
         if let time = diagnosis.staleAt { json.member("stale_at_ms", time) }
         json.count("priority_10_count", diagnosis.priorityUse.count)
         if let limit = diagnosis.priorityUse.limit { json.count("priority_10_per_hour", limit) }
+    }
+
+    private func write(_ mismatch: TypeMismatch, _ json: inout JSONWriter) {
+        json.object("type_mismatch") { json in
+            json.member("started", String(decoding: mismatch.started, as: UTF8.self))
+            json.name("registered")
+            json.value(.array(mismatch.registered.map { .string(String(decoding: $0, as: UTF8.self)) }))
+            json.count("device_count", mismatch.deviceCount)
+        }
     }
 
     private func write(_ topic: TopicRow, _ json: inout JSONWriter) {

@@ -24,13 +24,16 @@ struct CardStatus {
     private var reason: String { card.text("reason") }
     private var isOnChannel: Bool { card["is_on_channel"]?.bool == true }
     private var nextAt: Int64? { card["next_at_ms"]?.integer }
+    private var cancelledAt: Int64? { card["cancelled_at_ms"]?.integer }
+    private var typeMismatch: Finding? { Finding.typeMismatch(card["type_mismatch"], of: key) }
     private var hasWorkingToken: Bool { token?.text("quarantine") == "" }
 
     /// `isWhole` says that the search has missed no token.
     func finding(isWhole: Bool) -> Finding {
         // The app may start a card itself, whatever has become of the pushed start.
         let isOwn: Bool = hasWorkingToken && ["not-in-audience", "too-late", "no-start-token"].contains(reason)
-        var found: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
+        let own: Finding = reason.isEmpty || isOwn ? undecided(isWhole: isWhole) : decided
+        var found: Finding = cancelledAt == nil ? own.explainingIdleEnd(of: key, now: now) : own
         found.reason = reason
         return found
     }
@@ -48,6 +51,7 @@ struct CardStatus {
     }
 
     private var decided: Finding {
+        if let cancelledAt { return Finding.cancellation(of: key, at: cancelledAt, now: now) }
         if reason == "activity-ended" {
             let failure: Finding? = key.isTokenless ? nil : Finding.problem(of: key, isReached: true)
             return failure ?? Finding(isCause: false, fact: "\(key.link) has ended.")
@@ -69,18 +73,20 @@ struct CardStatus {
             let own: String = device.platform == .android ? "FCM" : "update"
             let way: String = isOnChannel ? "on a channel" : "by its \(own) token"
             let muted: String = card["is_muted"]?.bool == true ? ", with alerts muted" : ""
-            return updateProblem
-                ?? Finding(
-                    isCause: false, fact: "The card is subscribed \(way)\(muted). \(update.fact)", advice: update.advice
-                )
+            // A card on a channel brings no token, so only the phone's list shows that it exists.
+            let fact: String =
+                isOnChannel && card["reported_at_ms"] == nil
+                ? "The device was started \(way)\(muted). It has not listed its cards, so the card is unconfirmed."
+                : "The card is subscribed \(way)\(muted)."
+            return updateProblem ?? Finding(isCause: false, fact: "\(fact) \(update.fact)", advice: update.advice)
         case "renewing":
             return Finding(
                 isCause: false,
                 fact: "The card of \(key.link) is being renewed. The phone has not confirmed the new one.")
         case "replacing":
             return Finding(
-                isCause: false, fact: "The card of \(key.link) is being replaced after a restart or a change of muting."
-            )
+                isCause: false,
+                fact: "The card of \(key.link) is being replaced, as after a restart, a renewal or a change of muting.")
         case "no-update-token":
             return rejection
                 ?? Finding(
@@ -104,7 +110,7 @@ struct CardStatus {
     }
 
     private var rejection: Finding? {
-        Finding.rejection(token?.text("quarantine") ?? "", app: key.app, on: device.platform).map {
+        Finding.rejection(of: token ?? [:], app: key.app, on: device.platform).map {
             Finding(fact: "The card of \(key.link) gets no updates. \($0.fact)", advice: $0.advice)
         }
     }
@@ -115,7 +121,9 @@ struct CardStatus {
         switch reason {
         case "scheduled":
             let fact: HTML = "\(key.link) is scheduled for \(Format.due(nextAt ?? now, now: now))."
-            guard device.isOff || device.lacksStartToken else { return Finding(isCause: false, fact: fact) }
+            guard device.isOff || device.lacksStartToken || typeMismatch != nil else {
+                return Finding(isCause: false, fact: fact)
+            }
             let obstacle: Finding = device.isOff ? Self.off(key, on: device.platform) : tokenless
             return Finding(fact: "\(fact) \(obstacle.fact)", advice: obstacle.advice)
         case "starting":
@@ -152,6 +160,7 @@ struct CardStatus {
         switch reason {
         case "activities-off": return Self.off(key, on: device.platform)
         case "no-start-token": return tokenless
+        case Finding.phoneFull: return Finding.fullPhone(key)
         case "refused": return Finding.refusal(start?.text("reason") ?? "", of: key)
         case "limited":
             return Finding(
@@ -187,6 +196,7 @@ struct CardStatus {
     }
 
     private var tokenless: Finding {
+        if let typeMismatch { return typeMismatch }
         if let found = Finding.androidCard("no-start-token", of: key) { return found }
         guard device.predatesPushToStart else {
             return Finding(
@@ -214,12 +224,31 @@ struct CardStatus {
                 isCause: false, fact: "A producer has ended the card of \(key.link) for this user or device.",
                 advice: "Only a producer can restart it.")
         case "replaced": Finding(isCause: false, fact: "A newer card of \(key.link) has replaced this one.")
-        case "unfollowed":
-            Finding(
-                isCause: false, fact: "The device no longer follows a topic of \(key.link).",
-                advice: "Unless the card was ended with the topic, it still updates, but is not renewed.")
+        case "unfollowed": unfollowed
         default: nil
         }
+    }
+
+    private var unfollowed: Finding {
+        let fact: HTML = "The device no longer follows a topic of \(key.link)"
+        let state: String = start?.text("state") ?? ""
+        if ["sending", "pending", "unknown", "overdue", "joined", "channel"].contains(state) {
+            return Finding(isCause: false, fact: "\(fact). Its card still gets updates, but is not renewed.")
+        }
+        let advice: String = "Following the topic again brings the card back."
+        guard state == "ended", let time = card["topic_ended_at_ms"]?.integer else {
+            return Finding(isCause: false, fact: "\(fact), and has no card of it.", advice: advice)
+        }
+        let result: HTML =
+            isOnChannel
+            ? "That ended the card of \(key.link). It is on a channel, so the app removes it."
+            : "Carillon therefore ended the card of \(key.link)."
+        return Finding(
+            isCause: false,
+            fact: """
+                The device unfollowed \(.topic(card.text("ended_topic"))) \(Format.duration(now - time)) ago, and \
+                asked to end its cards. \(result)
+                """, advice: advice)
     }
 
     private var signedOut: Finding {

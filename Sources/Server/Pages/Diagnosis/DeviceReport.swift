@@ -85,7 +85,7 @@ struct DeviceReport {
         }
         let keys: [KeyRow] = byKey.values.compactMap { $0[0]["name"] }.map { KeyRow($0, node: "") }
         func rank(_ key: KeyRow) -> (Int, Int64, String) {
-            (key.event == "end" ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
+            (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
         }
         var found: [Finding] = keys.sorted { rank($0) > rank($1) }.map { key in
             var finding: Finding = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now).finding(

@@ -50,14 +50,37 @@ struct Diagnosis {
         keys = keyRows + rows.compactMap { $0["name"] }.map { KeyRow($0, node: "") }
         let now: Int64 = documents.map { $0.metric("time_ms") }.max() ?? 0
         let topics: [JSONValue] = documents.flatMap { $0["topics_in_use"]?.array ?? [] }
-            .sorted { $0.metric("likeness") > $1.metric("likeness") }
+            .filter { $0["is_misspelled"]?.bool == true }
         let missesNothing: Bool = isScanned && silence.isEmpty && unserved == 0
         let devices: [Group] = DeviceReport.all(in: documents).map {
             Group(
                 title: $0.title, findings: $0.findings(isWhole: missesNothing, topicsInUse: topics, now: now),
                 details: $0.tokens(now: now), report: $0)
         }
-        groups = keyRows.map { Self.group(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) } + devices
+        groups =
+            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) } + devices
+            + Self.unregistered(in: documents, besides: devices, now: now)
+    }
+
+    /// The starts for recipients of which nothing else is known, by recipient.
+    private static func unregistered(in documents: [JSONValue], besides devices: [Group], now: Int64) -> [Group] {
+        func recipient(_ start: JSONValue) -> Device { Device(start, app: start["name"]?.text("app") ?? "") }
+        func rank(_ start: JSONValue) -> (Int, Int64) {
+            (start["cancelled_at_ms"] == nil ? 1 : 0, start.metric("name", "accepted_at_ms"))
+        }
+        let known: Set<[String]> = Set(
+            devices.compactMap(\.report?.device).flatMap { [$0.id, [$0.app, $0.user, ""]] })
+        // Each part of a split activity has the start, and a start that was replaced counts as cancelled.
+        var seen: Set<[String]> = []
+        let starts: [JSONValue] = documents.flatMap { $0["unregistered"]?.array ?? [] }.sorted { rank($0) > rank($1) }
+            .filter { seen.insert(recipient($0).id + [$0["name"]?.text("name") ?? ""]).inserted }
+        return starts.map(recipient).filter { !known.contains($0.id) && seen.insert($0.id).inserted }.map { device in
+            var findings: [Finding] = starts.filter { recipient($0).id == device.id }.map {
+                Finding.unregistered($0, now: now)
+            }
+            for index in findings.indices { findings[index].about = device.title }
+            return Group(title: device.title, findings: findings)
+        }
     }
 
     private static func group(of key: KeyRow, events: [JSONValue], now: Int64) -> Group {

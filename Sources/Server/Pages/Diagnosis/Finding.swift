@@ -26,17 +26,30 @@ extension Finding {
 
     /// All that is known of a channel or activity as a whole, the result first. `events` is its timeline, if fetched.
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
-        if key.isCancelled { return [Finding(isCause: false, fact: "The start of \(key.link) was cancelled.")] }
+        if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         let problems: [Finding?] = [
             lostChannel(of: key), failedStart(of: key, events: events) ?? problem(of: key), channelProblem(of: key),
             staleness(of: key, at: key.details["stale_at_ms"]?.integer, now: now),
         ]
         var facts: Set<HTML> = []
-        let found: [Finding] = (problems.compactMap(\.self) + audienceProblems(of: key)).filter {
-            facts.insert($0.fact).inserted
-        }
+        let all: [Finding] = explainingTypes(problems.compactMap(\.self) + audienceProblems(of: key), of: key)
+        let found: [Finding] = all.filter { facts.insert($0.fact).inserted }
         let causes: [Finding] = found.filter(\.isCause)
-        return (causes.isEmpty ? [status(of: key, now: now)] : causes) + found.filter { !$0.isCause }
+        let result: Finding = (causes.first ?? status(of: key, now: now)).explainingIdleEnd(of: key, now: now)
+        return [result] + causes.dropFirst() + found.filter { !$0.isCause }
+    }
+
+    /// Puts a wrong attributes type first. It replaces the findings about missing tokens if it explains them all.
+    private static func explainingTypes(_ found: [Finding], of key: KeyRow) -> [Finding] {
+        guard key.event != "end", let mismatch = typeMismatch(key.details["type_mismatch"], of: key) else {
+            return found
+        }
+        let count: Int64 = key.details.metric("type_mismatch", "device_count")
+        let tokenless: Int64 = key.details.metric("start_counts", "no-start-token")
+        // The node compares a sample of the devices.
+        guard count >= min(tokenless, sampleMin) else { return [mismatch.affecting(count, of: key)] + found }
+        let advice: String = Words.start("no-start-token", on: key.platform).advice
+        return [mismatch.affecting(tokenless, of: key)] + found.filter { $0.advice != advice }
     }
 
     private static func status(of key: KeyRow, now: Int64) -> Finding {
@@ -57,7 +70,7 @@ extension Finding {
     /// The status of a token. `key` is nil for a token that belongs to the device.
     init(token: JSONValue, key: KeyRow?, app: String, now: Int64) {
         let platform: Platform = token.isFCMToken ? .android : .ios
-        if let rejection = Self.rejection(token.text("quarantine"), app: app, on: platform) {
+        if let rejection = Self.rejection(of: token, app: app, on: platform) {
             self = rejection
         } else if let key = key?.seen(on: platform) {
             let first = Finding(fact: "The first update for this token is still pending.")
@@ -102,11 +115,12 @@ extension Finding {
 
     /// A start that failed for this reason.
     static func refusal(_ reason: String, of key: KeyRow) -> Finding {
+        if reason == phoneFull { return fullPhone(key) }
         if ["expired", "ended", "unregistered"].contains(reason) {
             return Finding(fact: "The start of \(key.link) was withdrawn before it was sent (\(reason)).")
         }
         let platform: Platform = Platform(ofReason: reason) ?? key.platform
-        guard let found = Words.tokenFault(reason).flatMap({ rejection($0, app: key.app, on: platform) }) else {
+        guard let found = Words.tokenFault(reason).flatMap({ rejection($0, of: key.seen(on: platform)) }) else {
             return Finding(
                 fact: "\(platform.service) rejected the start of \(key.link)\(reason.isEmpty ? "" : " (\(reason))").",
                 advice: reason.isEmpty ? Words.start("refused", on: platform).advice : Words.reason(reason))
@@ -114,12 +128,20 @@ extension Finding {
         return Finding(fact: "\(key.link) was not started. \(found.fact)", advice: found.advice)
     }
 
-    static func rejection(_ quarantine: String, app: String, on platform: Platform) -> Finding? {
-        fcmRejection(quarantine, app: app, on: platform) ?? apnsRejection(quarantine, app: app)
+    static func rejection(of token: JSONValue, app: String, on platform: Platform) -> Finding? {
+        fcmRejection(token.text("quarantine"), app: app, on: platform)
+            ?? apnsRejection(token.text("quarantine"), app: app, isSimulated: token["is_simulated"]?.bool == true)
     }
 
-    private static func apnsRejection(_ quarantine: String, app: String) -> Finding? {
+    private static func rejection(_ quarantine: String, of key: KeyRow) -> Finding? {
+        fcmRejection(quarantine, app: key.app, on: key.platform)
+            ?? apnsRejection(quarantine, app: key.app, isSimulated: key.isSimulated)
+    }
+
+    private static func apnsRejection(_ quarantine: String, app: String, isSimulated: Bool) -> Finding? {
         switch quarantine {
+        case "wrong-environment" where isSimulated:
+            Finding(fact: "The APNs simulator does not know a token (BadDeviceToken).", advice: Words.simulatorToken)
         case "wrong-environment":
             Finding(
                 fact: "APNs rejected a token as invalid in this environment (BadDeviceToken).",
@@ -220,15 +242,17 @@ extension Finding {
         var found: [Finding?] =
             key.details["token_faults"]?.object?.map { fault in
                 // The node counts by fault only among the first tokens, so their total decides.
-                var finding: Finding? = rejection(fault.name, app: key.app, on: key.platform)?.affecting(
+                var finding: Finding? = rejection(fault.name, of: key)?.affecting(
                     fault.value.integer ?? 0, of: key)
                 if fault.value.integer ?? 0 > sampleMin { finding?.isCause = !key.isFew(key.details.metric("refused")) }
                 return finding
-            } ?? [rejection(key.details.text("quarantine"), app: key.app, on: key.platform)]
+            } ?? [rejection(key.details.text("quarantine"), of: key)]
         guard key.event != "end" else { return found.compactMap(\.self) }
         found +=
             key.details["start_refusals"]?.object?.filter { $0.name != activitiesOff }.map {
-                refusal($0.name, of: key).affecting($0.value.integer ?? 0, of: key)
+                var finding: Finding = refusal($0.name, of: key).affecting($0.value.integer ?? 0, of: key)
+                if $0.name == phoneFull { finding.isCause = false }
+                return finding
             } ?? [starts(of: key, in: "refused")]
         found += ["limited", "no-start-token", "overdue", "unknown"].map { starts(of: key, in: $0) }
         // That is the users' choice, and no fault of the activity.

@@ -81,6 +81,9 @@ struct KeyRow {
 
     var isCancelled: Bool { details["is_cancelled"]?.bool == true }
 
+    /// Whether its app sends to the APNs simulator.
+    var isSimulated: Bool { details["is_simulated"]?.bool == true }
+
     /// The phones that get its updates by token or on a channel; nil from a node that does not count both.
     var phoneCount: Int64? { details["on_channel"]?.integer.map { $0 + details.metric("tokens") } }
 
@@ -145,6 +148,7 @@ struct KeyRow {
     /// What to do about `miss`.
     var remedy: String {
         if outcome == "failed" {
+            if isSimulated, Words.tokenFault(reason) == "wrong-environment" { return Words.simulatorToken }
             // Carillon's own reasons for a failed start are in lower case; those of APNs are capitalised.
             let isOwn: Bool = reason.first?.isLowercase == true
             return AndroidWords.reason(reason)

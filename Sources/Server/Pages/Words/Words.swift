@@ -150,6 +150,10 @@ enum Words {
         }
     }
 
+    static let simulatorToken: String = """
+        The simulator forgets its phones when it restarts: add one with `carillon apns-simulator add`. A real phone \
+        needs the `environment` sandbox or production.
+        """
     static let allowPrompt: String = """
         iOS withholds the token until the user taps Allow on the Lock Screen (Docs/Kit.md#the-allow-prompt). The app \
         must also observe `pushTokenUpdates` in the background.

@@ -35,6 +35,14 @@ package struct CardQueries {
     /// Up to `count` of the activities that have starts.
     package func activities(atMost count: Int) -> [KeyState] { records.plans.last(count).map(\.key) }
 
+    package typealias Request = (targets: StartTargets, attributesType: [UInt8], cancelledAt: Int64?)
+
+    /// Up to `count` of the newest instance's published starts, in no order.
+    package func requests(of keyState: KeyState, atMost count: Int) -> [Request] {
+        let requests: [StartRequest] = records[keyState]?.requests.prefix(count).map(\.value) ?? []
+        return requests.map { ($0.targets, $0.options.attributesType, $0.isCancelled ? $0.dueAt : nil) }
+    }
+
     /// Whether a start was published for the newest instance.
     package func wasStarted(_ keyState: KeyState) -> Bool { records[keyState]?.anchor != nil }
 

@@ -1,4 +1,4 @@
-import CarillonActivityTypes
+package import CarillonActivityTypes
 package import CarillonDelivery
 package import Wire
 
@@ -67,10 +67,10 @@ package struct ChannelWatch: Sendable {
         return now - note.at < Self.replacedMilliseconds
     }
 
-    func problems(now: Int64) -> [ChannelProblems] {
+    package func problems(now: Int64, where matters: (Key) -> Bool) -> [ChannelProblems] {
         var found: [UInt16: ChannelProblems] = [:]
         // Sort, so that the same examples are reported each time.
-        for (key, note) in missing.sorted(by: Self.isBefore) {
+        for (key, note) in missing.sorted(by: Self.isBefore) where matters(key) {
             var problems = found[note.app] ?? ChannelProblems(app: note.app)
             problems.missing += 1
             if problems.firstMissing == nil {
@@ -78,7 +78,7 @@ package struct ChannelWatch: Sendable {
             }
             found[note.app] = problems
         }
-        for (key, note) in replaced.sorted(by: Self.isBefore) where now - note.at < Self.replacedMilliseconds {
+        for (key, note) in replaced.sorted(by: Self.isBefore) where wasReplaced(key, now: now) && matters(key) {
             var problems = found[note.app] ?? ChannelProblems(app: note.app)
             problems.replaced += 1
             problems.lastReplaced = key

@@ -1,7 +1,7 @@
 package import CarillonActivityTypes
 import CarillonCoreTypes
 package import CarillonDelivery
-package import CarillonPrimitives
+import CarillonPrimitives
 package import CarillonRows
 package import Codes
 package import Wire
@@ -70,11 +70,6 @@ package final class KeyStore {
 
     /// The key of a ticket.
     package func key(ofTicket ticket: UInt64) -> Key? { states[ticket: ticket]?.key }
-
-    /// What is wrong with the cluster's channels, by app.
-    package func channelProblems(now: Moment) -> [ChannelProblems] {
-        channels.watch.problems(now: now.bootMilliseconds)
-    }
 
     package func isKnownChannel(_ keyState: KeyState) -> Bool {
         keyState.isChannel && channels[keyState.key] != nil

@@ -21,6 +21,12 @@ extension Key {
     package static let mutedSuffix: String = "/muted"
 
     package var isOfMutedChannel: Bool { name.hasSuffix(Self.mutedSuffix) }
+
+    /// Whether it has the form `auto/ACTIVITY/ID`. A producer's own channel may begin with `auto/` too.
+    package var isOfAutomaticChannel: Bool {
+        let parts: [Substring] = name.split(separator: "/").dropLast(isOfMutedChannel ? 1 : 0)
+        return name.hasPrefix("auto/") && parts.last.map { $0.count >= 10 && UInt64($0, radix: 16) != nil } == true
+    }
 }
 
 extension KeyState {

@@ -8,6 +8,7 @@ package struct KeyDiagnosis: Sendable {
     package var tokenFaults: [String: Int] = [:]
     /// How many starts were refused for each reason.
     package var startRefusals: [String: Int] = [:]
+    package var typeMismatch: TypeMismatch?
     package var hasLostChannel: Bool = false
     /// In milliseconds since 1970.
     package var staleAt: Int64?

@@ -225,7 +225,9 @@ package final class KeyInspector {
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
             if state == .channel { row.onChannelCount += count }
-            if state == .refused, reason != StartState.activitiesOff { row.refusedCount += count }
+            if state == .refused, reason != StartState.activitiesOff, reason != StartState.phoneFull {
+                row.refusedCount += count
+            }
         }
         if let others = keyState.share?.others { row.add(others) }
         return row
@@ -270,6 +272,8 @@ package final class KeyInspector {
         TopicInspector(table: registry.table, cards: cards, appCount: context.settings.apps.count)
     }
 
+    var starts: StartInspector { StartInspector(table: registry.table, cards: cards) }
+
     package func diagnosis(of key: Key, now: Moment) -> KeyDiagnosis {
         guard let keyState = events.keys.states[key] else { return KeyDiagnosis() }
         var found: KeyDiagnosis = KeyDiagnosis(
@@ -285,8 +289,9 @@ package final class KeyInspector {
             else { continue }
             found.tokenFaults[fault.name, default: 0] += 1
         }
-        for (state, reason, count) in startTotals(of: keyState) where state == .refused {
-            found.startRefusals[reason, default: 0] += count
+        for (state, reason, count) in startTotals(of: keyState) {
+            if state == .refused { found.startRefusals[reason, default: 0] += count }
+            if state == .tokenless { found.typeMismatch = found.typeMismatch ?? starts.typeMismatch(in: keyState) }
         }
         found.provider = onlyProvider(of: keyState)
         return found

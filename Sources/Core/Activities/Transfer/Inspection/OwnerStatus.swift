@@ -28,7 +28,23 @@ package final class OwnerStatus {
 
     package var channelCounts: [String: Int] { events.keys.channelCounts }
 
-    package func channelProblems(now: Moment) -> [ChannelProblems] { events.keys.channelProblems(now: now) }
+    /// What is wrong with the cluster's channels, by app. An automatic one matters only while its activity runs, which
+    /// only the activity's owner knows.
+    package func channelProblems(now: Moment) -> [ChannelProblems] {
+        lazy var running: Set<Key> = channelsOfRunningActivities(now: now)
+        return events.keys.channels.watch.problems(now: now.bootMilliseconds) {
+            !$0.isOfAutomaticChannel || running.contains($0)
+        }
+    }
+
+    private func channelsOfRunningActivities(now: Moment) -> Set<Key> {
+        let running = cards.exporter.links.filter { link in
+            guard let keyState = events.keys.keyState(stored: link.row.activity, in: link.shard) else { return false }
+            let hasEnded: Bool = keyState.hasEnded && keyState.newest?.isDue(now: now) == true
+            return link.row.instance == keyState.instance && !hasEnded
+        }
+        return Set(running.map(\.key))
+    }
 
     package func ageOfNewestUnsent(now: Moment) -> Int64 { events.monitor.ageOfNewestUnsent(now: now) }
 

@@ -82,7 +82,11 @@ package final class PhoneLookup {
         var search = PhoneSearch(text: text)
         search.follow(direct, among: Array(known.joined()), isComplete: !isLarge)
         let devices: [DeviceName] = Array(search.sortedDevices.prefix(DeviceTable.devicesPerUserMax))
-        let pairs: [Pair] = self.pairs(devices.filter(\.isNamed), among: activities)
+        let named: [DeviceName] = devices.filter(\.isNamed)
+        let cancellations: [Pair: Int64] = self.cancellations(of: named, among: activities)
+        let pairs: [Pair] = self.pairs(named, among: activities).union(cancellations.keys).sorted {
+            $0.keyState > $1.keyState
+        }
         if isLarge { inUse += indexedTokens(of: devices, pairs) }
 
         // Quarantined tokens come first, since they are the likely reason for the query.
@@ -98,7 +102,7 @@ package final class PhoneLookup {
             else { continue }
             rows.append(row(entry, now))
         }
-        rows += pairs.map { row($0, now) }
+        rows += pairs.map { row($0, cancelledAt: cancellations[$0], now) }
         if context.shards.owns(Shard.registry) {
             for device in devices where rows.count <= Self.phonesMax { rows += tokens(of: device) }
         }
@@ -109,11 +113,28 @@ package final class PhoneLookup {
         let isWhole: Bool =
             (!direct.isEmpty || !isLarge && started.count < scanMax) && hasAllStarts && search.count == devices.count
             && tokens.quarantine.count <= Self.phoneLookMax && rows.count <= Self.phonesMax
-        return PhoneFindings(rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe), isWhole: isWhole)
+        return PhoneFindings(
+            rows: Array(rows.prefix(Self.phonesMax)), devices: devices.map(describe),
+            unregistered: direct.isEmpty ? unregistered(text, among: activities, now) : [], isWhole: isWhole)
+    }
+
+    /// When each device's start was last cancelled, in milliseconds since 1970.
+    private func cancellations(of devices: [DeviceName], among activities: [KeyState]) -> [Pair: Int64] {
+        let times: [(Pair, Int64)] = inspector.starts.cancelledStarts(for: devices, among: activities).map {
+            (Pair(keyState: $0.keyState, device: $0.name), $0.cancelledAt ?? 0)
+        }
+        return Dictionary(times, uniquingKeysWith: max)
+    }
+
+    private func unregistered(_ text: [UInt8], among activities: [KeyState], _ now: Moment) -> [UnregisteredRow] {
+        guard !text.isEmpty else { return [] }
+        return inspector.starts.starts(forUnregistered: text, among: activities).map {
+            UnregisteredRow(recipient: $0.name, name: inspector.keyRow($0.keyState, now), cancelledAt: $0.cancelledAt)
+        }
     }
 
     /// Pairs each device with its activities, and with those that run on the other devices of its user.
-    private func pairs(_ devices: [DeviceName], among activities: [KeyState]) -> [Pair] {
+    private func pairs(_ devices: [DeviceName], among activities: [KeyState]) -> Set<Pair> {
         var found: Set<Pair> = []
         for device in devices where found.count <= Self.phonesMax {
             let recorded: [KeyState] = activities.prefix(Self.probesMax / devices.count).filter {
@@ -131,7 +152,7 @@ package final class PhoneLookup {
                 }
             }
         }
-        return found.sorted { $0.keyState > $1.keyState }
+        return found
     }
 
     private func indexedTokens(of devices: [DeviceName], _ pairs: [Pair]) -> [TokenEntry] {
@@ -144,14 +165,13 @@ package final class PhoneLookup {
         return Set(patterns).flatMap { tokens.active.tokens(matching: $0) } + reported.compactMap { tokens.active[$0] }
     }
 
-    private func row(_ pair: Pair, _ now: Moment) -> PhoneRow {
+    private func row(_ pair: Pair, cancelledAt: Int64?, _ now: Moment) -> PhoneRow {
         let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
         var row: PhoneRow = PhoneRow(
             app: device.app, name: inspector.keyRow(keyState, now),
             start: cards.queries.starts(of: keyState).start(on: device))
         guard let explanation = cards.queries.explain(device, in: keyState) else { return row }
-        row.card = PhoneRow.Card(
-            device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
+        row.card = card(pair, explanation, cancelledAt: row.start == nil ? cancelledAt : nil)
         // A reader of release 0.3 knows only starts, and a scheduled or queued one has no record yet.
         if row.start == nil, explanation.reason == .scheduled || explanation.reason == .starting {
             row.start = ActivityStart(
@@ -159,6 +179,23 @@ package final class PhoneLookup {
                 reason: "")
         }
         return row
+    }
+
+    /// Adds the particulars that the reason leaves open.
+    private func card(_ pair: Pair, _ explanation: CardExplanation, cancelledAt: Int64?) -> PhoneRow.Card {
+        let (keyState, device): (KeyState, DeviceName) = (pair.keyState, pair.device)
+        var card: PhoneRow.Card = PhoneRow.Card(
+            device: device, explanation: explanation, staleAt: cards.staleTime(of: keyState, on: device))
+        switch explanation.reason {
+        case .notInAudience: card.cancelledAt = cancelledAt
+        case .activityEnded where cards.isCancelled(keyState): card.cancelledAt = cancelledAt
+        case .noStartToken, .scheduled: card.typeMismatch = inspector.starts.typeMismatch(of: device, in: keyState)
+        case .unfollowed:
+            let topics: Set<[UInt8]> = cards.topics(of: keyState)
+            card.endedTopic = registry.table.profile(of: device)?.endedTopics.last { topics.contains($0.name) }
+        default: break
+        }
+        return card
     }
 
     private func describe(_ name: DeviceName) -> DeviceRow {

@@ -10,6 +10,11 @@ package struct PhoneRow: Hashable, Sendable {
         package var explanation: CardExplanation
         /// When the state on this card goes stale, in milliseconds since 1970.
         package var staleAt: Int64?
+        /// When the only start for this device was cancelled.
+        package var cancelledAt: Int64?
+        package var typeMismatch: TypeMismatch?
+        /// The topic of this activity that the device has left together with its cards.
+        package var endedTopic: DeviceProfile.EndedTopic?
     }
 
     /// Index of the app.
@@ -34,10 +39,19 @@ package struct DeviceRow: Sendable {
     package var provider: PushProvider?
 }
 
+/// A start for a user or device that is not registered.
+package struct UnregisteredRow: Sendable {
+    package var recipient: DeviceName
+    package var name: KeyRow
+    /// In milliseconds since 1970.
+    package var cancelledAt: Int64?
+}
+
 /// All that one node has found of a token, user or device.
 package struct PhoneFindings: Sendable {
     package var rows: [PhoneRow]
     package var devices: [DeviceRow]
+    package var unregistered: [UnregisteredRow] = []
     /// False if the search or its result was cut short.
     package var isWhole: Bool
 }

@@ -58,16 +58,17 @@ package struct TopicInspector {
         return (rows, true)
     }
 
-    /// The topics in use that are spelled most like those of the devices, with how many bytes they share.
-    package func resembling(_ devices: [DeviceRow], atMost most: Int) -> [(row: TopicRow, likeness: Int)] {
-        guard !devices.isEmpty else { return [] }
-        let own: [[UInt8]] = Array(devices.lazy.flatMap(\.profile.topics).prefix(Self.comparedMax.own))
+    /// The topics in use of which the devices seem to follow a misspelling.
+    package func resembling(_ devices: [DeviceRow], atMost most: Int) -> [TopicRow] {
+        let followed: [[UInt8]] = Array(devices.lazy.flatMap(\.profile.topics).prefix(Self.comparedMax.own))
+        guard !followed.isEmpty else { return [] }
+        let own: [TopicSpelling] = followed.map(TopicSpelling.init)
         let apps: Set<UInt16> = Set(devices.map(\.name.app))
-        let rows: [TopicRow] = inUse(holding: [], atMost: Self.comparedMax.used).rows.filter { apps.contains($0.app) }
-        let ranked: [(row: TopicRow, likeness: Int)] = rows.map { row in
-            (row, own.map { Self.likeness($0, row.name) }.max() ?? 0)
+        let rows: [TopicRow] = inUse(holding: [], atMost: Self.comparedMax.used).rows.filter { row in
+            let used: TopicSpelling = TopicSpelling(row.name)
+            return apps.contains(row.app) && own.contains { $0.isMisspelling(of: used) }
         }
-        return Array(ranked.sorted { $0.likeness > $1.likeness }.prefix(most))
+        return Array(rows.prefix(most))
     }
 
     func row(_ topic: [UInt8], app: UInt16, activity: String = "") -> TopicRow {
@@ -81,14 +82,5 @@ package struct TopicInspector {
             row.followers = table.devices(following: name, app: row.app, cursor: &cursor, atMost: Self.followersShown)
             return row.followers.isEmpty ? nil : row
         }
-    }
-
-    /// The length of the common beginning and ending, whatever the case of ASCII letters.
-    private static func likeness(_ left: [UInt8], _ right: [UInt8]) -> Int {
-        let most: Int = min(left.count, right.count)
-        var (head, tail): (Int, Int) = (0, 0)
-        while head < most, left[head] | 0x20 == right[head] | 0x20 { head += 1 }
-        while head + tail < most, left[left.count - 1 - tail] == right[right.count - 1 - tail] { tail += 1 }
-        return head + tail
     }
 }

@@ -1,0 +1,61 @@
+internal import LiveActivity
+
+/// The findings about starts that were never sent, and about ends.
+extension Finding {
+    /// The event ID of the end that a node publishes after `end_after_idle_s`.
+    private static let idleEndID: String = "carillon-idle-end"
+    /// The reason of a start that waits for room on its phone.
+    static let phoneFull: String = "phone-full"
+
+    static func cancellation(of key: KeyRow, at time: Int64?, now: Int64) -> Finding {
+        let age: String = time.map { " \(Format.duration(now - $0)) ago" } ?? ""
+        return Finding(
+            isCause: false, fact: "The start of \(key.link) was cancelled\(age).",
+            advice: "To start it after all, publish a start with a new event ID.")
+    }
+
+    /// `mismatch` is the field `type_mismatch` of a card or an activity.
+    static func typeMismatch(_ mismatch: JSONValue?, of key: KeyRow) -> Finding? {
+        guard let mismatch else { return nil }
+        let registered: [HTML] = (mismatch["registered"]?.array ?? []).map { "<bdi>\($0.string ?? "")</bdi>" }
+        return Finding(
+            fact: """
+                The start of \(key.link) has the attributes type <bdi>\(mismatch.text("started"))</bdi>, but the \
+                device's push-to-start token is for \(Format.list(registered)).
+                """,
+            advice: "Both must be the exact name of the app's `ActivityAttributes` type. Correct the start's "
+                + "`attributes-type` or the token's `attributes_type`.")
+    }
+
+    /// A start for a user or device that is not registered. `start` is an element of `unregistered`.
+    static func unregistered(_ start: JSONValue, now: Int64) -> Finding {
+        let key: KeyRow = KeyRow(start["name"] ?? [:], node: "")
+        if let time = start["cancelled_at_ms"]?.integer { return cancellation(of: key, at: time, now: now) }
+        let recipient: Device = Device(start, app: key.app)
+        let obstacle: String = recipient.name.isEmpty ? "who has no registered device" : "which is not registered"
+        return Finding(
+            fact: "The start of \(key.link) is for <bdi>\(recipient.label)</bdi>, \(obstacle).",
+            advice: "Check the spelling, and that the app registers its push-to-start or FCM token under that name.")
+    }
+
+    static func fullPhone(_ key: KeyRow) -> Finding {
+        Finding(
+            fact: """
+                The start of \(key.link) is waiting: the phone has reported five running cards, the most that iOS shows.
+                """,
+            advice: "It is sent when one of them ends or is dismissed. Until then, alerts need `fallback`.")
+    }
+
+    /// Says that Carillon has ended the activity, if it has. A problem with that end follows; other news is obsolete.
+    func explainingIdleEnd(of key: KeyRow, now: Int64) -> Finding {
+        guard key.event == "end", key.eventID == Self.idleEndID, let time = key.acceptedAt else { return self }
+        let end: HTML = """
+            Carillon ended \(key.link) at \(Format.date(time)), \(Format.duration(now - time)) ago, because it had no \
+            event within <code>end_after_idle_s</code>.
+            """
+        guard !isCause else { return Finding(fact: "\(end) \(fact)", advice: advice) }
+        return Finding(
+            isCause: false, fact: end,
+            advice: "Publish updates more often, or raise `end_after_idle_s`; 0 turns it off.")
+    }
+}
