@@ -108,8 +108,8 @@ let cli: [Target] = folder(
 let decoders: [String] = ["APNs", "APNsSimulator", "Configuration", "Gateway", "Messaging", "Pages", "Storage"]
 var suites: [Target] =
     [
-        "API", "APNsSimulator", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery", "Gateway",
-        "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "SimulatedFCM",
+        "API", "APNsSimulator", "Cards", "CarillonClient", "CarillonKit", "Codes", "Configuration", "Delivery",
+        "Gateway", "LiveActivity", "Loops", "Messaging", "Pages", "SimulatedAPNs", "SimulatedCluster", "SimulatedFCM",
         "Storage", "Telemetry", "Terminal",
     ].map { tests($0, [$0]) } + [
         tests("Activities", ["CoreFixtures"]),

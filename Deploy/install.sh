@@ -24,7 +24,7 @@ container_packages=(podman runc netavark aardvark-dns nftables iptables conmon c
     python3-venv)
 
 # Swift suites without real deadlines, whose tests can run in parallel
-pure_suites='^(Activities|API|CardStory|Cluster|Codes|Decoder|Delivery|Gateway|'
+pure_suites='^(Activities|API|Cards|CardStory|Cluster|Codes|Decoder|Delivery|Gateway|'
 pure_suites+='LiveActivity|Pages|Simulated(APNs|Cluster|FCM)|Tidy|Wire)Tests\.'
 
 source Deploy/stages.sh

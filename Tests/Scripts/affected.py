@@ -13,6 +13,7 @@ from pathlib import Path
 
 # Checks that the package's dependency graph does not show. `{}` stands for the changed file.
 RULES: dict[str, tuple[str, ...]] = {
+    "suite Activities": ("Sources/Core/Activities/Cards/*",),
     "suite CardStory": ("Sources/Core/Activities/Cards/*", "Sources/Clients/CarillonKit/*.swift"),
     "suite Tidy": ("*.swift", "*.md"),
     "python {}": ("Tests/Apps/test_*.py", "Tests/Network/test_*.py", "Tests/Scripts/test_*.py"),
@@ -37,7 +38,8 @@ def nearest_suite(target: dict, targets: list[dict]) -> str | None:
     for name in (target["name"], "ClusterTests" if module in CLUSTER_PARTS else module + "Tests"):
         if name in suites:
             return name
-    users = [suite for suite in suites.values() if target["name"] in suite["uses"]]
+    # CardsTests has tables of pure rules, and runs none of the modules below them.
+    users = [suite for name, suite in suites.items() if target["name"] in suite["uses"] and name != "CardsTests"]
     return min(users, key=lambda suite: len(suite["uses"]))["name"] if users else None
 
 

@@ -14,7 +14,13 @@ class AffectedTests(unittest.TestCase):
 
     def test_a_change_gets_its_nearest_tests(self):
         for file, expected in {
-            "Sources/Core/Activities/Cards/Any.swift": {"suite Activities", "suite CardStory", "suite Tidy"},
+            "Sources/Core/Activities/Cards/Any.swift": {
+                "suite Activities",
+                "suite Cards",
+                "suite CardStory",
+                "suite Tidy",
+            },
+            "Sources/Core/Activities/Events/Any.swift": {"suite Activities", "suite Tidy"},
             "Sources/Formats/LiveActivity/Lint/Any.swift": {"suite LiveActivity", "suite Tidy"},
             "Tests/WireTests/Golden/any.txt": {"suite Wire"},
             "Sources/Clients/Python/carillon/events.py": {"script Tests/Scripts/libraries.sh"},

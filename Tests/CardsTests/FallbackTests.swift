@@ -1,0 +1,72 @@
+import CarillonActivityTypes
+import Testing
+import Wire
+
+@testable import CarillonCards
+
+/// Who gets an alert as an ordinary notification.
+@Suite struct FallbackTests {
+    let tokenless = CardRules.withoutCard.with { $0.wanted.startToken = nil }
+
+    func events(_ usual: CardRules) -> Table<Bool> { Table(usual: usual) { $0.decide().getsFallback } }
+
+    @Test func anEventForAPhoneWithoutACard() {
+        let row = events(tokenless)
+        row("no start token", true)
+        row("also for the end", true) { $0.wanted.stage = .ended }
+        row("whose start the end has cancelled", true) { $0.wanted.audience = .cancelled }
+        row("not after an unfollow", false) { ($0.wanted.audience, $0.phase) = (.left, .sent(.overdue)) }
+        row("not if muted", false) { $0.wanted.isMuted = true }
+        row("not beside a token of the app's own", false) { $0.seen.tokenSince = now }
+        row("nor beside a listed card", false) { $0.list([0: nil]) }
+        row("or a running one", false) { $0.list([0: .running]) }
+        row("unless that has ended", true) { $0.list([0: .ended]) }
+        row("not after a producer's end", false) { ($0.wanted.isUserRevoked, $0.phase) = (true, .sent(.overdue)) }
+
+        let other = events(.withoutCard)
+        other("not while it is being started", false)
+        other("not at the hourly limit", false) { $0.wanted.isLimited = true }
+        other("refused", true) { $0.wanted.startToken?.fault = .dead }
+        other("too late", true) { $0.wanted.isClosed = true }
+        other("switched off", true) { $0.wanted.activitiesEnabled = false }
+    }
+
+    @Test func anEventForAPhoneThatWasStarted() {
+        let row = events(.started)
+        row("not while its token may come", false)
+        row("once that is overdue", true) { $0.phase = .sent(.overdue) }
+        row("and eight hours later", true) { ($0.phase, $0.now) = (.sent(.overdue), now + 8 * hour) }
+        row("if the start is lost", true) { $0.list([:]) }
+        row("during a renewal", true) { $0.card.attempts = 1 }
+        row("if it runs without its token", true) {
+            $0 = $0.with { $0.list([1: .running]) }.with { $0.card.confirmed = 1 }
+        }
+        row("not after a dismissal", false) {
+            ($0.phase, $0.seen.tokenSince) = (.closed(.dismissed), now - 9 * hour)
+        }
+
+        let token = events(.showing)
+        token("not within its token's eight hours", false) { $0.now += 7 * hour - 1 }
+        token("after them", true) { $0.now += 7 * hour }
+        token("unless the app may have renewed it", false) { ($0.now, $0.wanted.policy) = (now + 7 * hour, nil) }
+
+        let channel = events(.onChannel.with { $0.list([:]) })
+        channel("not if a channel's start is lost", false) { $0.phase = .sent(.unknown) }
+        channel("nor if its predecessor is on a channel", false) { $0.card.isOnChannel = false }
+        channel("at a channel's time limit", true) { ($0.seen, $0.now) = (Seen(), now + 7 * hour) }
+    }
+
+    @Test(arguments: [CardRules.FailedStart.blocked, .refused(wasRecalled: false)])
+    func aStartThatHasFailed(start: CardRules.FailedStart) {
+        let usual = tokenless.with { ($0.wanted.hasFallback, $0.wanted.isFirstPass) = (true, true) }
+        let row = Table(usual: usual) { $0.decideFallback(for: start) }
+        row("gets one", true)
+        row("if it asks for one", false) { $0.wanted.hasFallback = false }
+        row("in its first pass", false) { $0.wanted.isFirstPass = false }
+        row("not if muted", false) { $0.wanted.isMuted = true }
+        row("only once", false) { $0.apply(.fallbackSent) }
+        #expect(!usual.decideFallback(for: .refused(wasRecalled: true)))
+        #expect(!usual.with { $0.seen.hadFallbackBefore = true }.decideFallback(for: .blocked))
+        #expect(!usual.with { $0.seen.tokenSince = now }.decideFallback(for: .blocked))
+    }
+}
