@@ -60,7 +60,7 @@ import Wire
         row(.inherited(guest, keepsCard: true), from: vacant, to: guest.phase, [.store, .storeCard, .awaitToken])
         row(.offered(first, .first), from: [.sending], to: nil, [.store, .storeCard])
         row(.offered(first, .repeated), from: live, to: nil, .storeCard)
-        row(.answerLost, from: live + [.sending], to: .sent(.unknown), .store)
+        row(.answerLost, from: sent + [.sending], to: .sent(.unknown), .store)
         row(.fallbackSent, from: Self.phases, to: nil, .store)
         let awaited = sent + [.sending]
         row(.tokenRegistered(generation: 2, isCertain: false), from: awaited, to: .showing(.token), .store)
@@ -143,8 +143,10 @@ import Wire
         row(.init(.closed(.dismissed), card: new), answered(.accepted), .init(.closed(.dismissed), card: new), [])
         let channel = CardRecord(.showing(.channel), marks: .onChannel, card: new)
         let pending = CardRecord(.sent(.accepted), marks: .accepted, since: now, card: new)
-        row(channel, answered(.accepted), pending, [.store, .awaitToken])
-        row(channel, .answered(.accepted, .repeated, subscribes: true), pending, .store)
+        let overdue = CardRecord(.sent(.overdue), card: new)
+        row(overdue, answered(.accepted), pending, [.store, .awaitToken])
+        row(overdue, .answered(.accepted, .repeated, subscribes: true), pending, .store)
+        row(channel, answered(.accepted), channel, [])
         row(channel, answered(.refused(reason: "why")), channel, [])
 
         let broadcast = CardRecord(.sent(.unknown), card: Card(generation: 2, attempts: 1, isOnChannel: true))

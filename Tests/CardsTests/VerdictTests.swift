@@ -128,8 +128,9 @@ import Wire
             $0.card.generation = 2
         }
         heir(of: live, sameID: false)("a new installation gets another", .inherited(live, keepsCard: false))
-        heir(of: live, sameID: false)("not after the user's end", nil) { $0.wanted.isUserRevoked = true }
-        heir(of: live)("which spares a guest", .inherited(live, keepsCard: true)) { $0.wanted.isUserRevoked = true }
+        heir(of: live)("no card after the user's end", .inherited(live, keepsCard: false)) {
+            $0.wanted.isUserRevoked = true
+        }
         let plain = CardRecord(.showing(.token))
         heir(of: plain, sameID: false)("a card without identity stays", .inherited(plain, keepsCard: true))
         heir(of: gone, hasRecord: true)("a higher generation is passed on", .inherited(gone, keepsCard: true))

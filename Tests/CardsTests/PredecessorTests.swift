@@ -1,0 +1,74 @@
+import CarillonActivityTypes
+import Testing
+import Wire
+
+@testable import CarillonCards
+
+/// A card beside those that came before it: its predecessor, a guest's, and those of a forgotten activity.
+@Suite struct PredecessorTests {
+    let successor = Card(sentAt: now - 2 * minute, expiresAt: now, generation: 2)
+
+    func replacing(_ usual: CardRules) -> CardRules {
+        usual.with {
+            $0.apply(.offered(successor, .replacement))
+            $0.apply(.answered(.accepted, .replacement, subscribes: false))
+        }
+    }
+
+    @Test(arguments: [CardPhase.showing(.channel), .sent(.unknown)])
+    func aChannelCardWorksUntilItsSuccessorHasAToken(phase: CardPhase) {
+        var rules = replacing(.onChannel.with { $0.phase = phase })
+        #expect(rules.phase == .showing(.channel) && !rules.card.isOnChannel)
+        rules.apply(.successorRegistered(generation: 2))
+        #expect(rules.phase == .showing(.token))
+    }
+
+    @Test(arguments: [false, true]) func anAlertFallsBackOnceThePredecessorIsGone(isOnChannel: Bool) {
+        let usual = replacing(isOnChannel ? .onChannel : .showing)
+        let row = Table(usual: usual) { "\($0.decide().reason.rawValue) \($0.decide().getsFallback)" }
+        row("no list", "replacing false")
+        row("both run", "replacing false") { $0.list([1: .running, 2: .running]) }
+        row("the list has crossed the start", "start-lost false") { $0.list([1: .running]) }
+        row("only the successor runs", "no-update-token true") { $0.list([2: .running]) }
+        row("the predecessor was removed", "no-update-token true") { $0.list([1: .removed, 2: .running]) }
+        row("the app's own card runs too", "replacing false") { $0.list([0: .running, 2: .running]) }
+        row("a list without statuses", "replacing false") { $0.list([2: nil]) }
+        row("a list that was cut short", "replacing false") {
+            $0.list([2: .running])
+            $0.seen.isComplete = false
+        }
+    }
+
+    @Test func aRevokedRecordRetiresTheGenerationsOfAFormerName() {
+        var rules = CardRules.showing.with { $0.apply(.revoked(.user)) }
+        rules.apply(.inherited(CardRecord(.showing(.token), card: Card(generation: 3)), keepsCard: false))
+        #expect(rules.phase == .revoked(.user) && rules.card.hasRetired(3) && !rules.card.hasRetired(4))
+    }
+
+    @Test func aFirstStartRetiresTheGenerationsThatItSkips() {
+        func floor(_ generation: UInt16, after former: UInt16?) -> UInt16 {
+            Card(generation: generation).following(former.map { Card(generation: $0) }, for: .first).floor
+        }
+        #expect([floor(1, after: nil), floor(2, after: 1), floor(2, after: nil), floor(3, after: 1)] == [0, 0, 2, 3])
+    }
+
+    @Test func aRecordKnowsWhichGenerationsMayHaveLeft() {
+        let record = CardRules.started.sent
+        #expect(record.mayHaveSent(1) && !record.mayHaveSent(2) && !CardRecord().mayHaveSent(1))
+        #expect(CardRecord(.sent(.accepted), marks: .sent).mayHaveSent(1))
+    }
+
+    @Test(arguments: [false, true]) func aPageKeepsWhenEachWaitBegan(withWaits: Bool) {
+        var ledger = StartLedger(app: 0, instance: 1)
+        for (index, status) in [
+            StoredStatus(state: .pending, since: now - 90_500), StoredStatus(state: .joined, since: now - minute),
+            StoredStatus(state: .dismissed, since: now),
+        ].enumerated() {
+            DeviceName(app: 0, user: [], device: [UInt8(index)]).withParts {
+                ledger.append(user: $0, device: $1, status)
+            }
+        }
+        let row = StartPageRows.encodeStates(0..<3, of: ledger, withWaits: withWaits)
+        #expect(StartPageRows.decodeStates(row)?.states.map(\.since) == [withWaits ? now - 90_000 : now, now, now])
+    }
+}
