@@ -210,6 +210,17 @@ import Testing
         #expect(app.reasons == [])
     }
 
+    @Test func rule11ASignOutRemovesAnEndedCardThatIOSNoLongerLists() async throws {
+        let app = try await TestApp()
+        app.phone.withholdsEnded = true
+        try await app.startLocally()
+        try app.phone.act("end-activity", ["immediately": false])
+        await app.advance(2)
+        #expect(app.phone.activities.isEmpty && app.phone.screen.count == 1)
+        await app.kit.signOut()
+        #expect(app.phone.screen.isEmpty)
+    }
+
     @Test func rule11AnOfflineSignOutLeavesNothingToTheNextUser() async throws {
         let app = try await TestApp()
         let former = app.user

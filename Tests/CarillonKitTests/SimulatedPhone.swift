@@ -21,6 +21,8 @@ import Testing
     var withholdsTokens: Bool = false
     /// Makes the list of activities empty, as it can be right after a launch.
     var withholdsActivities: Bool = false
+    /// Takes ended cards out of the list of activities, although they are still on the screen.
+    var withholdsEnded: Bool = false
     var identifier: String? = UUID().uuidString
     private(set) var logged: [String] = []
     /// What the kit has passed to `show`. The simulator has no local updates.
@@ -39,7 +41,9 @@ import Testing
         startToken = try issueStartToken()
     }
 
-    var activities: [ActivitySnapshot] { withholdsActivities ? [] : snapshots.filter { $0.state != .dismissed } }
+    var activities: [ActivitySnapshot] {
+        withholdsActivities ? [] : snapshots.filter { $0.state == .running || $0.state == .ended && !withholdsEnded }
+    }
 
     /// The cards on the screen, as the simulator describes them.
     var screen: [JSON] { device.activities.array.filter { $0.status.string != "dismissed" } }

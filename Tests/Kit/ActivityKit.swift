@@ -32,6 +32,15 @@ public class Activity<Attributes: ActivityAttributes>: Identifiable {
         attributes: Attributes, content: ActivityContent<ContentState>, pushType: PushType? = nil
     ) throws -> Activity<Attributes> { fatalError() }
 
+    @available(iOS 18, *) public static func request(
+        attributes: Attributes, content: ActivityContent<ContentState>, pushType: PushType? = nil, style: ActivityStyle
+    ) throws -> Activity<Attributes> { fatalError() }
+
+    @available(iOS 26, *) public static func request(
+        attributes: Attributes, content: ActivityContent<ContentState>, pushType: PushType? = nil, style: ActivityStyle,
+        alertConfiguration: AlertConfiguration, start: Date
+    ) throws -> Activity<Attributes> { fatalError() }
+
     public func end(
         _ content: ActivityContent<ContentState>?, dismissalPolicy: ActivityUIDismissalPolicy = .default
     ) async {}
@@ -46,7 +55,9 @@ public class Activity<Attributes: ActivityAttributes>: Identifiable {
     ) async {}
 }
 
-public struct AlertConfiguration {}
+public struct AlertConfiguration: Sendable {}
+
+public enum ActivityStyle { case standard, transient }
 
 public struct ActivityContent<State: Codable & Hashable> {
     public init(state: State, staleDate: Date?, relevanceScore: Double = 0.0) {}

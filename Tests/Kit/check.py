@@ -79,6 +79,8 @@ def check_manifest() -> None:
 def check_availability() -> None:
     """The compiler ignores iOS versions on Linux, so this looks for the annotation of each top-level declaration."""
     for file in (ROOT / "Sources/Clients/CarillonKit/Apple").glob("*.swift"):
+        if re.search(r"\bActivityStyle\b|\bstyle:", file.read_text()):
+            sys.exit(f"kit: {file.name}: iOS 17 lacks ActivityStyle, so an app that links it crashes at launch")
         for before, line in itertools.pairwise(file.read_text().splitlines()):
             declares = re.match(r" {4}(@?\w+ )*(class|struct|enum|actor|protocol|extension|func|let|var) ", line)
             if declares and "@available(iOS " not in before:

@@ -9,6 +9,11 @@ public struct CarillonCard: Codable, Hashable, Sendable {
     /// Whether the card gets its updates from a channel, and so has no update token.
     public let channel: Bool
 
+    /// Makes a label for previews and tests. `start` labels the cards that it starts.
+    public init(activity: String, instance: Int? = nil, generation: Int = 0, channel: Bool = false) {
+        (self.activity, self.instance, self.generation, self.channel) = (activity, instance, generation, channel)
+    }
+
     /// The server keeps no record of a card that the app itself subscribed to a channel.
     var isKnownToServer: Bool { !channel || generation > 0 }
 }

@@ -29,7 +29,7 @@ extension Phone {
     var startToken: String? { get }
     func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void)
     func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void)
-    /// Ends an activity with immediate dismissal.
+    /// Ends an activity with immediate dismissal. That includes an observed one that has ended and left `activities`.
     func remove(activity id: String) async
     /// Updates or ends an activity without an alert. iOS ignores content that is older than the card's.
     func show(_ content: CardContent, in id: String) async

@@ -5,6 +5,13 @@
     /// Translates `Activity` into plain values. It is not `Sendable`, so each task looks it up by its ID.
     @available(iOS 16.2, *)
     @MainActor final class ActivityKitSource<Attributes: CarillonAttributes>: ActivitySource {
+        private struct Kept: @unchecked Sendable {  // used for one call of `end`; ActivityKit shares the object too
+            let activity: Activity<Attributes>
+        }
+
+        /// The observed cards until their dismissal. An ended one can leave `Activity.activities` while it is visible.
+        private var kept: [String: Kept] = [:]
+
         var attributesType: String { String(describing: Attributes.self) }
 
         var activities: [ActivitySnapshot] {
@@ -31,6 +38,7 @@
         }
 
         func observe(activity id: String, _ handler: @escaping @MainActor (ActivityChange) -> Void) {
+            kept[id] = Self.activity(id).map { Kept(activity: $0) }
             let tokens = Task.detached {
                 guard let activity = Self.activity(id) else { return }
                 let updates = activity.pushTokenUpdates.makeAsyncIterator()
@@ -42,14 +50,16 @@
                 guard let activity = Self.activity(id) else { return }
                 for await state in activity.activityStateUpdates {
                     await handler(.state(Self.state(state)))
-                    if state == .dismissed { break }
+                    if state == .dismissed { return await self.release(id) }
                 }
             }
         }
 
-        func remove(activity id: String) async { await Self.end(id) }
+        func remove(activity id: String) async { await Self.end(id, kept.removeValue(forKey: id)) }
 
         func show(_ content: CardContent, in id: String) async { await Self.apply(content, to: id) }
+
+        private func release(_ id: String) { kept[id] = nil }
 
         private nonisolated static func apply(_ content: CardContent, to id: String) async {
             guard let activity = activity(id) else { return }
@@ -79,8 +89,8 @@
             }
         }
 
-        private nonisolated static func end(_ id: String) async {
-            await activity(id)?.end(nil, dismissalPolicy: .immediate)
+        private nonisolated static func end(_ id: String, _ kept: Kept?) async {
+            await (activity(id) ?? kept?.activity)?.end(nil, dismissalPolicy: .immediate)
         }
 
         private nonisolated static func activity(_ id: String) -> Activity<Attributes>? {

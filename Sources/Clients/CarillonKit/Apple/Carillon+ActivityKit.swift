@@ -39,31 +39,53 @@
         /// Starts a card and registers its update token. Does nothing if the activity already has a running card.
         public func start<Attributes: CarillonAttributes>(
             _ attributes: Attributes, state: Attributes.ContentState, activity: String, instance: Int? = nil,
-            staleDate: Date? = nil
+            staleDate: Date? = nil, relevanceScore: Double = 0
         ) throws {
-            let card = CarillonCard(activity: activity, instance: instance, generation: 0, channel: false)
-            try start(card, attributes, ActivityContent(state: state, staleDate: staleDate), .token)
+            let content = ActivityContent(state: state, staleDate: staleDate, relevanceScore: relevanceScore)
+            try start(attributes, activity: activity, instance: instance) {
+                try Activity.request(attributes: $0, content: content, pushType: $1)
+            }
         }
 
         /// Looks up a channel by name and starts a card on it. Does nothing if it already has a running card.
         @available(iOS 18, *)
         public func start<Attributes: CarillonAttributes>(
-            _ attributes: Attributes, state: Attributes.ContentState, channel: String, staleDate: Date? = nil
+            _ attributes: Attributes, state: Attributes.ContentState, channel: String, staleDate: Date? = nil,
+            relevanceScore: Double = 0
+        ) async throws {
+            let content = ActivityContent(state: state, staleDate: staleDate, relevanceScore: relevanceScore)
+            try await start(attributes, channel: channel) {
+                try Activity.request(attributes: $0, content: content, pushType: $1)
+            }
+        }
+
+        /// Starts a card with a style or a start date. `request` passes its arguments on to `Activity.request`.
+        ///
+        /// The kit cannot take the style itself. The SDK declares its type for iOS 16.1, but iOS 17 lacks it, so
+        /// naming it here would crash every app at launch.
+        public func start<Attributes: CarillonAttributes>(
+            _ attributes: Attributes, activity: String, instance: Int? = nil,
+            request: (Attributes, PushType) throws -> Activity<Attributes>
+        ) throws {
+            try start(CarillonCard(activity: activity, instance: instance), attributes, .token, request)
+        }
+
+        /// Starts a card on a named channel, with a style or a start date.
+        @available(iOS 18, *)
+        public func start<Attributes: CarillonAttributes>(
+            _ attributes: Attributes, channel: String, request: (Attributes, PushType) throws -> Activity<Attributes>
         ) async throws {
             let id = try await channelID(of: channel)
-            let card = CarillonCard(activity: channel, instance: nil, generation: 0, channel: true)
-            try start(card, attributes, ActivityContent(state: state, staleDate: staleDate), .channel(id))
+            try start(CarillonCard(activity: channel, channel: true), attributes, .channel(id), request)
         }
 
         private func start<Attributes: CarillonAttributes>(
-            _ card: CarillonCard, _ attributes: Attributes, _ content: ActivityContent<Attributes.ContentState>,
-            _ pushType: PushType
+            _ card: CarillonCard, _ attributes: Attributes, _ pushType: PushType,
+            _ request: (Attributes, PushType) throws -> Activity<Attributes>
         ) throws {
             var attributes = attributes
             attributes.carillon = card
-            try start(card, type: Attributes.source.attributesType) {
-                _ = try Activity.request(attributes: attributes, content: content, pushType: pushType)
-            }
+            try start(card, type: Attributes.source.attributesType) { _ = try request(attributes, pushType) }
         }
     }
 #endif

@@ -8,6 +8,8 @@ import Foundation
     private let onChange: @MainActor () -> Void
     private let onError: @MainActor (any Error) -> Void
     private var observed: Set<String> = []
+    /// The sources of the observed cards that were not dismissed. An ended one can leave `activities` before that.
+    private var undismissed: [String: any ActivitySource] = [:]
     private var removals: [String: Task<Void, Never>] = [:]
 
     init(
@@ -63,16 +65,15 @@ import Foundation
         case .keep: break
         case .remove: store.state.cards.remove(as: .removed, now: phone.now) { $0.id == id }
         case .show(let content):
-            await sources.first { $0.activities.contains { $0.id == id } }?.show(content, in: id)
+            await source(listing: id)?.show(content, in: id)
         }
     }
 
     func beginRemovals() {
         let marked = Set(store.state.cards.entries.filter(\.mustRemove).map(\.id))
-        for source in sources {
-            for id in source.activities.map(\.id) where marked.contains(id) && removals[id] == nil {
-                removals[id] = Task { await source.remove(activity: id) }
-            }
+        for id in marked.sorted() where removals[id] == nil {
+            guard let source = undismissed[id] ?? source(listing: id) else { continue }
+            removals[id] = Task { await source.remove(activity: id) }
         }
         removals = removals.filter { marked.contains($0.key) }
     }
@@ -81,13 +82,19 @@ import Foundation
         for removal in removals.values { await removal.value }
     }
 
+    private func source(listing id: String) -> (any ActivitySource)? {
+        sources.first { $0.activities.contains { $0.id == id } }
+    }
+
     private func observe(_ activity: ActivitySnapshot, in source: any ActivitySource) {
         guard activity.card != nil else {
             let advice = "Set `identify_cards` or `card_attribute` on the server, and start local cards with the kit."
             onError(CarillonError("A \(source.attributesType) activity has no `carillon` attribute. \(advice)"))
             return
         }
+        undismissed[activity.id] = source
         source.observe(activity: activity.id) { [weak self] change in
+            if case .state(.dismissed) = change { self?.undismissed[activity.id] = nil }
             self?.apply(change, to: activity.id)
             self?.onChange()
         }
