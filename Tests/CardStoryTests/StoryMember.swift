@@ -67,13 +67,19 @@ import Wire
     /// Stands in for an election timeout.
     func campaign(now: Moment) { core?.log.consensus?.campaign(isTrial: false, isTransfer: true, now.bootMilliseconds) }
 
-    /// Puts off the periodic scans of all 4,096 shards, which would take most of a story's time.
+    /// Puts off the periodic scans of all 4,096 shards, which would take most of a story's time. After an erasure,
+    /// tombstones are dropped, so that the disk shows what is left of the user.
     func skipScans() {
-        core?.shards?.sweepAt = .max
-        core?.run?.leadership.coordinator?.nextReconcile = .max
+        guard let core, let shards = core.shards else { return }
+        if core.owner.erasureRevision == 0 {
+            shards.sweepAt = .max
+        } else if shards.sweepAt == .max {
+            shards.sweepAt = 0
+        }
+        core.coordinator?.nextReconcile = .max
     }
 
-    func resumeScans() { core?.run?.leadership.coordinator?.nextReconcile = .min }
+    func resumeScans() { core?.coordinator?.nextReconcile = .min }
 
     /// When an activity, a request or a delayed copy needs a turn, in milliseconds since boot.
     var workDeadline: Int64 {

@@ -68,6 +68,7 @@ extension Gateway {
         case .listing(let call): if let page = call.take(response.message) { finish(call.request, page) }
         case .part(let call, let index):
             if let sum = call.take(response.message, of: index) { finish(call.request, sum) }
+        case .step(let step): if step.take(response.message) { completeSteps.append(step) }
         case .newChannel(let key): newChannels.answered(key, response.message)
         case .movedEvent(let number): hearStatus(response.message, ofMoved: number)
         }

@@ -322,7 +322,7 @@ extension Gateway {
         case .session(let serial): (serial, nil)
         case .peer(let call): (0, call)
         case .joint(let joint, _): joints.caller(of: joint).map { home(of: $0) } ?? (0, nil)
-        case .newChannel, .movedEvent, .listing, .part: (0, nil)
+        case .newChannel, .movedEvent, .listing, .part, .step: (0, nil)
         }
     }
 

@@ -27,6 +27,7 @@ package struct Gateway {
     var requests = RequestTable()
     var forwards = ForwardTable()
     var joints = JointTable()
+    var completeSteps: FIFO<Step> = FIFO()
     var receiptRoutes = ReceiptRoutes()
     var movedEvents = MovedEvents()
     var newChannels = NewChannels()
@@ -162,6 +163,7 @@ package struct Gateway {
     /// changes. Call it once per turn.
     package mutating func watch(_ core: NodeCore, now: Moment) {
         watchForwards(core, now: now)
+        takeSteps(core, now: now)
         watchNewChannels(core, now: now)
         relayLists(core, now: now)
         askAboutMovedEvents(core, now: now)
@@ -171,8 +173,9 @@ package struct Gateway {
         }
     }
 
-    /// When `watch` next has to give up a request, in milliseconds since boot.
+    /// When `watch` next has work, in milliseconds since boot.
     package var nextDeadline: Int64? {
+        guard completeSteps.isEmpty else { return 0 }
         let next: Int64 = min(requests.nextDeadline ?? .max, forwards.nextDeadline ?? .max, listRelay.deadline ?? .max)
         return next == .max ? nil : next
     }

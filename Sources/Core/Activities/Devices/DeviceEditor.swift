@@ -105,7 +105,12 @@ final class DeviceEditor {
         let known = try devices(matching: user)
         guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
         registry.noteErasure(of: user)
-        signOut(formerNames: formerNames(of: known, beyond: user), ends: false)
+        let guests: [DeviceName] = formerNames(of: known, beyond: user).filter { table.tokens(of: $0).isEmpty }
+        if context.featureLevel >= .release05 {
+            for guest in guests { registry.noteErasure(of: guest) }
+        } else {
+            signOut(formerNames: guests, ends: false)
+        }
         return .removed(devices: known.count, tokens: known.reduce(0) { $0 + remove($1) })
     }
 

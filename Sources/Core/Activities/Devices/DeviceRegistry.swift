@@ -126,17 +126,17 @@ package final class DeviceRegistry {
         store(SignOut().row(of: name, app: app(of: name)).tombstone)
     }
 
-    /// Tells every node to remove what it has of the user so far.
+    /// Tells every node to remove what it has so far of the user, or of a guest's device.
     func noteErasure(of name: DeviceName) {
-        let pseudonym = Erasures.pseudonym(of: name.user, app: name.app, seed: context.shards.shardSeed)
+        let pseudonym = Erasures.pseudonym(of: name, seed: context.shards.shardSeed)
         let erasure = SignOut(stopsUpTo: timeAfterSignOut(of: name))
         erasures.set(erasure, of: pseudonym)
         store(erasure.row(of: pseudonym, app: app(of: name), kind: .erasure))
     }
 
-    /// When the device's user was erased, in milliseconds since 1970; nil if not recently.
+    /// When the device's user or guest was erased, in milliseconds since 1970; nil if not recently.
     package func erasureTime(of name: DeviceName) -> Int64? {
-        erasures.time(of: Erasures.pseudonym(of: name.user, app: name.app, seed: context.shards.shardSeed))
+        erasures.time(of: Erasures.pseudonym(of: name, seed: context.shards.shardSeed))
     }
 
     /// Whether a sign-out or erasure covers what was stored at `time`. A time far ahead of both it and the clock dates

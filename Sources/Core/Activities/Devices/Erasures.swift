@@ -2,7 +2,8 @@ import CarillonActivityTypes
 import CarillonPrimitives
 import Wire
 
-/// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID.
+/// The recent erasures of the cluster. Each is stored like a sign-out, but under a keyed hash of the user's ID, or
+/// of the device ID that the user had as a guest.
 package struct Erasures {
     private var times: SignOuts = SignOuts()
     /// Grows whenever an erasure is added, loaded or expired.
@@ -10,9 +11,11 @@ package struct Erasures {
 
     package var count: Int { times.all.count }
 
-    static func pseudonym(of user: [UInt8], app: UInt16, seed: (UInt64, UInt64)) -> DeviceName {
-        var hash: UInt64 = SipHash.hash(user[...], seed: seed)
-        return DeviceName(app: app, user: Coder.encode(capacity: 8) { $0.field(&hash) }, device: [])
+    static func pseudonym(of name: DeviceName, seed: (UInt64, UInt64)) -> DeviceName {
+        var hash: UInt64 =
+            name.user.isEmpty
+            ? SipHash.hash(name.device[...], seed: (seed.0, ~seed.1)) : SipHash.hash(name.user[...], seed: seed)
+        return DeviceName(app: name.app, user: Coder.encode(capacity: 8) { $0.field(&hash) }, device: [])
     }
 
     /// In milliseconds since 1970.

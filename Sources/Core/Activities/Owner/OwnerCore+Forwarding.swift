@@ -88,6 +88,8 @@ extension OwnerCore {
     package func home(of device: DeviceName, token: [UInt8], isOfPhone: Bool) -> UInt32 {
         registry.table.home(of: device, token: token, isOfPhone: isOfPhone)
     }
+    package func mayTakeOverGuest(_ device: DeviceName) -> Bool { registry.table.mayTakeOverGuest(device) }
+    package func token(_ token: Destination, of activity: Key) -> HeldToken? { partRequests.token(token, of: activity) }
     package func knows(_ device: DeviceName) -> Bool { registry.table.slot(of: device) != nil }
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }

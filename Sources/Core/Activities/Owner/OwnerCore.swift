@@ -39,7 +39,7 @@ package final class OwnerCore {
     private let signOuts: SignOutEnforcer
     private let publisher: Publisher
     private let partitions: PartitionLayer
-    private let partRequests: PartRequests
+    let partRequests: PartRequests
     private let releaser: Releaser
     private let registrar: Registrar
     private let remover: TokenRemover
@@ -69,7 +69,7 @@ package final class OwnerCore {
         partitions = PartitionLayer(
             context: context, registry: registry, events: events, cards: cards, retention: retention,
             activities: splits, publisher: publisher)
-        partRequests = PartRequests(context: context, registry: registry, keys: events.keys, activities: splits)
+        partRequests = PartRequests(context: context, registry: registry, events: events, activities: splits)
         releaser = Releaser(context: context, events: events, cards: cards)
         let phones: PhoneRules = PhoneRules(keys: events.keys, registry: registry, tokens: events.tokens, cards: cards)
         registrar = Registrar(

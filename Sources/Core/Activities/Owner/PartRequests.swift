@@ -20,10 +20,12 @@ final class PartRequests {
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let keys: KeyStore
+    private let tokens: UpdateTokens
     private let activities: SplitActivities
 
-    init(context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, activities: SplitActivities) {
-        (self.context, self.registry, self.keys, self.activities) = (context, registry, keys, activities)
+    init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, activities: SplitActivities) {
+        (self.context, self.registry, self.activities) = (context, registry, activities)
+        (keys, tokens) = (events.keys, events.tokens)
     }
 
     /// In milliseconds since boot.
@@ -42,7 +44,7 @@ final class PartRequests {
     func admits(_ request: OwnerInput) -> Bool {
         guard let (origin, key) = request.deviceSubject else { return false }
         if let keyState = keys.states[key], let share = keyState.share {
-            if !activities.isOver(keyState), homes(in: request).allSatisfy(share.includes) {
+            if !activities.isOver(keyState), isFor(keyState, share, request) {
                 if !request.isQuestion { keys.splits.noteCounts(of: keyState) }
                 return true
             }
@@ -72,18 +74,35 @@ final class PartRequests {
         return ready
     }
 
-    /// The homes that the part must have. Removals and requests about users go to several parts.
-    private func homes(in request: OwnerInput) -> [UInt32] {
-        func home(_ input: RegisterInput) -> UInt32 {
-            registry.table.home(
-                of: input.deviceName, token: input.destination.address, isOfPhone: input.producer.isOfPhones)
+    /// The token, if a part of the activity has it on this node.
+    func token(_ token: Destination, of activity: Key) -> HeldToken? {
+        guard let (keyState, row) = find(token), keyState.key.whole == activity.base else { return nil }
+        var held: HeldToken = HeldToken()
+        (held.digits, held.part, held.name) = (token.address, keyState.share?.part, row.deviceName(app: token.app))
+        (held.instance, held.environment) = (row.instance, TokenEnvironment(row.environment))
+        return held
+    }
+
+    private func find(_ token: Destination) -> (keyState: KeyState, row: TokenRow)? {
+        tokens.active[token].map { ($0.keyState, $0.row) } ?? tokens.quarantine[token].map { ($0.keyState, $0.row) }
+    }
+
+    /// A part serves the devices at its homes, and the tokens that it has. Removals and requests about users go to
+    /// several parts.
+    private func isFor(_ keyState: KeyState, _ share: AudienceShare, _ request: OwnerInput) -> Bool {
+        func isHome(of name: DeviceName, token: [UInt8] = []) -> Bool {
+            share.includes(registry.table.home(of: name, token: token))
+                || share.includes(registry.table.home(of: name, token: token, isOfPhone: false))
+        }
+        func takes(_ input: RegisterInput) -> Bool {
+            isHome(of: input.deviceName, token: input.destination.address)
+                || find(input.destination)?.keyState === keyState
         }
         switch request {
-        case .register(let input): return [home(input)]
-        case .registerAll(_, _, let inputs): return inputs.map(home)
-        case .cards(let input) where input.name.isNamed:
-            return [registry.table.home(of: input.name, isOfPhone: input.producer.isOfPhones)]
-        default: return []
+        case .register(let input): return takes(input)
+        case .registerAll(_, _, let inputs): return inputs.allSatisfy(takes)
+        case .cards(let input) where input.name.isNamed: return isHome(of: input.name)
+        default: return true
         }
     }
 }

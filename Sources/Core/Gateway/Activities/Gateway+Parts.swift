@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCluster
+import CarillonCoreTypes
 import CarillonOwner
 import CarillonPrimitives
 import Wire
@@ -24,10 +25,62 @@ extension Gateway {
             devices.isFromAdmin = sessions[serial]?.role == .admin
             request = .devices(devices)
         }
-        let divider = RequestDivider(split: split, owner: core.owner, app: app, isOfPhone: call.user.isOfPhones)
-        let shares: [RequestDivider.Share] = divider.shares(of: request)
+        let whole = SplitRequest(message: request, activity: target, split: split, app: app, call: call)
+        guard core.featureLevel >= .release05, let tokens = request.updateTokens else {
+            let divider = RequestDivider(whole, core.owner, held: core.featureLevel >= .release05 ? [:] : nil)
+            pass(divider.divide().shares, of: whole, for: call, core, now: now)
+            return nil
+        }
+        let since: Int64 = now.bootMilliseconds
+        search(for: tokens, of: whole, core, now: now) { gateway, held, core, now in
+            if let refusal = gateway.refusal(ofWaiting: whole.message, since: since, core, now: now) {
+                return gateway.finish(whole, .nack(refusal))
+            }
+            gateway.pass(RequestDivider(whole, core.owner, held: held).divide(), of: whole, core, now: now)
+        }
+        return nil
+    }
+
+    mutating func finish(_ request: SplitRequest, _ response: GatewayMessage) {
+        finish(pending(request.message.sequence, .activity, request.call), response)
+    }
+
+    /// A token that moves joins its new part first, so that a refusal leaves it where it was.
+    private mutating func pass(
+        _ division: RequestDivider.Division, of request: SplitRequest, _ core: NodeCore, now: Moment
+    ) {
+        let moves: [[UInt8]: HeldToken] = division.moves
+        guard !moves.isEmpty else { return pass(division.shares, of: request, for: request.call, core, now: now) }
+        let step = Step(awaiting: 1) { gateway, responses, core, now in
+            guard responses.refusal == nil else { return gateway.finish(request, responses[0]) }
+            let tokens: [[UInt8]] = moves.keys.sorted { $0.lexicographicallyPrecedes($1) }
+            gateway.search(for: tokens, of: request, core, now: now) { gateway, held, core, now in
+                let removals: [RequestDivider.Share] = RequestDivider(request, core.owner, held: held)
+                    .removals(after: tokens.compactMap { moves[$0] })
+                gateway.remove(removals, thenFinish: request, with: responses[0], core, now: now)
+            }
+        }
+        pass(division.shares, of: request, for: Call(caller: .step(step), user: request.call.user), core, now: now)
+    }
+
+    private mutating func remove(
+        _ removals: [RequestDivider.Share], thenFinish request: SplitRequest, with response: GatewayMessage,
+        _ core: NodeCore, now: Moment
+    ) {
+        guard !removals.isEmpty else { return finish(request, response) }
+        let step = Step(awaiting: removals.count) { gateway, responses, _, _ in
+            gateway.finish(request, responses.refusal.map(GatewayMessage.nack) ?? response)
+        }
+        for removal in removals {
+            pass([removal], of: request, for: Call(caller: .step(step), user: request.call.user), core, now: now)
+        }
+    }
+
+    private mutating func pass(
+        _ shares: [RequestDivider.Share], of request: SplitRequest, for call: Call, _ core: NodeCore, now: Moment
+    ) {
         let sum: PartsCall = PartsCall(
-            pending(request.sequence, .activity, call), lineNumbers: shares.map(\.lineNumbers))
+            pending(request.message.sequence, .activity, call), lineNumbers: shares.map(\.lineNumbers))
         for (index, share) in shares.enumerated() {
             // The way to a part is one more hop, which is the last.
             var own: Call = Call(caller: .part(sum, index: index), user: call.user)
@@ -37,8 +90,16 @@ extension Gateway {
             own.part = share.part ?? Shard.registry
             carry(share.request, own, core, now: now)
         }
-        return nil
     }
+}
+
+/// A caller's request about the devices of a split activity.
+struct SplitRequest {
+    let message: ProducerMessage
+    let activity: Target
+    let split: AudienceSplit
+    let app: UInt16
+    let call: Call
 }
 
 extension ProducerMessage {
@@ -51,6 +112,19 @@ extension ProducerMessage {
             if case .operate(_, .moveStarts) = request.action { return nil }
             if case .operate(_, .cancelStarts) = request.action { return nil }
             return request.target
+        default: return nil
+        }
+    }
+
+    /// The tokens that it names, if it registers or removes any. A removal by name has none, but is searched for too,
+    /// so that it does not overtake a registration.
+    fileprivate var updateTokens: [[UInt8]]? {
+        switch self {
+        case .register(let registration), .unregister(let registration): return [registration.token.digits]
+        case .devices(let request):
+            if case .removeUpdateTokens = request.action { return [] }
+            guard case .tokens(_, let lines) = request.action else { return nil }
+            return (0..<lines.count).compactMap { lines[$0].flatMap { try? TokenLine($0) }?.digits }
         default: return nil
         }
     }

@@ -19,10 +19,7 @@ final class PartsCall: Hashable {
         responses[index] = message
         let all: [GatewayMessage] = responses.compactMap(\.self)
         guard all.count == responses.count else { return nil }
-        let refusals: [Nack] = all.compactMap { if case .nack(let nack) = $0 { nack } else { nil } }
-        if let refusal = refusals.first(where: { $0.retryMilliseconds == nil }) ?? refusals.first {
-            return .nack(refusal)
-        }
+        if let refusal = all.refusal { return .nack(refusal) }
         switch all[0] {
         case .activity(var report):
             for case .activity(let part) in all.dropFirst() where part.key.instance == report.key.instance {

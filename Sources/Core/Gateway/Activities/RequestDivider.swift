@@ -1,5 +1,7 @@
 import CarillonActivityTypes
+import CarillonDevices
 import CarillonOwner
+import LiveActivity
 import Wire
 
 /// Decides which parts of a split activity get a request, or which lines of it.
@@ -12,79 +14,171 @@ struct RequestDivider {
         var lineNumbers: [Int]?
     }
 
-    let split: AudienceSplit
-    let owner: OwnerCore
-    let app: UInt16
-    let isOfPhone: Bool
+    struct Division {
+        /// At least one. The share whose response stands for all comes first.
+        var shares: [Share] = []
+        /// The tokens that are registered in one part while another has them, as they are to be.
+        var moves: [[UInt8]: HeldToken] = [:]
+    }
 
-    /// At least one. The share whose response stands for all comes first.
-    func shares(of request: ProducerMessage) -> [Share] {
+    private let request: SplitRequest
+    private let owner: OwnerCore
+    /// Where the request's tokens are. Nil in a cluster with nodes of 0.4, which cannot be searched.
+    private let held: [[UInt8]: [HeldToken]]?
+
+    init(_ request: SplitRequest, _ owner: OwnerCore, held: [[UInt8]: [HeldToken]]?) {
+        (self.request, self.owner, self.held) = (request, owner, held)
+    }
+
+    private var split: AudienceSplit { request.split }
+    private var isOfPhone: Bool { request.call.user.isOfPhones }
+
+    func divide() -> Division {
         var parts: [UInt16?] = split.parts
-        switch request {
+        switch request.message {
         case .register(let registration):
-            return shares(of: registration)
+            return divide(registration)
         case .unregister(let registration):
             parts = holders(of: name(registration.user, registration.device), token: registration.token.digits)
         case .devices(let devices):
             let device: DeviceName = name(devices.user, devices.device)
             switch devices.action {
-            case .tokens(let target, let lines): return shares(of: lines, for: target, in: devices)
+            case .tokens(let target, let lines): return divide(lines, for: target, in: devices)
             case .removeUpdateTokens: parts = holders(of: device, token: [])
+            case .operate(_, .endCards) where device.isNamed:
+                parts = parts.filter([part(of: device), partIn04(of: device)].contains)
             default: if device.isNamed { parts = [part(of: device)] }
             }
         default: break
         }
-        return parts.map { Share(part: $0, request: request) }
+        return Division(shares: parts.map { Share(part: $0, request: request.message) })
     }
 
-    /// A backend may have registered the token with less of its name before, and so in another part.
-    private func shares(of registration: Registration) -> [Share] {
-        let (device, token): (DeviceName, [UInt8]) = (
-            name(registration.user, registration.device), registration.token.digits
+    /// Takes each token that has reached its new part out of the others.
+    func removals(after moves: [HeldToken]) -> [Share] {
+        moves.flatMap { (move: HeldToken) -> [Share] in
+            let parts: [UInt16?] = (held?[move.digits] ?? []).map(\.part)
+            guard parts.contains(move.part), let token = PushToken(move.digits) else { return [] }
+            let removal = Registration(
+                sequence: request.message.sequence, target: request.activity, token: token,
+                user: Self.text(move.name.user), device: Self.text(move.name.device))
+            return parts.filter { $0 != move.part }.map { Share(part: $0, request: .unregister(removal)) }
+        }
+    }
+
+    // MARK: Registrations
+
+    private func divide(_ registration: Registration) -> Division {
+        let device: DeviceName = name(registration.user, registration.device)
+        let (token, isMove): (HeldToken, Bool) = place(registration.token.digits, of: device)
+        guard held != nil else { return Division(shares: sharesIn04(of: registration, at: token.part)) }
+        var complete: Registration = registration
+        if isMove {
+            (complete.user, complete.device) = (Self.text(token.name.user), Self.text(token.name.device))
+            complete.environment = registration.environment ?? token.environment
+            let instance: UInt32 = request.activity.instance ?? token.instance
+            complete.target = Target(key: request.activity.name.with(instance: instance))
+        }
+        return Division(
+            shares: [Share(part: token.part, request: .register(complete))], moves: isMove ? [token.digits: token] : [:]
         )
-        let own: UInt16? = part(of: device, token: token)
-        let shorter: [UInt16?] =
-            isOfPhone ? [] : [name("", registration.device), name("", "")].map { part(of: $0, token: token) }
-        return [Share(part: own, request: .register(registration))]
-            + split.parts.filter { $0 != own && shorter.contains($0) }.map {
-                Share(part: $0, request: .unregister(registration))
-            }
-    }
-
-    private func name(_ user: String, _ device: String) -> DeviceName {
-        DeviceName(app: app, user: Array(user.utf8), device: Array(device.utf8))
-    }
-
-    private func part(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
-        split.part(of: owner.home(of: device, token: token, isOfPhone: isOfPhone))
-    }
-
-    /// The parts that may have a token, which may have been registered with less or more of its device's name.
-    private func holders(of device: DeviceName, token: [UInt8]) -> [UInt16?] {
-        guard device.isNamed, !device.user.isEmpty || owner.knows(device) else { return split.parts }
-        var homes: [UInt32] = [device.user, []].map { AudienceSplit.home(user: $0[...], device: device.device[...]) }
-        if !token.isEmpty { homes.append(AudienceSplit.home(token: token)) }
-        let found: [UInt16?] = [part(of: device)] + homes.map(split.part)
-        return split.parts.filter(found.contains)
     }
 
     /// An invalid line goes to the activity itself, which words its refusal.
-    private func shares(of lines: JSONLines, for target: Target, in request: DeviceRequest) -> [Share] {
+    private func divide(_ lines: JSONLines, for target: Target, in devices: DeviceRequest) -> Division {
         var batches: [UInt16?: (lines: JSONLines, numbers: [Int])] = [:]
+        var (division, earlier): (Division, [[UInt8]: HeldToken]) = (Division(), [:])
         for index in 0..<lines.count {
-            guard let bytes = lines[index] else { continue }
-            let part: UInt16? = (try? TokenLine(bytes)).flatMap {
-                self.part(of: DeviceName(app: app, user: $0.user, device: $0.device), token: $0.digits)
+            guard var bytes = lines[index] else { continue }
+            var part: UInt16?
+            if let line = try? TokenLine(bytes) {
+                let (token, isMove): (HeldToken, Bool) = place(
+                    line.digits, of: DeviceName(app: request.app, user: line.user, device: line.device))
+                if isMove { bytes = Self.complete(line, from: token, instance: target.instance) }
+                let isRepeated: Bool = earlier.updateValue(token, forKey: token.digits) != nil
+                if held != nil, isMove || isRepeated { division.moves[token.digits] = token }
+                part = token.part
             }
             batches[part, default: (JSONLines(), [])].lines.append(bytes)
             batches[part]?.numbers.append(index + 1)
         }
-        guard !batches.isEmpty else { return [Share(part: nil, request: .devices(request))] }
-        return split.parts.compactMap { part in
+        guard !batches.isEmpty else { return Division(shares: [Share(part: nil, request: request.message)]) }
+        division.shares = split.parts.compactMap { part in
             guard let batch = batches[part] else { return nil }
-            var own: DeviceRequest = request
+            var own: DeviceRequest = devices
             own.action = .tokens(target, batch.lines)
             return Share(part: part, request: .devices(own), lineNumbers: batch.numbers)
         }
+        return division
+    }
+
+    /// Where a token belongs once it is registered as `given`, and whether another part has it.
+    private func place(_ digits: [UInt8], of given: DeviceName) -> (token: HeldToken, isMove: Bool) {
+        let known: [HeldToken] = held?[digits] ?? []
+        let staying: HeldToken? = known.first { stays($0, as: given) }
+        var token: HeldToken = staying ?? known.first ?? HeldToken()
+        (token.digits, token.name) = (digits, known.isEmpty || isOfPhone ? given : token.name.updated(by: given))
+        if staying == nil { token.part = part(of: token.name, token: digits) }
+        return (token, known.contains { $0.part != token.part })
+    }
+
+    /// The part that has another device's token decides what a phone may do with it. A guest's token remains beside
+    /// the guest's start record while the phone signs in.
+    private func stays(_ token: HeldToken, as given: DeviceName) -> Bool {
+        let name: DeviceName = token.name
+        let isSamePhone: Bool = name.isNamed ? name.mayMean(given) : !name.user.isEmpty && name.user == given.user
+        return isSamePhone ? name.isNamed && owner.mayTakeOverGuest(given) : isOfPhone
+    }
+
+    /// The line with what it leaves out of the token's registration, which the new part does not know.
+    private static func complete(_ line: TokenLine, from token: HeldToken, instance: UInt32?) -> [UInt8] {
+        let texts: [(String, String)] = [
+            ("token", text(line.digits)), ("user", text(token.name.user)), ("device", text(token.name.device)),
+            ("environment", (line.environment ?? token.environment)?.rawValue ?? ""),
+        ]
+        var members: [JSONValue.Member] = texts.filter { !$1.isEmpty }.map { JSONValue.Member($0, .string($1)) }
+        members.append(JSONValue.Member("instance", .integer(Int64(line.instance ?? instance ?? token.instance))))
+        if let generation = line.generation {
+            members.append(JSONValue.Member("generation", .integer(Int64(generation))))
+        }
+        var writer: JSONWriter = JSONWriter()
+        writer.value(.object(members))
+        return writer.bytes
+    }
+
+    /// A backend may have registered the token with less of its name before, and so in another part.
+    private func sharesIn04(of registration: Registration, at own: UInt16?) -> [Share] {
+        let shorter: [UInt16?] = [name("", registration.device), name("", "")].map {
+            part(of: $0, token: registration.token.digits)
+        }
+        return [Share(part: own, request: .register(registration))]
+            + split.parts.filter { !isOfPhone && $0 != own && shorter.contains($0) }.map {
+                Share(part: $0, request: .unregister(registration))
+            }
+    }
+
+    // MARK: Names
+
+    private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
+
+    private func name(_ user: String, _ device: String) -> DeviceName {
+        DeviceName(app: request.app, user: Array(user.utf8), device: Array(device.utf8))
+    }
+
+    private func part(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
+        split.part(of: owner.home(of: device, token: token, isOfPhone: isOfPhone || held != nil))
+    }
+
+    private func partIn04(of device: DeviceName) -> UInt16? {
+        split.part(of: owner.home(of: device, token: [], isOfPhone: isOfPhone))
+    }
+
+    /// The parts that may have a device's token, which may have been registered with less or more of its name.
+    private func holders(of device: DeviceName, token: [UInt8]) -> [UInt16?] {
+        guard device.isNamed, !device.user.isEmpty || owner.knows(device) else { return split.parts }
+        var homes: [UInt32] = [device.user, []].map { AudienceSplit.home(user: $0[...], device: device.device[...]) }
+        if !token.isEmpty { homes.append(AudienceSplit.home(token: token)) }
+        let found: [UInt16?] = [part(of: device)] + homes.map(split.part) + (held?[token] ?? []).map(\.part)
+        return split.parts.filter(found.contains)
     }
 }

@@ -164,6 +164,12 @@ extension Gateway {
             refuseOutdated(publish.sequence, peer)
         case .event(let publish, let inspection): take(publish, inspection, call, peer, core, now: now)
         case .frames(let frames):
+            if let search = TokenSearch(frames) {
+                guard mayUse(search.activity, String(decoding: forward.user, as: UTF8.self)) else {
+                    return refuseRight(search.sequence, peer)
+                }
+                return carry(search, call, core, now: now)
+            }
             switch ProducerMessage.decode(frames) {
             case .failure(let fault): tell(peer, .message(.nack(Nack(fault))))
             case .success(let request) where mayBeOutdated && request.mayUndoLaterOne:

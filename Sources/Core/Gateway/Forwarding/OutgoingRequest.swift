@@ -29,4 +29,8 @@ struct OutgoingRequest {
         self.kind = kind
         self.shard = shard
     }
+
+    init(_ search: TokenSearch) {
+        (content, sequence, kind, shard) = (.frames(search.frames), search.sequence, .activity, search.shards.first)
+    }
 }

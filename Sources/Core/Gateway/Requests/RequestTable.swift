@@ -17,6 +17,8 @@ enum Caller: Hashable {
     case listing(ListingCall)
     /// The gateway itself, which asks one part of a split activity for its share of a request.
     case part(PartsCall, index: Int)
+    /// The gateway itself, which needs the response to go on with a request.
+    case step(Step)
 
     enum Half: Hashable {
         case channel

@@ -1,11 +1,12 @@
 package import CarillonActivityTypes
+import CarillonDelivery
 package import CarillonPrimitives
 
 /// Walks the followers of a topic, and finds the homes by which a split activity divides its devices.
 extension DeviceTable {
     /// How many slots a walk may test for each device that it is to return.
     private static let testsPerDevice: Int = 32
-    /// Backends may give all users' phones the same short device ID.
+    /// The length from which 0.4 took a backend's device ID for that of one phone.
     private static let uniqueIDBytesMin: Int = 16
 
     /// The next devices of a topic. A device that follows it throughout the walk is never missed. With a `filter` of
@@ -41,16 +42,38 @@ extension DeviceTable {
     /// The home of a device, or of an update token if `name` is empty.
     ///
     /// A phone that signs in uses its new name before its device tokens have moved there. So a name without any has
-    /// the home of the guest with the same device ID, provided that the ID stands for one phone.
-    package func home(of name: DeviceName, token: [UInt8] = [], isOfPhone: Bool = false) -> UInt32 {
+    /// the home of the guest with the same device ID.
+    package func home(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
+        home(of: name, token: token, isOfPhone: true)
+    }
+
+    /// The home by the rule of 0.4, whose gateways may still direct requests, and whose tokens may still lie there.
+    package func home(of name: DeviceName, token: [UInt8] = [], isOfPhone: Bool) -> UInt32 {
         guard name.isNamed || !name.user.isEmpty else { return AudienceSplit.home(token: token) }
         let own: Int? = slot(of: name)
         if isOfPhone || name.device.count >= Self.uniqueIDBytesMin, own.map(hasTokens) != true,
-            let guest = slot(of: DeviceName(app: name.app, user: [], device: name.device))
+            let guest = slot(of: name.asGuest)
         {
             return homes[guest]
         }
         return own.map { homes[$0] } ?? AudienceSplit.home(user: name.user[...], device: name.device[...])
+    }
+
+    /// Whether a guest with this device ID is registered, whose start token may be about to move to this name.
+    package func mayTakeOverGuest(_ name: DeviceName) -> Bool {
+        slot(of: name.asGuest) != nil && !tokens(of: name).contains { $0.destination.kind == .startToken }
+    }
+}
+
+extension DeviceName {
+    package var asGuest: DeviceName { DeviceName(app: app, user: [], device: device) }
+
+    /// The name of an update token after it is registered again as `given`, which may leave out the user or the device.
+    /// Without a user, it cannot change the device of a user's token.
+    package func updated(by given: DeviceName) -> DeviceName {
+        let keepsDevice: Bool = !given.isNamed || given.user.isEmpty && !user.isEmpty && isNamed
+        return DeviceName(
+            app: app, user: given.user.isEmpty ? user : given.user, device: keepsDevice ? device : given.device)
     }
 }
 

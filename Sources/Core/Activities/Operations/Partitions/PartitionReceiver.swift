@@ -155,7 +155,7 @@ final class PartitionReceiver {
         if registry.erasures.count > 0, let audience = event.audience {
             let all: StartTargets = event.targets ?? StartTargets(audience)
             let kept: [StartTargets.Recipient] = all.recipients.filter {
-                !registry.wasErased(DeviceName(app: app, user: $0.user, device: []), since: acceptedAt)
+                !registry.wasErased(DeviceName(app: app, user: $0.user, device: $0.device), since: acceptedAt)
             }
             event.targets = all
             event.targets?.recipients = kept

@@ -71,7 +71,7 @@ struct SplitPlanner {
     private func homes(in keyState: KeyState) -> Set<UInt32> {
         var homes: Set<UInt32> = []
         func add(_ name: DeviceName, token: [UInt8]) {
-            homes.insert(registry.table.home(of: name, token: token, isOfPhone: true))
+            homes.insert(registry.table.home(of: name, token: token))
             // The device has this home once it has signed out, and while an import lacks the registry.
             guard name.isNamed || !name.user.isEmpty else { return }
             homes.insert(AudienceSplit.home(user: name.user[...], device: name.device[...]))

@@ -241,19 +241,28 @@ package final class Registrar {
         let last = known.instance == keyState.instance ? keyState.newest : keyState.protected
         let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
         var row = known.row
-        // A token from before the sign-in gets its user, so that a sign-out finds it.
-        let gainsUser = isOwn && row.user.isEmpty && !input.user.isEmpty
+        // A token has its latest name, so that a sign-out finds it.
+        let old: DeviceName = row.deviceName(app: input.destination.app)
+        let name: DeviceName = isOwn ? old.updated(by: input.deviceName) : old
+        let changesHands: Bool = !old.user.isEmpty && old.user != name.user
         let hasFormerID: Bool = phones.hasFormerID(row, of: input)
-        if hasFormerID, cards.succession.role(of: input, in: keyState, instance: row.instance) == .outdated {
+        if hasFormerID || changesHands,
+            cards.succession.role(of: input, in: keyState, instance: row.instance) == .outdated
+        {
             known.markReplaced()
             return signOuts.stop(known, ends: true)
         }
-        // The token of a card that was started under the new ID keeps its place.
-        let owner = TokenOwner(keyState: keyState, instance: row.instance, user: input.user, device: input.device)
-        let isRenamed: Bool = hasFormerID ? events.tokens.active[owner] == nil : gainsUser
+        let owner = TokenOwner(keyState: keyState, instance: row.instance, user: name.user, device: name.device)
+        // The token of a card that was started under a new device ID keeps its place.
+        let yields: Bool = (hasFormerID || old.user == name.user) && events.tokens.active[owner] != nil
+        let isRenamed: Bool = name != old && !yields
         guard lacksEnd || isRenamed || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
-        if isRenamed { (row.user, row.device) = (input.user, input.device.isEmpty ? row.device : input.device) }
         events.tokens.remove(known.destination)
+        if isRenamed {
+            if changesHands { replaceToken(of: owner) }
+            (row.user, row.device) = (name.user, name.device)
+            row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, registry.timeAfterSignOut(of: name))
+        }
         let token = events.tokens.addToken(known.destination, keyState, row)
         cards.reports.noteToken(token, of: row.instance, input)
         context.buffer.write(keyState.shard, token.stored)

@@ -46,7 +46,7 @@ struct ErasedRecords {
     private func remainder(of audience: TransferRecord.Audience) -> TransferRecord.Audience? {
         var rest: TransferRecord.Audience = audience
         rest.event = anonymized(audience.event, of: audience.key)
-        rest.recipients.removeAll { isErased($0.user, since: audience.event.acceptedAt, audience.key) }
+        rest.recipients.removeAll { isErased($0.user, $0.device, since: audience.event.acceptedAt, audience.key) }
         guard rest != audience, rest.topics.isEmpty, rest.recipients.isEmpty else { return rest }
         // The activity's start records depend on its first start, so that one stays, for nobody.
         guard importer.events.keys.states[audience.key].map(importer.cards.importer.hasAudience) != true else {
@@ -58,7 +58,7 @@ struct ErasedRecords {
 
     private func anonymized(_ event: TransferRecord.Event, of key: Key) -> TransferRecord.Event {
         var event: TransferRecord.Event = event
-        if isErased(event.user, since: event.acceptedAt, key) { (event.user, event.device) = ([], []) }
+        if isErased(event.user, event.device, since: event.acceptedAt, key) { (event.user, event.device) = ([], []) }
         return event
     }
 
@@ -92,8 +92,8 @@ struct ErasedRecords {
         return hasErased && anonymous.allSatisfy { hasStart && ($0.isEmpty ? tokenCount == 1 : started.contains($0)) }
     }
 
-    private func isErased(_ user: [UInt8], since time: Int64, _ key: Key) -> Bool {
-        guard !user.isEmpty, let app = importer.context.appIndex[key.app] else { return false }
-        return importer.registry.wasErased(DeviceName(app: app, user: user, device: []), since: time)
+    private func isErased(_ user: [UInt8], _ device: [UInt8] = [], since time: Int64, _ key: Key) -> Bool {
+        guard !user.isEmpty || !device.isEmpty, let app = importer.context.appIndex[key.app] else { return false }
+        return importer.registry.wasErased(DeviceName(app: app, user: user, device: device), since: time)
     }
 }
