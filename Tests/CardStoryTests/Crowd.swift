@@ -1,4 +1,5 @@
 import CarillonAPI
+import CarillonActivityTypes
 import CarillonDelivery
 import CarillonOwner
 import LiveActivity
@@ -9,6 +10,7 @@ import Wire
 /// nodes. Phone `n` has the device ID `ph` and its number.
 @MainActor final class Crowd {
     static let phones = 0..<6
+    static let attributes = #","attributes-type":"T","attributes":{}"#
 
     let node: StoryNode
     private let timeline = Timeline(seed: 1, isTraced: false)
@@ -44,6 +46,13 @@ import Wire
     }
 
     func wait(_ duration: Int64 = 3 * Time.second) async { await timeline.run(for: duration) }
+
+    func restartEachNode() async {
+        node.stop()
+        node.start()
+        await timeline.run(for: Time.minute) { node.isServing }
+        #expect(node.isServing)
+    }
 
     /// Returns the status and the body. With `phone`, the request is that phone's own.
     @discardableResult func post(_ path: String, _ fields: String, as phone: (user: String, device: String)? = nil)
@@ -106,7 +115,7 @@ import Wire
 
     /// Starts the followers of a topic, of whom there must be enough for a split.
     func start(topic: String = "red") async throws {
-        await publish("start", #","attributes-type":"T","attributes":{}"#, query: "?topic=\(topic)")
+        await publish("start", Self.attributes, query: "?topic=\(topic)")
         let key = try #require(Key(app: StoryNode.app, kind: .activity, name: "match"))
         let parts = node.owners.map { owner in owner.split(of: key)?.shards.count(where: owner.owns) ?? 0 }
         try #require(parts == (isSplit ? [1, 1, 1] : [0]))

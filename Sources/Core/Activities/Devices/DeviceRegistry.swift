@@ -151,6 +151,11 @@ package final class DeviceRegistry {
         precedes(time, signOutAt: signOuts.covering(device)?.stopsUpTo) || wasErased(device, since: time)
     }
 
+    /// Whether a sign-out has ended the cards that the device had at `time`, whichever node's clock that is by.
+    package func hasEndedCards(of device: DeviceName, since time: Int64) -> Bool {
+        signOuts.covering(device)?.endsUpTo ?? 0 > time + Self.skewMilliseconds
+    }
+
     package func wasErased(_ device: DeviceName, since time: Int64) -> Bool {
         erasures.count > 0 && precedes(time, signOutAt: erasureTime(of: device))
     }

@@ -85,8 +85,9 @@ extension OwnerCore {
     // MARK: Keys, devices and cards
 
     package func split(of activity: Key) -> AudienceSplit? { events.keys.split(of: activity) }
-    package func home(of device: DeviceName, token: [UInt8], isOfPhone: Bool) -> UInt32 {
-        registry.table.home(of: device, token: token, isOfPhone: isOfPhone)
+    package func home(of device: DeviceName, token: [UInt8]) -> UInt32 { registry.table.home(of: device, token: token) }
+    package func homeIn04(of device: DeviceName, token: [UInt8]) -> UInt32 {
+        registry.table.homeIn04(of: device, token: token)
     }
     package func mayTakeOverGuest(_ device: DeviceName) -> Bool { registry.table.mayTakeOverGuest(device) }
     package func token(_ token: Destination, of activity: Key) -> HeldToken? { partRequests.token(token, of: activity) }

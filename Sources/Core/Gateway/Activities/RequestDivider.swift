@@ -166,11 +166,11 @@ struct RequestDivider {
     }
 
     private func part(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
-        split.part(of: owner.home(of: device, token: token, isOfPhone: isOfPhone || held != nil))
+        held == nil ? partIn04(of: device, token: token) : split.part(of: owner.home(of: device, token: token))
     }
 
-    private func partIn04(of device: DeviceName) -> UInt16? {
-        split.part(of: owner.home(of: device, token: [], isOfPhone: isOfPhone))
+    private func partIn04(of device: DeviceName, token: [UInt8] = []) -> UInt16? {
+        split.part(of: isOfPhone ? owner.home(of: device, token: token) : owner.homeIn04(of: device, token: token))
     }
 
     /// The parts that may have a device's token, which may have been registered with less or more of its name.

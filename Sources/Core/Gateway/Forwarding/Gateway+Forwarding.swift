@@ -121,6 +121,7 @@ extension Gateway {
             return refuse(request, Fault(.noAnswer, "The shard's owner sent an unexpected response"))
         }
         finish(request, .frames(response.frames))
+        takeSteps(core, now: now)
     }
 
     /// Passes a receipt on towards its session. Receipts may arrive long after the answer; any other unsolicited

@@ -9,12 +9,14 @@ package struct ActivityChange: Hashable, Sendable {
         case event, move, cancellation
         /// The newest update once more, for a partition that was imported with an older one.
         case repair
+        /// Users whose cards a producer had ended before the split.
+        case revocation
     }
 
     /// The epoch of the activity's shard, and a count.
     package var position: Version = Version(epoch: 0, sequence: 0)
     package private(set) var kind: Kind = .event
-    /// The event's stored form; empty for a move or cancellation.
+    /// The event's stored form; empty for a change that is no event.
     private var recordBytes: [UInt8] = []
     private var targets: StartTargets?
     private var channelsMax: Int64 = 0
@@ -39,6 +41,14 @@ package struct ActivityChange: Hashable, Sendable {
         (kind, eventID) = (.cancellation, input.eventID ?? [])
         if case .move(let time) = input.operation { (kind, notBeforeMilliseconds) = (.move, time) }
     }
+
+    /// Names one device of each user.
+    package init(revoking devices: some Sequence<DeviceName>) {
+        kind = .revocation
+        targets = StartTargets(recipients: devices.map { StartTargets.Recipient(user: $0.user, device: $0.device) })
+    }
+
+    package func revokedDevices(app: UInt16) -> [DeviceName] { targets?.names(app: app) ?? [] }
 
     package var record: EventRecord? {
         EventRecord.decode(RowContent(kind: StoredKind.record.rawValue, bytes: recordBytes, keyCount: 0))?.record
@@ -74,7 +84,7 @@ package struct ActivityChange: Hashable, Sendable {
         position.code(&coder)
         coder.choice(&kind)
         coder.bytes(&recordBytes, limit: Int(UInt16.max))
-        coder.require(kind == .move || kind == .cancellation || record != nil)
+        coder.require(kind != .event && kind != .repair || record != nil)
         coder.optional(&targets, blank: StartTargets()) { $0.code(&$1) }
         coder.field(&channelsMax)
         coder.field(&startsMax)

@@ -57,9 +57,14 @@ package struct CardErasure {
             return .erased(in: plan.keyState) { self.narrow(request, to: kept) }
         case .ledger(let plan):
             guard covers(plan.ledger[position]) else { return nil }
+            // Once the phone has signed out, only its records show that it was this guest.
+            let guest: DeviceName = plan.ledger.device(at: position).asGuest
+            let former: Int? = registry.table.slot(of: guest) == nil ? plan.ledger.place(of: guest) : nil
             return .erased(in: plan.keyState) {
-                records.eraseName(at: position, in: plan)
-                editor.apply(.erased, at: position, in: plan)
+                for place in Set([position, former ?? position]).sorted() {
+                    records.eraseName(at: place, in: plan)
+                    editor.apply(.erased, at: place, in: plan)
+                }
             }
         case .startTimes:
             let device: DeviceName = limits.history.times.entry(at: position).key
@@ -78,7 +83,7 @@ package struct CardErasure {
     }
 
     private func covers(_ recipient: StartTargets.Recipient, of request: StartRequest) -> Bool {
-        let user = DeviceName(app: request.plan.ledger.app, user: recipient.user, device: [])
+        let user = DeviceName(app: request.plan.ledger.app, user: recipient.user, device: recipient.device)
         return registry.wasErased(user, since: request.storedEvent.record.acceptedAtMilliseconds)
     }
 

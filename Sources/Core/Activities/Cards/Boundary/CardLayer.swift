@@ -174,11 +174,7 @@ package final class CardLayer {
     package func noteEnd(_ end: ActivityEnd, _ input: RegisterInput, _ known: TokenOwner?) {
         guard let keyState = known?.keyState ?? events.keys.states[input.key], keyState.isUsed else { return }
         // Several parts of a split activity may hear of it.
-        let isOfPhone: Bool = input.producer.isOfPhones
-        guard
-            known != nil
-                || keyState.share?.includes(registry.table.home(of: input.deviceName, isOfPhone: isOfPhone)) != false
-        else { return }
+        guard known != nil || registry.table.isServed(input.deviceName, by: keyState) else { return }
         noteCreator(keyState, input.producer)
         reports.noteEnd(end, of: keyState, input, known)
     }

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonDevices
 import CarillonEvents
-import CarillonKeys
+package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import Codes
@@ -57,6 +57,21 @@ package struct CardRequests {
                 let isChanged: Bool = input.operation == .end ? end(facts, input, plan) : restart(facts, input, plan)
                 return isChanged && isServed(facts, plan)
             })
+    }
+
+    /// One device of each user whose cards a producer has ended.
+    package func revokedDevices(in keyState: KeyState) -> [DeviceName] {
+        guard let plan = records[keyState], plan.instance == keyState.instance else { return [] }
+        return plan.ledger.revokedUsers.values.compactMap(\.first).sorted().map(plan.ledger.device)
+    }
+
+    /// Repeats those ends in a new partition.
+    package func revokeUsers(of devices: [DeviceName], in partition: KeyState) {
+        let plan: StartPlan = records.plan(of: partition)
+        for name in devices where plan.ledger.place(of: name) == nil {
+            editor.apply(.revoked(.user), to: name, at: nil, marks: [.ofTopic, .elsewhere], in: plan)
+        }
+        records.flush(plan)
     }
 
     /// Every part of a split activity records the end of a user's cards, since the user's next device may be its own.

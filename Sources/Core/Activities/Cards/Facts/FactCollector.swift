@@ -75,6 +75,10 @@ final class FactCollector {
         {
             facts.rules.wanted.audience = .signedOut
         }
+        // The sign-out of a device that had left the audience reaches its record only when the device returns.
+        if sent.phase.mayHaveCard, !facts.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
+            facts.rules.wanted.audience = .signedOut
+        }
         if !plan.attempts.isEmpty, let token = facts.device?.token {
             facts.rules.isStartInLane = plan.attempts.contains(StartPlan.Token(token.destination))
         }
@@ -212,7 +216,11 @@ final class FactCollector {
             guard former != facts.name, let place = plan.ledger.place(of: former),
                 !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
             else { continue }
-            if CardRules.isWorthInheriting(plan.ledger.record(at: place)) { return place }
+            let record: CardRecord = plan.ledger.record(at: place)
+            // A sign-out takes the card away, and the phone's next user is not the guest.
+            let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
+            if isOver, registry.hasEndedCards(of: former, since: record.since) { continue }
+            if CardRules.isWorthInheriting(record) { return place }
         }
         return nil
     }

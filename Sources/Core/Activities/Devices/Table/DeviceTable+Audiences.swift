@@ -44,14 +44,18 @@ extension DeviceTable {
     /// A phone that signs in uses its new name before its device tokens have moved there. So a name without any has
     /// the home of the guest with the same device ID.
     package func home(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
-        home(of: name, token: token, isOfPhone: true)
+        home(of: name, token: token, followsGuest: true)
     }
 
-    /// The home by the rule of 0.4, whose gateways may still direct requests, and whose tokens may still lie there.
-    package func home(of name: DeviceName, token: [UInt8] = [], isOfPhone: Bool) -> UInt32 {
+    /// The home that 0.4 gives a backend's request. Its gateways may still direct some, and tokens may still lie there.
+    package func homeIn04(of name: DeviceName, token: [UInt8] = []) -> UInt32 {
+        home(of: name, token: token, followsGuest: name.device.count >= Self.uniqueIDBytesMin)
+    }
+
+    private func home(of name: DeviceName, token: [UInt8], followsGuest: Bool) -> UInt32 {
         guard name.isNamed || !name.user.isEmpty else { return AudienceSplit.home(token: token) }
         let own: Int? = slot(of: name)
-        if isOfPhone || name.device.count >= Self.uniqueIDBytesMin, own.map(hasTokens) != true,
+        if followsGuest, own.map(hasTokens) != true,
             let guest = slot(of: name.asGuest)
         {
             return homes[guest]

@@ -140,6 +140,14 @@ final class PartitionReceiver {
     /// Returns false if the change has to wait.
     private func apply(_ change: ActivityChange, to keyState: KeyState, isReplaced: Bool) -> Bool {
         let app: UInt16 = keyState.account.app
+        if change.kind == .revocation {
+            let splitAt: Int64 = keyState.share?.split.id ?? 0
+            let devices: [DeviceName] = change.revokedDevices(app: app).filter {
+                !registry.wasErased($0, since: splitAt)
+            }
+            inspector.cards.requests.revokeUsers(of: devices, in: keyState)
+            return true
+        }
         guard var event = change.event(for: keyState.key, app: app, now: context.now.wallMilliseconds) else {
             // A start that has left here in the meantime cannot be changed any more.
             _ = try? inspector.cards.schedules.apply(change.schedule(for: keyState.key))

@@ -13,6 +13,7 @@ import Wire
 struct SplitPlanner {
     /// Every partition stores every start, so an activity with many starts for single users stays whole.
     private static let startsMax: Int = 64
+    private static let usersPerChange: Int = 500
 
     let context: OwnerContext
     let registry: DeviceRegistry
@@ -43,7 +44,7 @@ struct SplitPlanner {
         return AudienceSplit(id: id, shards: shards, residents: residents)
     }
 
-    /// The events that bring a new partition to where the activity is, in their order.
+    /// The changes that bring a new partition to where the activity is, in their order.
     func changes(toReach keyState: KeyState) -> [ActivityChange] {
         let states: [ActivityChange] = [keyState.protected, keyState.newest].compactMap { event in
             guard let event, !event.isStart, event.record.instance == keyState.instance else { return nil }
@@ -52,7 +53,20 @@ struct SplitPlanner {
             if event.isReleased { record.fields.flags.remove(.fallback) }
             return ActivityChange(.event, record)
         }
-        return (cards.changes(startsOf: keyState) + states).sorted { $0.record?.born ?? 0 < $1.record?.born ?? 0 }
+        let all: [ActivityChange] = (cards.changes(startsOf: keyState) + states).sorted {
+            $0.record?.born ?? 0 < $1.record?.born ?? 0
+        }
+        // The first event opens the instance. The partition reads the whole message before it starts anybody.
+        return Array(all.prefix(1)) + revocations(in: keyState) + all.dropFirst()
+    }
+
+    /// A user's next device may have its home in any partition.
+    private func revocations(in keyState: KeyState) -> [ActivityChange] {
+        guard context.featureLevel >= .release05 else { return [] }
+        let devices: [DeviceName] = cards.requests.revokedDevices(in: keyState)
+        return stride(from: 0, to: devices.count, by: Self.usersPerChange).map {
+            ActivityChange(revoking: devices[$0...].prefix(Self.usersPerChange))
+        }
     }
 
     /// Takes equally many shards from each owner.
