@@ -47,9 +47,13 @@ extension FeatureLevel {
         case forwardedReload
         /// Holding starts back from a phone with five cards. Older members do not say when it has room again.
         case fullPhones
+        /// Erasing the names that a user's phones had as guests.
+        case guestErasure
         case lifecycleFields
         /// Splitting a large audience into partitions.
         case partitions
+        /// Searching all parts of a split activity for a token, and telling new partitions of ended users.
+        case partitionParity
         /// Draining, weights and pausing by command.
         case placementCommands
         /// The higher defaults of the `limits` settings.
@@ -67,7 +71,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
-            case .fullPhones, .waitTimes: .release05
+            case .fullPhones, .guestErasure, .partitionParity, .waitTimes: .release05
             }
         }
     }

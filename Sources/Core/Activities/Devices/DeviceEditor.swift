@@ -106,7 +106,7 @@ final class DeviceEditor {
         guard registry.erasures.count < context.settings.deviceTokensMax else { throw limitFault("recent erasures") }
         registry.noteErasure(of: user)
         let guests: [DeviceName] = formerNames(of: known, beyond: user).filter { table.tokens(of: $0).isEmpty }
-        if context.featureLevel >= .release05 {
+        if context.featureLevel.supports(.guestErasure) {
             for guest in guests { registry.noteErasure(of: guest) }
         } else {
             signOut(formerNames: guests, ends: false)

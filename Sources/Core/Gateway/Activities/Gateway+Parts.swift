@@ -26,8 +26,9 @@ extension Gateway {
             request = .devices(devices)
         }
         let whole = SplitRequest(message: request, activity: target, split: split, app: app, call: call)
-        guard core.featureLevel >= .release05, let tokens = request.updateTokens else {
-            let divider = RequestDivider(whole, core.owner, held: core.featureLevel >= .release05 ? [:] : nil)
+        let maySearch: Bool = core.featureLevel.supports(.partitionParity)
+        guard maySearch, let tokens = request.updateTokens else {
+            let divider = RequestDivider(whole, core.owner, held: maySearch ? [:] : nil)
             pass(divider.divide().shares, of: whole, for: call, core, now: now)
             return nil
         }

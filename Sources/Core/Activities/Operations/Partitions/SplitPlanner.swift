@@ -62,7 +62,7 @@ struct SplitPlanner {
 
     /// A user's next device may have its home in any partition.
     private func revocations(in keyState: KeyState) -> [ActivityChange] {
-        guard context.featureLevel >= .release05 else { return [] }
+        guard context.featureLevel.supports(.partitionParity) else { return [] }
         let devices: [DeviceName] = cards.requests.revokedDevices(in: keyState)
         return stride(from: 0, to: devices.count, by: Self.usersPerChange).map {
             ActivityChange(revoking: devices[$0...].prefix(Self.usersPerChange))
