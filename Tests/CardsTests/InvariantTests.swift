@@ -19,6 +19,7 @@ import Wire
             .successorRegistered(generation: nil), .listedRunning(hasToken: false), .tokenOverdue,
             .reportedClosed(.ended), .listedClosed(.dismissed, endsToken: false), .withdrawn(endsToken: true),
             .signedOut, .tokenSignedOut, .revoked(.device), .restarted, .movedAway, .erased, .clockCorrected,
+            .misdirected,
         ]
         return others + purposes.map { .offered(new, $0) } + answers.map { .answered($0, .first, subscribes: false) }
     }

@@ -71,6 +71,7 @@ import Wire
         row(.listedClosed(.ended, endsToken: true), from: listable, to: .closed(.ended), [taken, .endToken])
         row(.withdrawn(endsToken: false), from: listable, to: .withdrawn, [taken, .storeCard])
         row(.withdrawn(endsToken: true), from: listable, to: .withdrawn, [taken, .storeCard, .endToken])
+        row(.misdirected, from: live, to: .failed(.noStartToken), [.unsubscribe, .store])
         row(.signedOut, from: live, to: .signedOut, [.recallStart, .store, .storeCard])
         row(.tokenSignedOut, from: [.showing(.token)], to: .signedOut, [.store, .storeCard, .review])
         row(.revoked(.user), from: Self.phases, to: .revoked(.user), [taken, .endToken, .storeCard])

@@ -171,6 +171,13 @@ import Wire
         ended("not after a sign-out", .wait(.activityEnded)) { $0.wanted.audience = .signedOut }
     }
 
+    @Test func aStartThatWentToAnIPhonesFCMToken() {
+        let row = decisions(.started.with { ($0.phase, $0.seen.wasMisdirected) = (.showing(.token), true) })
+        row("counts as never sent", .record(.misdirected, .starting)) { $0.wanted.dueAt = now }
+        row("returns after the start's time", lost)
+        row("not after a dismissal", .wait(.dismissed)) { $0.phase = .closed(.dismissed) }
+    }
+
     @Test func aCardThatWasReportedAsEnded() {
         let row = decisions(.started.with { $0.phase = .closed(.ended) })
         let unfollowed = CardDecision.record(.withdrawn(endsToken: false), .unfollowed)

@@ -27,6 +27,8 @@ extension Stadium {
             })
     }
 
+    fileprivate mutating func registerIPhone(of user: String) { add([Self.fan(user, os: "17.2")]) }
+
     fileprivate var messages: [Push] { arrived.filter { $0.destination.provider == .fcm } }
 
     fileprivate func phones(with text: String) -> Int {
@@ -197,6 +199,56 @@ extension Stadium {
         stadium.driver.settings.firebaseProjects = [0: "second"]
         stadium.driver.core.loader.useApps(of: stadium.driver.settings, now: stadium.driver.now)
         #expect(stadium.refuse(seconds: 120) == 10)
+    }
+
+    enum Interruption: CaseIterable {
+        case nothing, startInLane, crashBefore, crashAfter, refusedUpdate
+    }
+
+    @Test(arguments: [false, true], Interruption.allCases)
+    func anIPhoneWhoseFCMTokenCameFirstGetsItsStartOnce(isByTopic: Bool, interruption: Interruption) {
+        var stadium = Stadium(androids: 2)
+        stadium.publish(isByTopic ? Stadium.start() : Stadium.start("s", user: "droid0"))
+        if interruption == .startInLane { stadium.wait(500) } else { stadium.run() }
+        if interruption == .crashBefore { stadium.crash() }
+        if interruption == .refusedUpdate {
+            stadium.publish(Stadium.event("u"))
+            stadium.refuse()
+        }
+        if interruption == .crashAfter { stadium.driver.core.knowsDevices = false }
+        stadium.registerIPhone(of: "droid0")
+        if interruption == .crashAfter { stadium.crash() }
+        stadium.run()
+        let starts = stadium.starts.filter { $0.address == "droid0" }
+        #expect(starts.count == 1)
+        if !isByTopic { #expect(starts.allSatisfy { !$0.item.quiet && $0.has(#""title":"Go""#) }) }
+        stadium.reportToken(of: "droid0")
+        stadium.crash()
+        stadium.registerIPhone(of: "droid0")
+        stadium.run(after: 60_000)
+        stadium.deliver(Stadium.event("v"))
+        #expect(stadium.started.count { $0 == "droid0" } == 1 && stadium.receivers(of: "state-v").contains("tdroid0"))
+        #expect(!stadium.receivers(of: "state-v").contains { $0.hasPrefix("@token-of-the-droid:0") })
+    }
+
+    @Test func anIPhoneThatTurnsUpLateLosesItsAndroidSubscriberAndStartsQuietly() {
+        var stadium = Stadium(androids: 1)
+        stadium.deliver(Stadium.start("s", user: "droid0"))
+        stadium.run(after: 3_600_000)
+        stadium.registerIPhone(of: "droid0")
+        stadium.run()
+        let starts = stadium.starts.filter { $0.address == "droid0" }
+        #expect(starts.map { !$0.item.quiet && $0.has(#""title":"Go""#) } == [false])
+        #expect(stadium.driver.core.status.tokenCount == 0)
+    }
+
+    @Test func anIPhoneThatHasStartedTheActivityItselfGetsNoSecondCard() {
+        var stadium = Stadium(androids: 1)
+        stadium.deliver(Stadium.start("s", user: "droid0"))
+        stadium.reportToken(of: "droid0")
+        stadium.registerIPhone(of: "droid0")
+        stadium.run()
+        #expect(!stadium.started.contains("droid0"))
     }
 
     @Test func aNewOwnerWithTheSameProjectSendsOnlyScouts() {

@@ -121,6 +121,8 @@ final class FactCollector {
         seen.phone = Seen.Capabilities(provider)
         let token: Destination? =
             plan.keyState.tokenCount > 0 ? tokens.reportedToken(of: name, instance: plan.instance, plan.keyState) : nil
+        let wasSubscribed: Bool = token?.provider.subscribesAtStart ?? sent.marks.contains(.subscribedByStart)
+        seen.wasMisdirected = wasSubscribed && device?.token != nil && !provider.subscribesAtStart
         if provider.subscribesAtStart, let own = device?.token {
             wanted.hasUpdate = plan.keyState.current?.isStart == false
             wanted.hasGainedKey = projects.mayHaveGainedKey(since: sent, for: own, request)

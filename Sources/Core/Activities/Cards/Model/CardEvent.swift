@@ -42,6 +42,8 @@ enum CardEvent: Equatable {
     /// The phone's list shows the end. With `endsToken`, a newer card is still to be taken away.
     case listedClosed(ActivityEnd, endsToken: Bool)
     case withdrawn(endsToken: Bool)
+    /// The start went to an iPhone's FCM token, so it counts as never sent.
+    case misdirected
     /// The registry shows a sign-out since the start.
     case signedOut
     /// A sign-out has ended the card's token.

@@ -65,6 +65,7 @@ struct CardRecord: Hashable {
             return [takeAway(as: .closed(end), endsToken: endsToken, now), .reportDismissal.when(isNewDismissal)]
         case .withdrawn(let endsToken) where phase.mayHaveCard || phase.isClosed:
             return [takeAway(as: .withdrawn, endsToken: endsToken, now), retire(as: .withdrawn, now)]
+        case .misdirected where phase.mayHaveCard: return [.unsubscribe, begin(.failed(.noStartToken), now)]
         // The sign-out itself ends the token or subscriber.
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]

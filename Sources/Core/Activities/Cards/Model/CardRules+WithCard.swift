@@ -58,6 +58,8 @@ extension CardRules {
         guard identifiesCards, let card = sent.card else { return nil }
         if wanted.audience == .signedOut { return .record(.signedOut, .signedOut) }
         if hasActivitiesOff { return withdrawal(.activitiesOff) }
+        // Once it is too late for a first start, the card can still return, without its alert.
+        if seen.wasMisdirected { return takesDevice ? .record(.misdirected, .starting) : withdrawal(.starting) }
         switch sighting {
         case .gone(atTimeLimit: true) where !renews: return .record(.listedClosed(.ended, endsToken: false), .timeLimit)
         case .gone: return withdrawal(.starting)

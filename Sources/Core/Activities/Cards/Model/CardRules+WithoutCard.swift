@@ -30,7 +30,7 @@ extension CardRules {
     }
 
     /// After `late_start_ms`, a named user's device is started only if its app lists its cards.
-    private var takesDevice: Bool {
+    var takesDevice: Bool {
         if wanted.isClosed { return false }
         if !identifiesCards || wanted.isByTopic || wanted.isFirstPass { return true }
         if startAge < wanted.lateStartMilliseconds || wanted.hasGainedKey { return true }

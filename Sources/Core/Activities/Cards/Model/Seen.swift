@@ -14,6 +14,8 @@ struct Seen {
     var tokenSince: Int64?
     /// Whether that token shows that the app has started this instance itself.
     var startedItself: Bool = false
+    /// Whether the start subscribed the device, which has since registered a start token that subscribes nothing.
+    var wasMisdirected: Bool = false
     /// Whether the phone got the start's fallback under a former name, as before a reinstall.
     var hadFallbackBefore: Bool = false
     /// When the phone last listed its cards; 0 if it never has.

@@ -82,7 +82,7 @@ final class StartSender {
                 (item.expirationSeconds, item.expiresAtMilliseconds) = (now.wallSeconds + seconds, nil)
             }
             let card: CardAddress? = subscriptions.address(of: variant, request)
-            item.envelope = card.map { subscriptions.envelope(of: $0, request) }
+            item.envelope = card.map { CardEnvelope(CardEnvelopes.content(of: $0, start: event, in: keyState)) }
             begin(group, of: request, item, state: built.state, isOnChannel: built.isOnChannel, card: card)
             recordOffer(to: group, of: request, variant, item, isOnChannel: built.isOnChannel)
             offers.append(.offer(item, group.map(\.token.destination)))

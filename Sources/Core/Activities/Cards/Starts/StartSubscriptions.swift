@@ -23,15 +23,6 @@ struct StartSubscriptions {
         return CardAddress(start: id, generation: variant.generation, floor: variant.floor)
     }
 
-    func envelope(of card: CardAddress, _ request: StartRequest) -> CardEnvelope {
-        var content: CardEnvelope.Content = CardEnvelope.Content(
-            activity: Array(request.keyState.stem.ownNameBytes), instance: request.plan.instance,
-            generation: card.generation, floor: card.floor)
-        let start: EventRecord = request.storedEvent.record
-        (content.start, content.began) = (Array(start.payload), start.acceptedAtMilliseconds)
-        return CardEnvelope(content)
-    }
-
     /// Call it when a start may have reached the device, after its record has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
         let (plan, place): (StartPlan, Int) = (attempt.request.plan, attempt.place)

@@ -29,12 +29,22 @@ package final class CardEnvelopes {
 
     /// It has no attributes if the start is forgotten. The phone then uses those that it has.
     package func content(of card: CardAddress, instance: UInt32, in keyState: KeyState) -> CardEnvelope.Content {
-        var content: CardEnvelope.Content = CardEnvelope.Content(
+        starts[keyState]?[card.start].map { Self.content(of: card, start: $0, in: keyState) }
+            ?? Self.bareContent(of: card, instance: instance, in: keyState)
+    }
+
+    package static func content(of card: CardAddress, start: StoredEvent, in keyState: KeyState) -> CardEnvelope.Content
+    {
+        var content: CardEnvelope.Content = bareContent(of: card, instance: start.record.instance, in: keyState)
+        (content.start, content.began) = (Array(start.record.payload), start.record.acceptedAtMilliseconds)
+        return content
+    }
+
+    private static func bareContent(of card: CardAddress, instance: UInt32, in keyState: KeyState)
+        -> CardEnvelope.Content
+    {
+        CardEnvelope.Content(
             activity: Array(keyState.stem.ownNameBytes), instance: instance, generation: card.generation,
             floor: card.floor)
-        if let start = starts[keyState]?[card.start] {
-            (content.start, content.began) = (Array(start.record.payload), start.record.acceptedAtMilliseconds)
-        }
-        return content
     }
 }
