@@ -62,8 +62,8 @@ extension LimitSettings: SettingsSection {
         .integer(
             "starts_per_device_hour", \.startsPerDeviceHour, 1...255,
             """
-            Maximum starts per hour from one producer to one device. The count survives restarts. Apple does not \
-            publish its limit.
+            Maximum starts per hour from one producer to one device, including repeats and renewals. Each node \
+            counts its own, also across restarts. Apple does not publish its limit.
             """
         ),
         .integer(

@@ -100,7 +100,11 @@ final class RecentTopicStarts {
     /// Nil unless the request is open, and a topic start has changed the device's record within the hour.
     private func status(of device: DeviceName, in request: StartRequest) -> StoredStatus? {
         guard request.closure == nil, let place = request.plan.ledger.place(of: device) else { return nil }
-        let status: StoredStatus = request.plan.ledger.status(at: place)
+        var status: StoredStatus = request.plan.ledger.status(at: place)
+        // Repeats and renewals change only the card.
+        if status.state != .sending, let card = request.plan.ledger.card(at: place), card.generation > 0 {
+            (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))
+        }
         let isRecent: Bool = context.now.isWithin(Self.hourMilliseconds, ofStored: status.since)
         return status.marks.contains(.ofTopic) && isRecent ? status : nil
     }

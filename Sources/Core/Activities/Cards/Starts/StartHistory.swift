@@ -4,7 +4,7 @@ import CarillonRows
 
 /// The starts that this node has sent to each device in the last hour. They outlive their names and devices.
 struct StartHistory {
-    private static let hour: Int64 = 3_600_000
+    static let hour: Int64 = 3_600_000
 
     private(set) var times = LargeMap<DeviceName, [StartTime]>()
     /// How many of the times each producer has caused, by `StartTime.producer`.

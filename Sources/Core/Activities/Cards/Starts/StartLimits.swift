@@ -7,7 +7,7 @@ import CarillonRows
 
 /// The limits on starts: for a device in an hour, and on the records of an activity and of a producer.
 final class StartLimits {
-    /// Topic starts are not in it, since it costs a row for each device. Their ledgers are asked instead.
+    /// The latest start of a topic's activity is not in it, since it costs a row for each device. The ledger has that.
     private(set) var history: StartHistory = StartHistory()
 
     private let context: OwnerContext
@@ -56,19 +56,28 @@ final class StartLimits {
             - history.count(of: producer, on: device, now: now)
     }
 
-    func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest) {
-        guard !request.hasTopics else { return topicStarts.add(request, on: device) }
+    /// `former` is the card of the device's previous start for this activity.
+    func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest, after former: Card? = nil) {
+        if request.hasTopics { topicStarts.add(request, on: device) }
+        guard let time = timeForHistory(request, after: former) else { return }
         let shard = request.keyState.shard
         dropOldTimes(device)
-        history.add(
-            StartTime(shard: shard, milliseconds: now.wallMilliseconds, producer: producer), of: device, now: now)
+        history.add(StartTime(shard: shard, milliseconds: time, producer: producer), of: device, now: now)
         writeTimes(shard, device)
     }
 
     /// Takes back the count of a start that was not sent after all.
-    func uncount(_ device: DeviceName, for request: StartRequest) {
+    func uncount(_ device: DeviceName, for request: StartRequest, after former: Card?) {
         let shard = request.keyState.shard
-        if !request.hasTopics, history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
+        guard timeForHistory(request, after: former) != nil else { return }
+        if history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
+    }
+
+    /// A topic start overwrites the time of the previous one in the ledger, which is kept if it still counts.
+    private func timeForHistory(_ request: StartRequest, after former: Card?) -> Int64? {
+        guard request.hasTopics else { return now.wallMilliseconds }
+        guard let former, former.generation > 0 else { return nil }
+        return now.isWithin(StartHistory.hour, ofStored: former.sentAt) ? former.sentAt : nil
     }
 
     func load(_ times: [StartTime], of device: DeviceName) {

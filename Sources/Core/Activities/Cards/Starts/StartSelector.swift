@@ -133,7 +133,7 @@ final class StartSelector {
             let place = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
-        if !facts.isCounted { limits.count(facts.name, producer, for: request) }
+        if !facts.isCounted { limits.count(facts.name, producer, for: request, after: facts.sent.card) }
         // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(

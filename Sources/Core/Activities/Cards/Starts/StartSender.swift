@@ -236,7 +236,7 @@ final class StartSender {
             considerFallback(for: attempt, isFirstPass: report.offer.counts)
         }
         guard report.isGivenBack, attempt.purpose != .first else { return }
-        limits.uncount(plan.ledger.device(at: place), for: request)
+        limits.uncount(plan.ledger.device(at: place), for: request, after: attempt.formerCard)
         records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
     }
 
@@ -257,7 +257,7 @@ final class StartSender {
     private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> String? {
         let request = attempt.request
         let device = request.plan.ledger.device(at: attempt.place)
-        limits.uncount(device, for: request)
+        limits.uncount(device, for: request, after: attempt.formerCard)
         if attempt.isObsolete || !device.isNamed { return "unregistered" }
         guard report.outcome != .expired, request.closure == nil else {
             return request.closure == .superseded ? "ended" : "expired"
