@@ -20,6 +20,7 @@ import Wire
             .reportedClosed(.ended), .listedClosed(.dismissed, endsToken: false), .withdrawn(endsToken: true),
             .signedOut, .tokenSignedOut, .revoked(.device), .restarted, .movedAway, .erased, .clockCorrected,
             .misdirected,
+            .dropped, .endedForSuccessor,
         ]
         return others + purposes.map { .offered(new, $0) } + answers.map { .answered($0, .first, subscribes: false) }
     }

@@ -66,6 +66,14 @@ package struct CardQueries {
         return result
     }
 
+    /// Whether the device's record shows that a card which ran at `listedAt` has stopped.
+    package func hasStopped(_ generation: UInt16, on device: DeviceName, in key: KeyState, listedAt: Int64, now: Int64)
+        -> Bool
+    {
+        guard let plan = records[key], let place = plan.ledger.place(of: device) else { return false }
+        return CardRules.hasStopped(generation, listedAt: listedAt, plan.ledger.record(at: place), now: now)
+    }
+
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }
 
     /// Nil if no start has this event ID.

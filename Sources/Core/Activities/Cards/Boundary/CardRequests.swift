@@ -127,7 +127,9 @@ package struct CardRequests {
         }
         let instance: UInt32 = input.instance ?? keyState.instance
         if let plan = records[keyState], plan.instance == instance {
-            let rules: CardRules = collector.facts(of: input.name, in: plan).rules
+            let facts: CardFacts = collector.facts(of: input.name, in: plan)
+            var rules: CardRules = facts.rules
+            rules.wanted.isLimited = facts.seen.isFull && collector.decision(on: facts).reason == .limited
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
             if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
         }

@@ -1,4 +1,5 @@
 import CarillonActivityTypes
+import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
@@ -34,7 +35,8 @@ final class FactCollector {
     /// Asks the rules. The hourly limit is costly to count, so that is done only for a device that would be started.
     func decision(on facts: CardFacts, producer: UInt32? = nil) -> CardDecision {
         let decision: CardDecision = facts.rules.decide()
-        guard case .start = decision.action, let request = facts.request, !facts.isCounted,
+        let mayNeedStart: Bool = if case .start = decision.action { true } else { facts.seen.isFull }
+        guard mayNeedStart, let request = facts.request, !facts.isCounted,
             limits.isLimited(facts.name, producer ?? StartTime.number(of: request.storedEvent.record.producer))
         else { return decision }
         var rules: CardRules = facts.rules
@@ -102,6 +104,7 @@ final class FactCollector {
         if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
+            seen.isFull = table.isFull(name) && seen.listsCards && context.featureLevel.supports(.fullPhones)
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }

@@ -44,6 +44,10 @@ enum CardEvent: Equatable {
     case withdrawn(endsToken: Bool)
     /// The start went to an iPhone's FCM token, so it counts as never sent.
     case misdirected
+    /// A full phone has listed its cards without this one.
+    case dropped
+    /// The card gives its place on a full phone to its next generation.
+    case endedForSuccessor
     /// The registry shows a sign-out since the start.
     case signedOut
     /// A sign-out has ended the card's token.

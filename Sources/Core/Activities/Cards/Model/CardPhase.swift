@@ -69,6 +69,8 @@ enum StartFailure: Hashable {
     case noStartToken
     /// The device has had its starts for this hour.
     case limited
+    /// The phone shows as many cards as it can.
+    case phoneFull
     /// The provider has refused the start or its token, or the start has expired.
     case refused(reason: String)
 
@@ -77,6 +79,7 @@ enum StartFailure: Hashable {
         case .activitiesOff: .activitiesOff
         case .noStartToken: .noStartToken
         case .limited: .limited
+        case .phoneFull: .phoneFull
         case .refused: .refused
         }
     }

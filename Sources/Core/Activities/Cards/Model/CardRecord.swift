@@ -40,9 +40,8 @@ struct CardRecord: Hashable {
         case .inherited(let former, _) where phase.isRevoked: return retire(upTo: former, now)
 
         case .offered(let new, .first) where phase == .sending:
-            return [
-                enter(.sending, adding: [.sent, new.isOnChannel ? .onChannel : []], now), succeed(by: new, .first),
-            ]
+            let added: CardMarks = new.isOnChannel ? [.sent, .onChannel] : .sent
+            return [enter(.sending, adding: added, now), succeed(by: new, .first)]
         case .offered(let new, let purpose) where purpose != .first && phase.mayHaveCard:
             return [keepChannel(beside: new, now), succeed(by: new, purpose)]
         case .answered(let answer, .first, let subscribes):
@@ -66,6 +65,10 @@ struct CardRecord: Hashable {
         case .withdrawn(let endsToken) where phase.mayHaveCard || phase.isClosed:
             return [takeAway(as: .withdrawn, endsToken: endsToken, now), retire(as: .withdrawn, now)]
         case .misdirected where phase.mayHaveCard: return [.unsubscribe, begin(.failed(.noStartToken), now)]
+        case .dropped where phase.mayHaveCard:
+            return [takeAway(as: .failed(.phoneFull), endsToken: true, now), retire(as: .withdrawn, now)]
+        case .endedForSuccessor where phase.mayHaveCard:
+            return [.endToken, enter(phase, now), retire(as: .restarted, now)]
         // The sign-out itself ends the token or subscriber.
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]
@@ -74,10 +77,7 @@ struct CardRecord: Hashable {
         case .revoked(let scope):
             let widest: CardPhase = phase == .revoked(.user) ? phase : .revoked(scope)
             return [takeAway(as: widest, endsToken: true, now), retire(as: .withdrawn, now)]
-        case .restarted:
-            if phase == .closed(.dismissed) { since = now }
-            if phase.isClosed || phase.isRevoked { phase = .withdrawn }
-            return [retire(as: .restarted, now), .review]
+        case .restarted: return restart(now)
         // The name may come back, as a guest does after a sign-out.
         case .movedAway: return [.unsubscribe, enter(.closed(.ended), now), setCard(card?.retired(as: .withdrawn))]
         case .erased:
@@ -113,6 +113,12 @@ struct CardRecord: Hashable {
 
     private mutating func retire(as fate: Card.Fate, _ now: Int64) -> CardEffects {
         setCard((card ?? Card(sentAt: now)).retired(as: fate))
+    }
+
+    private mutating func restart(_ now: Int64) -> CardEffects {
+        if phase == .closed(.dismissed) { since = now }
+        if phase.isClosed || phase.isRevoked { phase = .withdrawn }
+        return [retire(as: .restarted, now), .review]
     }
 
     private mutating func withdrawIfRetired() { if isRetired, phase == .closed(.ended) { phase = .withdrawn } }

@@ -27,7 +27,8 @@ extension CardRules {
     private func lacksCard(_ reason: CardReason) -> Bool {
         if reason == .activitiesOff || reason == .noUpdateToken { return true }
         if sent.phase.isVacant {
-            let getsNoStart: Bool = reason == .noStartToken || reason == .refused || reason == .tooLate
+            let getsNoStart: Bool =
+                reason == .noStartToken || reason == .refused || reason == .tooLate || reason == .phoneFull
             let hasOwnCard: Bool = seen.hasToken || seen.cards.contains(where: \.isCurrent)
             return getsNoStart && !hasOwnCard
         }

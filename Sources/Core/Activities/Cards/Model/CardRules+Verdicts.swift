@@ -59,6 +59,9 @@ extension CardRules {
         if wanted.audience == .never { return isForeign ? .notInAudience : nil }
         if wanted.audience == .dropped || wanted.audience == .signedOut { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
+        if reason == .phoneFull, wanted.stage == .running, seen.runningGenerations.contains(generation) {
+            return .replaced
+        }
         guard let card = sent.card else { return nil }
         let awaitsSuccessor: Bool = sent.phase.mayHaveCard && (card.fate == .restarted || card.isReplacing)
         let isDuplicate: Bool = generation < card.confirmed && !card.isOnChannel && !seen.phone.deduplicates

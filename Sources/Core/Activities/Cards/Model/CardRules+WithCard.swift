@@ -96,12 +96,16 @@ extension CardRules {
         guard let policy = wanted.policy, let card = sent.card, card.generation < .max - 1 else {
             return .wait(present)
         }
-        if card.fate == .restarted { return start(.replacement, .replacing) }
+        let renewalTime: Int64? = seen.phone.limitsCardLifetime ? policy.renewalTime(of: card) : nil
+        if card.fate == .restarted {
+            return renewalTime ?? .max <= now ? start(.renewal(attempt: 1), .renewing) : start(.replacement, .replacing)
+        }
         if let time = repeatTime(ofUnsubscribed: card) ?? (sighting == .missing ? repeatTime(ofMissing: card) : nil) {
-            return time <= now ? start(.repeated, .startLost) : .wait(.startLost, until: time)
+            guard time <= now else { return .wait(.startLost, until: time) }
+            return obstacle == .phoneFull ? .record(.dropped, .phoneFull) : start(.repeated, .startLost)
         }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
-        guard seen.phone.limitsCardLifetime, let time = policy.renewalTime(of: card) else { return .wait(present) }
+        guard let time = renewalTime else { return .wait(present) }
         guard time <= now else { return .wait(present, until: time) }
         return hasSign(of: card) ? start(.renewal(attempt: card.attempts + 1), .renewing) : .wait(present)
     }
@@ -119,7 +123,8 @@ extension CardRules {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
-        let pause: Int64 = card.repeats < Self.quickRepeatsMax ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
+        let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
+        let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
         // Whole seconds let neighboring records share a check.
         let time: Int64 = (earliest + 999) / 1_000 * 1_000

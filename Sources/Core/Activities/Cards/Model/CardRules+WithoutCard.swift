@@ -12,7 +12,8 @@ extension CardRules {
         // A retired card returns however late it is.
         if sent.isRetired { return firstStart }
         guard takesDevice, mayTryAgain else {
-            return .wait(hasActivitiesOff ? .activitiesOff : sent.phase.failure?.reason ?? .tooLate)
+            let failure: StartFailure? = awaitsRoom ? nil : sent.phase.failure
+            return .wait(hasActivitiesOff ? .activitiesOff : failure?.reason ?? .tooLate)
         }
         if seen.startedItself { return CardDecision(.adopt, .shown) }
         if let obstacle, wanted.isFirstPass || obstacle != sent.phase.failure {
@@ -21,7 +22,15 @@ extension CardRules {
         return firstStart
     }
 
-    private var firstStart: CardDecision { start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting) }
+    private var firstStart: CardDecision {
+        // The list may show a place that a card has just left for its successor, which goes first.
+        if awaitsRoom, !seen.isFull, abs(now - seen.reportedAt) < Self.graceMilliseconds {
+            return .wait(.phoneFull, until: seen.reportedAt + Self.graceMilliseconds)
+        }
+        return start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting)
+    }
+
+    private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
 
     /// A new owner's registry may lag, and still have the token from before the sign-out.
@@ -41,7 +50,7 @@ extension CardRules {
     private var mayTryAgain: Bool {
         guard let failure = sent.phase.failure else { return true }
         let isLaterRequest: Bool = wanted.isFirstPass && sent.since < wanted.dueAt
-        if isLaterRequest || wanted.hasGainedKey { return true }
+        if isLaterRequest || wanted.hasGainedKey || awaitsRoom { return true }
         if failure == .activitiesOff { return wanted.activitiesEnabled == true }
         guard let token = wanted.startToken, token.fault == nil else { return false }
         let hasNewToken: Bool = failure == .noStartToken || failure != .limited && token.registeredAt > sent.since

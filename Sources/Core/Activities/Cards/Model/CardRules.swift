@@ -51,6 +51,7 @@ struct CardRules {
     func start(_ purpose: StartPurpose, isQuiet: Bool = true, _ reason: CardReason) -> CardDecision {
         if let obstacle { return .wait(obstacle.reason, until: obstacle == .limited ? retryTime : nil) }
         guard wanted.stage == .running else { return .wait(reason, until: retryTime) }
+        if seen.isFull, let step = freeingOwnPlace(reason) { return step }
         return CardDecision(.start(purpose, isQuiet: isQuiet), reason)
     }
 
@@ -60,6 +61,7 @@ struct CardRules {
         guard let token = wanted.startToken else { return .noStartToken }
         if let fault = token.fault, !wanted.mayTryToken { return .refused(reason: fault.name) }
         guard wanted.hasRoom else { return .refused(reason: StartState.tokenLimit) }
+        if seen.isFull, seen.runningGenerations.isEmpty { return .phoneFull }
         return wanted.isLimited ? .limited : nil
     }
 

@@ -28,11 +28,14 @@ struct Seen {
     var highestGeneration: UInt16 = 0
     /// False if the list may have been cut short.
     var isComplete: Bool = true
+    /// Whether the list has as many running cards, of any activity, as the phone can show.
+    var isFull: Bool = false
 
     /// After how many milliseconds the system ends a card.
     var lifetime: Int64 { phone.limitsCardLifetime ? Sighting.lifetimeMilliseconds : .max / 4 }
     var hasToken: Bool { tokenSince != nil }
     var listsCards: Bool { reportedAt > 0 }
+    var runningGenerations: [UInt16] { cards.filter { $0.status == .running }.map(\.generation) }
 }
 
 extension ReportedCard {

@@ -175,6 +175,9 @@ final class CardReviewer {
                 if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
                 return nil
             case .subscribe: subscriptions.resume(facts, at: place, in: plan)
+            // The card stays while its successor cannot leave.
+            case .record(.endedForSuccessor) where facts.request.map(conditions.mayStartAgain) != true:
+                return (place, facts, decision)
             case .record(let event):
                 // Older nodes could not store that a card which has gone is to return.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }

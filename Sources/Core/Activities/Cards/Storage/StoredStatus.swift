@@ -21,6 +21,7 @@ struct StoredStatus: Hashable {
         case .overdue: .sent(.overdue)
         case .joined: .showing(.token)
         case .channel: .showing(.channel)
+        case .refused where reason == StartState.phoneFull: .failed(.phoneFull)
         case .refused: .failed(reason == StartState.activitiesOff ? .activitiesOff : .refused(reason: reason))
         case .limited: .failed(.limited)
         case .tokenless: .failed(.noStartToken)
@@ -41,7 +42,7 @@ extension CardPhase {
         case .sent(.overdue): .overdue
         case .showing(.token): .joined
         case .showing(.channel): .channel
-        case .failed(.refused), .failed(.activitiesOff): .refused
+        case .failed(.refused), .failed(.activitiesOff), .failed(.phoneFull): .refused
         case .failed(.limited): .limited
         case .failed(.noStartToken): .tokenless
         case .closed(.dismissed): .dismissed
@@ -60,6 +61,7 @@ extension CardRecord {
     var storedStatus: StoredStatus {
         var status: StoredStatus = StoredStatus(state: phase.state, marks: marks, since: since)
         if case .failed(.activitiesOff) = phase { status.reason = StartState.activitiesOff }
+        if case .failed(.phoneFull) = phase { status.reason = StartState.phoneFull }
         if case .failed(.refused(let reason)) = phase { status.reason = reason }
         return status
     }

@@ -16,7 +16,7 @@ package final class FullPhones {
     private static let stepMilliseconds: Int64 = 50
     /// The pause between rounds, and how long it can get on a node that has no other work.
     private static let pauseMilliseconds: Int64 = 1_000
-    private static let idlePauseMilliseconds: Int64 = 60_000
+    private static let idlePauseMilliseconds: Int64 = 10_000
     /// A large audience's end may take longer than this to settle.
     private static let endMilliseconds: Int64 = 30_000
     private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
@@ -91,7 +91,10 @@ package final class FullPhones {
         else { return false }
         // A card that the app has started itself need not know its instance.
         if card.generation > 0, card.instance != keyState.instance { return card.instance < keyState.instance }
-        guard let end = keyState.current, end.isEnd else { return false }
+        guard let end = keyState.current, end.isEnd else {
+            return cards.hasStopped(
+                card.generation, on: name, in: keyState, listedAt: listedAt, now: now.wallMilliseconds)
+        }
         return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
     }
 

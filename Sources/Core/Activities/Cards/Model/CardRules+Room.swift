@@ -1,0 +1,29 @@
+import CarillonActivityTypes
+
+/// The rules for a card that has one of the places on a full phone.
+extension CardRules {
+    /// APNs keeps no order, so an end gets this much of a lead on the start that needs its place.
+    private static let endLeadMilliseconds: Int64 = 3_000
+    /// The phone counts a card's hours from the arrival of its start.
+    private static let lateArrivalMilliseconds: Int64 = 60_000
+
+    /// What has to happen before the card's successor can be started; nil if nothing.
+    func freeingOwnPlace(_ reason: CardReason) -> CardDecision? {
+        // Only the app can remove a card without a token, and its next check tells it to.
+        guard let card = sent.card, !card.isOnChannel else { return .wait(.phoneFull) }
+        if seen.hasToken, sent.phase.mayHaveCard { return .record(.endedForSuccessor, reason) }
+        let hasMissedEnd: Bool = !card.isRetired && Sighting(sent, seen) == .missing
+        guard seen.runningGenerations.allSatisfy({ $0 < card.floor }), !hasMissedEnd else { return .wait(.phoneFull) }
+        let isEndUnderWay: Bool = card.isRetired && abs(now - sent.since) < Self.endLeadMilliseconds
+        return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
+    }
+
+    /// Whether a card that ran at the time of a list has since left its place to other activities.
+    static func hasStopped(_ generation: UInt16, listedAt: Int64, _ sent: CardRecord, now: Int64) -> Bool {
+        guard let card = sent.card, card.generation == generation else { return false }
+        let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
+        if listedAt < timeLimit, timeLimit <= now { return true }
+        let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
+        return wasEnded && listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
+    }
+}

@@ -1,0 +1,107 @@
+import CarillonActivityTypes
+import Testing
+import Wire
+
+@testable import CarillonCards
+
+/// A phone that has listed as many running cards as it can show.
+@Suite struct RoomTests {
+    private let waits = CardDecision.wait(.phoneFull)
+
+    private func full(_ usual: CardRules, _ cards: KeyValuePairs<UInt16, ReportedCard.Status?> = [:]) -> CardRules {
+        usual.with {
+            $0.list(cards)
+            $0.seen.isFull = true
+        }
+    }
+
+    /// Its renewal is due, and it is one of the five.
+    private func old(_ usual: CardRules) -> CardRules {
+        full(usual.with { ($0.wanted.policy, $0.card.sentAt) = (.renewing, now - 6 * hour) }, [1: .running])
+    }
+
+    @Test func aFirstStartWaitsForRoom() {
+        let row = decisions(full(.withoutCard))
+        row("full", .fail(.phoneFull, .phoneFull))
+        row("also over the hourly limit", .fail(.phoneFull, .phoneFull)) { $0.wanted.isLimited = true }
+        row("without a start token", .fail(.noStartToken, .noStartToken)) { $0.wanted.startToken = nil }
+
+        let waiting = decisions(full(.withoutCard).with { ($0.phase, $0.since) = (.failed(.phoneFull), now) })
+        waiting("still full", waits)
+        waiting("a listed card has stopped", CardDecision(.start(.first, isQuiet: false), .starting)) {
+            $0.seen.isFull = false
+        }
+        waiting("a successor goes first", .wait(.phoneFull, until: now + 4 * second)) {
+            ($0.seen.isFull, $0.seen.reportedAt) = (false, now - second)
+        }
+        waiting("expired meanwhile", .wait(.tooLate)) { $0.wanted.isClosed = true }
+        #expect(StoredStatus(state: .refused, reason: "phone-full").phase == .failed(.phoneFull))
+        #expect(CardRecord(.failed(.phoneFull)).storedStatus.reason == "phone-full")
+    }
+
+    @Test func aDroppedStartIsNotRepeatedUntilThereIsRoom() {
+        let row = decisions(full(.onChannel))
+        row("missing", .record(.dropped, .phoneFull))
+        row("after many repeats", .record(.dropped, .phoneFull)) {
+            ($0.card.repeats, $0.card.sentAt) = (3, now - 2 * minute)
+        }
+        row("recorded", waits) { $0.apply(.dropped) }
+        row("room, hours later", .start(.first, .starting)) {
+            $0.apply(.dropped)
+            ($0.seen.isFull, $0.now) = (false, now + 3 * hour)
+        }
+    }
+
+    @Test func alertsFallBackOnlyWithoutACard() {
+        let row = Table(usual: full(.withoutCard)) { $0.decide().getsFallback }
+        row("waiting", true)
+        row("muted", false) { $0.wanted.isMuted = true }
+        row("the app has started one", false) { $0.list([0: .running]) }
+        row("dropped", true) { $0 = full(.onChannel).with { $0.apply(.dropped) } }
+        row("the old card still runs", false) { $0 = old(.onChannel) }
+    }
+
+    @Test func aTokenCardIsEndedForItsSuccessor() {
+        let row = decisions(old(.showing))
+        row("due", .record(.endedForSuccessor, .renewing))
+        row("over the hourly limit", .wait(.limited, until: now + 5 * minute)) { $0.wanted.isLimited = true }
+        row("not among the five", waits) { $0.list([1: nil]) }
+
+        let ended = decisions(
+            old(.showing).with {
+                ($0.since, $0.seen.tokenSince) = (now, nil)
+                $0.apply(.endedForSuccessor)
+            })
+        ended("the end has a lead", .wait(.renewing, until: now + 3 * second))
+        ended("then the start", .start(.renewal(attempt: 1), .renewing)) { $0.now += 3 * second }
+        ended("the end has not arrived", waits) {
+            $0.apply(.offered(Card(sentAt: now, generation: 2), .renewal(attempt: 1)))
+            $0.now += 2 * minute
+            $0.list([1: .running])
+        }
+    }
+
+    @Test func onlyTheAppRemovesAChannelCard() {
+        decisions(old(.onChannel))("due", waits)
+        let row = Table(usual: old(.onChannel)) { $0.decideRemoval(ofCard: 1, isForeign: false) }
+        row("due", .replaced)
+        row("not due", nil) { $0.card.sentAt = now - hour }
+        row("with room", nil) { $0.seen.isFull = false }
+        row("over the hourly limit", nil) { $0.wanted.isLimited = true }
+        row("after the end", nil) { $0.wanted.stage = .ended }
+        row("it has come since the list", nil) { $0.list([:]) }
+    }
+
+    @Test func aListedCardStopsCounting() {
+        let row = Table(usual: .showing) { CardRules.hasStopped(1, listedAt: $0.seen.reportedAt, $0.sent, now: $0.now) }
+        row("running", false)
+        row("at eight hours", false) { $0.now += 7 * hour }
+        row("a minute later", true) { $0.now += 7 * hour + minute }
+        row("listed even later", false) { ($0.now, $0.seen.reportedAt) = (now + 8 * hour, now + 8 * hour) }
+        row("ended", true) { $0.apply(.revoked(.device)) }
+        row("the end is under way", false) { ($0.phase, $0.since) = (.withdrawn, now) }
+        row("listed after its end", false) { ($0.phase, $0.seen.reportedAt) = (.withdrawn, now) }
+        row("on a channel", false) { ($0.phase, $0.card.isOnChannel) = (.withdrawn, true) }
+        row("ended for its successor", false) { $0.apply(.endedForSuccessor) }
+    }
+}
