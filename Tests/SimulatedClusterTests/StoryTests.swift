@@ -64,6 +64,19 @@ import Wire
         #expect(checks.idlePhones.problemAtRest(in: story)?.hasSuffix("only at priority 5") == true)
     }
 
+    @Test func aFullPhoneIsStartedWhenAnotherNodeEndsOneOfItsCards() throws {
+        var options = SimulationOptions()
+        (options.nodes, options.plan, options.faults) = (3, .lifecycle, [])
+        (options.chaosMilliseconds, options.restMilliseconds) = (15_000, 20_000)
+        var world = World(seed: 1, options: options)
+        #expect(world.live().violations.map(\.text) == [])
+        let story: Story = try #require(world.story)
+        let phone: StoryPhone = try #require(story.phones.first { $0.role == .isFull })
+        let end: Int64 = try #require(story.activities[StoryPhone.crowdingActivity].events.last?.sentAt)
+        let first: Int64 = try #require(phone.cards.first?.startedAt)
+        #expect((end..<end + Story.latencyMilliseconds).contains(first))
+    }
+
     @Test func erasedUsersDoNotReturnWithABackup() throws {
         var (_, story, checks) = try run(.erasure)
         let backup: StoryBackup = try #require(story.backup)

@@ -1,6 +1,7 @@
 internal import LiveActivity
 
-/// I34: a phone keeps exactly one current card of each running activity, and renewals do not disturb its user.
+/// I34: a phone keeps exactly one current card of each running activity, and renewals do not disturb its user. A full
+/// phone gets no start until one of its cards has ended.
 struct CardChecks {
     let story: Story
 
@@ -10,6 +11,9 @@ struct CardChecks {
             push.label?["channel"]?.bool == (push.channel != nil), push.generation > 0
         else { return "has the label \(push.label?.line ?? "null")" }
         if phone.role == .usesOtherEnvironment, push.channel != nil { return "has a channel of the wrong environment" }
+        if phone.role == .isFull, story.activities[StoryPhone.crowdingActivity].events.last?.kind != .end {
+            return "is started on a phone that has reported five cards"
+        }
         let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
         if cards.contains(where: { $0.generation == push.generation }) {
             return "has generation \(push.generation) twice"

@@ -43,7 +43,7 @@ final class Story {
         let leaver: StoryPhone.Role = plan == .erasure ? .isErased : .dismisses
         let roles: [StoryPhone.Role] = [
             leaver, leaver, .plain, .plain, .endsOldCards, .lacksStartToken, .hasActivitiesOff, .usesOtherEnvironment,
-            .missesStarts, .signsOut, .mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded,
+            .missesStarts, .signsOut, .mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded, .isFull,
         ]
         for (index, role) in roles.enumerated() {
             let version: String = (index < 4 ? index : dice.below(2)) % 2 == 0 ? "18.2" : "17.5"
@@ -91,6 +91,7 @@ final class Story {
         guard !isPaused else { return }
         for phone in phones where dice.chance(perMille: 300) {
             if phone.isActing, phone.role == .isErased, erasedActivity?.isPublishing == true { continue }
+            phone.mayReport = now > calmAt
             phone.step(clockError: clockError)
         }
         for android in androids { android.step() }

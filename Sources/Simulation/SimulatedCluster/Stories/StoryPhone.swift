@@ -21,6 +21,9 @@ final class StoryPhone {
         case reinstalls
         /// The backend restarts or ends its card of the first activity.
         case isRestarted, isEnded
+        /// It registers with five cards that its app has started, and reports nothing more until it gets a start. Only
+        /// the end of `crowdingActivity`, which is among them, makes room.
+        case isFull
     }
 
     struct Card {
@@ -38,6 +41,8 @@ final class StoryPhone {
         var isRemoved: Bool = false
     }
 
+    static let crowdingActivity: Int = 3
+
     let user: String
     let role: Role
     let startToken: String
@@ -46,6 +51,8 @@ final class StoryPhone {
     private(set) var missed: Set<Int> = []
     /// Starts that a sick connection to APNs has lost.
     var lostStartCount: Int = 0
+    /// Lets a full phone report although it has had no start, since faults may have lost them all.
+    var mayReport: Bool = false
     private(set) var registeredAt: Int64?
     /// When the cluster confirmed the request that the role is about.
     private(set) var actedAt: Int64?
@@ -72,7 +79,7 @@ final class StoryPhone {
     var losesAccount: Bool { role == .signsOut || role == .isErased }
 
     /// Whether the app lists its cards with their statuses and checks them, as CarillonKit does.
-    var hasKit: Bool { [.mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded].contains(role) }
+    var hasKit: Bool { [.mutes, .endsTopic, .reinstalls, .isRestarted, .isEnded, .isFull].contains(role) }
     var listsCards: Bool { hasKit || role == .missesStarts }
 
     /// Whether the user keeps the activity throughout. The one that is dismissed or ended is the first.
@@ -84,7 +91,9 @@ final class StoryPhone {
         }
     }
 
-    func planToAct(at time: Int64) { if hasKit || losesAccount || role == .dismisses { actsAt = min(actsAt, time) } }
+    func planToAct(at time: Int64) {
+        if hasKit && role != .isFull || losesAccount || role == .dismisses { actsAt = min(actsAt, time) }
+    }
 
     // MARK: Pushes
 
@@ -115,6 +124,7 @@ final class StoryPhone {
     func step(clockError: Int64) {
         guard let idleSince else { return }
         guard registeredAt != nil else { return register() }
+        if role == .isFull, cards.isEmpty, !mayReport { return }
         if isActing, actedAt == nil, !losesAccount || client.now > idleSince + clockError { return act() }
         let open: [Int] = cards.indices.filter {
             !cards[$0].hasEnded && (!isActing || hasKit || !losesAccount && cards[$0].activity > 0)
@@ -147,7 +157,14 @@ final class StoryPhone {
             startToken: role == .lacksStartToken ? nil : PushToken(startToken), ordinaryToken: PushToken(ordinaryToken),
             environment: environment)
         (profile.activitiesEnabled, profile.frequentUpdates) = (role != .hasActivitiesOff, role == .plain)
-        update(profile.line) { [unowned self] in registeredAt = client.now }
+        var line: [UInt8] = profile.line
+        if role == .isFull {
+            // In one update, so that every node which knows the token knows the list.
+            let names: [String] = (0..<4).map { "own\($0)" } + [StoryActivity.name(Self.crowdingActivity)]
+            let list: [String] = names.map { #"{"activity":"\#($0)","status":"running"}"# }
+            line.insert(contentsOf: #""cards":[\#(list.joined(separator: ","))],"#.utf8, at: 1)
+        }
+        update(line) { [unowned self] in registeredAt = client.now }
     }
 
     private func registerToken(of index: Int) {
