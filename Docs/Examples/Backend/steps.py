@@ -131,11 +131,11 @@ class Steps:
         expect(ask('Does card 4 say "Full time"?'), "The card did not show its end.")
 
     def renewal(self) -> None:
-        """A renewal is silent, and the old card disappears"""
+        """A renewal makes no sound, and the old card disappears"""
         self._renew(1)
 
     def channel_renewal(self) -> None:
-        """A renewal on a channel is silent, and the app removes the old card"""
+        """A renewal on a channel makes no sound, and the app removes the old card"""
         if self._phone.record(3)["state"] != "channel":
             raise Untested("Card 3 is not on a channel.")
         self._renew(3)
@@ -199,7 +199,7 @@ class Steps:
             self._phone.end(card)  # Carillon would repeat the start.
             raise Failed("The app did not report the new card.")
         problems = []
-        if ask("Was there a sound, a vibration or a banner?"):
+        if ask("Was there a sound or a vibration?"):
             problems.append("It was noticeable.")
         if not ask(f"Is there exactly one card {card}?"):
             problems.append("The old card stayed, or both went.")
