@@ -19,18 +19,19 @@ import Foundation
     var isOnline = true
     var isEnabled = true
     private(set) var token: String
-    private var device: String
+    private(set) var device: String
     private var user: String?
     private var serial = 1
     private var queue: [Request] = []
     private var isSending = false
     private let index: Int
     private let timeline: Timeline
+    private let story: Story
     private let node: StoryNode
 
-    init(_ timeline: Timeline, index: Int, _ node: StoryNode) {
-        (self.timeline, self.index, self.node) = (timeline, index, node)
-        (device, token) = ("p\(index)i1", "fcm-token-of-phone:\(index)-1")
+    init(_ timeline: Timeline, _ story: Story, index: Int, _ node: StoryNode) {
+        (self.timeline, self.story, self.index, self.node) = (timeline, story, index, node)
+        (device, token) = (story.deviceID(ofPhone: index, installation: 1), "fcm-token-of-phone:\(index)-1")
     }
 
     func rotateToken() {
@@ -43,7 +44,7 @@ import Foundation
     func reinstall() {
         (user, queue, phone, isEnabled) = (nil, [], AndroidPhone(), true)
         rotateToken()
-        device = "p\(index)i\(serial)"
+        device = story.deviceID(ofPhone: index, installation: serial)
     }
 
     func signIn(_ name: String) {

@@ -12,7 +12,9 @@ import Foundation
     let index: Int
     let person = Person()
     let usesChannels = false
-    private(set) lazy var inspector = Inspector(timeline, self, person)
+    let isFull = false
+    private(set) lazy var inspector = Inspector(timeline, self, person, nodeCount: nodeCount)
+    private let nodeCount: Int
     private let timeline: Timeline
     private let app: AndroidApp
     private let backend: StoryBackend
@@ -23,35 +25,39 @@ import Foundation
     private var pushes: [String: Push] = [:]
     private var alertCount = 0
 
-    init(_ timeline: Timeline, index: Int, _ node: StoryNode, _ backend: StoryBackend) {
-        (self.timeline, self.index, self.backend) = (timeline, index, backend)
-        app = AndroidApp(timeline, index: index, node)
+    init(_ timeline: Timeline, _ story: Story, index: Int, _ backend: StoryBackend) {
+        (self.timeline, self.index, self.backend, nodeCount) = (timeline, index, backend, story.nodeCount)
+        app = AndroidApp(timeline, story, index: index, backend.node)
         app.onReport = { [weak self] in self?.noteReport() }
         app.onChange = { [weak self] in self?.look() }
     }
 
     var screen: any Screen { self }
     var startToken: String { app.token }
+    var device: String { app.device }
 
     func close() { app.isOnline = false }
 
-    func shownCards(of match: Int) -> [ShownCard] {
-        shown.filter { $0.run == match }.map {
-            ShownCard(number: $0.number, startedAt: shownSince[match] ?? timeline.now, getsUpdates: true)
-        }
-    }
+    func mayHaveCleared(_ match: Int) -> Bool { true }
 
-    private var shown: [(run: Int, number: Int)] {
-        app.phone.shade(at: timeline.now).filter { $0.isOngoing && app.isEnabled }.compactMap { card in
-            guard let run = Self.field("run", in: card.attributes) as? Int,
-                let number = Self.field("number", in: card.state) as? Int
+    var shownCards: [ShownCard] {
+        app.phone.shade(at: timeline.now).compactMap { card in
+            guard app.isEnabled, let run = Self.number(in: card.attributes), let number = Self.number(in: card.state)
             else { return nil }
-            return (run, number)
+            let since = shownSince[run] ?? timeline.now
+            return ShownCard(
+                id: card.activity, match: run, number: number, stage: card.isOngoing ? .running : .ended, link: .token,
+                address: app.token, startedAt: since, seenAt: since)
         }
     }
 
-    private static func field(_ name: String, in json: String) -> Any? {
-        ((try? JSONSerialization.jsonObject(with: Data(json.utf8))) as? [String: Any])?[name]
+    /// The attributes and the state of a story each have one number.
+    private static func number(in json: String) -> Int? {
+        Int(String(decoding: json.utf8.drop { $0 < 48 || $0 > 57 }.prefix { $0 >= 48 && $0 <= 57 }, as: UTF8.self))
+    }
+
+    private static func title(of alert: String) -> String? {
+        try? JSONDecoder().decode(Push.Content.Alert.self, from: Data(alert.utf8)).title
     }
 
     // MARK: FCM
@@ -64,7 +70,7 @@ import Foundation
         timeline.trace("FCM gets \(app.token) ttl \(message?.ttlSeconds ?? 0) \(data.sorted { $0.key < $1.key })")
         let push = push(data, ttl: message?.ttlSeconds ?? 0)
         if let alert = push.alert { pushes[alert] = push }
-        inspector.checkAccepted(push, of: backend.match(of: push))
+        inspector.checkAccepted(push, among: backend.matches)
         for _ in 0..<(timeline.draw(0...9) == 0 ? 2 : 1) { deliver(data, push) }
         return true
     }
@@ -81,39 +87,38 @@ import Foundation
             preconditionFailure("an FCM message cannot be decoded: \(json)")
         }
         return Push(
-            address: app.token, content: content, acceptedAt: timeline.now, expiresAt: timeline.now + ttl * 1_000)
+            address: app.token, content: content, priority: 10, acceptedAt: timeline.now,
+            expiresAt: timeline.now + ttl * 1_000)
     }
 
     private func deliver(_ data: [String: String], _ push: Push) {
-        timeline.after(timeline.draw(0...3) == 0 ? timeline.draw(500...3_000) : timeline.draw(20...200)) { [self] in
+        timeline.after(timeline.drawPushDelay()) { [self] in
             guard push.address == app.token else { return }
-            guard !app.isOnline else { return app.receive(data) }
+            guard !app.isOnline else {
+                app.receive(data)
+                guard push.content.event == "start", let run = push.content.attributes?.run else { return }
+                return inspector.starts.noteArrival(of: run)
+            }
             stored = stored.filter { $0.push.expiresAt > timeline.now } + [(data, push)]
             if stored.count > Self.storedMax { (stored, hasLostMessages) = ([], true) }
         }
     }
 
     private func look() {
-        let runs = shown.map(\.run)
+        let runs = shownCards.map(\.match)
         shownSince = Dictionary(runs.map { ($0, shownSince[$0] ?? timeline.now) }) { first, _ in first }
         for alert in app.phone.alerts.dropFirst(alertCount) where app.isEnabled {
-            guard let push = pushes[Self.field("title", in: alert.alert) as? String ?? ""],
-                let match = backend.match(of: push)
+            guard let push = pushes[Self.title(of: alert.alert) ?? ""],
+                let match = backend.matches.match(of: push)
             else { continue }
-            inspector.checkAlert(push, of: match)
+            inspector.alerts.checkSound(push, of: match)
         }
         alertCount = app.phone.alerts.count
     }
 
     private func noteReport() {
-        guard app.isOnline, backend.node.isUp else { return }
-        let (revision, time, crashes) = (person.revision, timeline.now, backend.node.crashCount)
-        timeline.after(Person.settlingTime) { [self] in
-            guard person.revision == revision, backend.node.crashCount == crashes else { return }
-            person.settle(at: timeline.now)
-            inspector.noteSettled(reportedAt: time)
-            inspector.hasMissedFailover = false
-        }
+        inspector.starts.noteList(runningCount: 0)
+        if app.isOnline { inspector.noteReport(to: backend.node) }
     }
 
     // MARK: Steps
@@ -128,7 +133,7 @@ import Foundation
     func perform(_ action: PhoneAction) async {
         switch action {
         case .goOffline(let minutes, let opens) where app.isOnline:
-            disturb(isChoice: false)
+            inspector.disturb(isChoice: false)
             app.isOnline = false
             timeline.after(minutes * Time.minute) { [self] in
                 goOnline()
@@ -138,21 +143,19 @@ import Foundation
         case .follow, .unfollow, .mute, .restart: if person.user != nil { choose(action) }
         case .swipe(let name): swipe(name)
         case .switchActivities(let isOn, let opens) where isOn != app.isEnabled:
-            disturb(isChoice: true)
+            inspector.disturb(isChoice: true)
             (person.isEnabled, app.isEnabled) = (isOn, isOn)
             look()
             if opens { app.refresh() }
         case .rotateStartToken where app.isOnline:
-            disturb(isChoice: false)
+            inspector.disturb(isChoice: false)
             app.rotateToken()
         case .reinstall(let user, _):
-            app.reinstall()
-            (person.isEnabled, alertCount, stored) = (true, 0, [])
-            person.signOut()
-            inspector.forgetAlerts()
+            wipe()
             signIn(user)
-        case .signOut where person.user?.isEmpty == false: signOut()
-        case .signIn(let user) where user != person.user:
+        case .signOut, .signOutByBackend: if person.user?.isEmpty == false { signOut() }
+        case .signIn(let user), .signInByBackend(let user):
+            guard user != person.user else { break }
             if person.user?.isEmpty == false { signOut() }
             signIn(user)
         default: break
@@ -160,9 +163,13 @@ import Foundation
         look()
     }
 
-    private func disturb(isChoice: Bool) {
-        person.disturb(isChoice: isChoice)
-        inspector.releaseAlerts()
+    func wipe() {
+        inspector.disturb(isChoice: true)
+        app.reinstall()
+        (alertCount, stored) = (0, [])
+        person.signOut()
+        person.reinstall()
+        inspector.alerts.forget()
     }
 
     private func choose(_ action: PhoneAction) {
@@ -172,6 +179,7 @@ import Foundation
             person.follow(topic)
         case .unfollow(let topic, let endsCards) where person.topics.contains(topic):
             app.update(#""\#(endsCards ? "end" : "remove")_topics":["\#(topic)"]"#)
+            inspector.starts.noteUnfollow()
             person.unfollow(topic, endingCards: endsCards, backend.matches)
         case .mute(let topic, let isMuted):
             app.update(topic.map { #""\#(isMuted ? "" : "un")mute_topics":["\#($0)"]"# } ?? #""muted":\#(isMuted)"#)
@@ -182,16 +190,16 @@ import Foundation
             person.restart(match.number)
         default: break
         }
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         for match in backend.matches { person.noteDue(match, at: timeline.now) }
         backend.noteAudienceChange()
         app.refresh()
     }
 
     private func swipe(_ name: String) {
-        guard let match = backend.running(name), !shownCards(of: match.number).isEmpty else { return }
+        guard let match = backend.running(name), !runningCards(of: match).isEmpty else { return }
         let isClear = !backend.isRestarting(match, for: person)
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         app.phone.swipe(name, at: timeline.now)
         person.swipe(match.number)
         if !isClear { person.leaveOpen(match.number) }
@@ -199,18 +207,15 @@ import Foundation
     }
 
     private func signOut() {
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         person.signOut()
         app.signOut()
     }
 
     private func signIn(_ user: String) {
-        if person.possibleAudiences.filter({ !$0.isTopic && $0 != .user("") }) != [.user(user)] {
-            inspector.forgetAlerts()
-        }
-        inspector.forgetStarts()
+        inspector.noteSignIn(user)
         person.signIn(user)
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         app.signIn(user)
         app.refresh()
     }

@@ -128,7 +128,8 @@ import Foundation
     var startToken: String? { handset.startToken }
 
     var activities: [ActivitySnapshot] {
-        handset.cards.map { ActivitySnapshot(id: $0.id, card: $0.label, state: $0.state, token: $0.token) }
+        for card in handset.cards where card.seenAt == nil && kit != nil { card.seenAt = timeline.now }
+        return handset.cards.map { ActivitySnapshot(id: $0.id, card: $0.label, state: $0.state, token: $0.token) }
     }
 
     func observe(newActivity: @escaping @MainActor () -> Void, startToken: @escaping @MainActor (String) -> Void) {

@@ -2,7 +2,7 @@ import Foundation
 
 @testable import CarillonKit
 
-/// What iOS does with pushes and cards, within its limits.
+/// What iOS does with pushes and cards, within the limits that Docs/APNs.md reports.
 @MainActor final class Handset {
     final class Card {
         let id: String
@@ -14,6 +14,10 @@ import Foundation
         var number = 0
         var timestamp = 0.0
         var state = ActivitySnapshot.State.running
+        var hasExpired = false
+        /// When the app first saw it.
+        var seenAt: Int64?
+        var skippedAt: Int64?
 
         init(id: String, _ attributes: Push.Content.Attributes, channel: String?, now: Int64) {
             (self.id, run, label, self.channel, startedAt) = (id, attributes.run, attributes.carillon, channel, now)
@@ -22,16 +26,18 @@ import Foundation
 
     enum Event {
         case card(Card, ActivityChange)
-        /// These two also wake the app.
-        case started
+        case started(Card)
         case newToken
         case alert(Push)
-        case droppedStart(run: Int, Excuse)
+        /// No start can succeed before the time.
+        case droppedStart(run: Int, Excuse, until: Int64)
     }
 
     static let lifetime = 8 * Time.hour
     private static let cardsMax = 5
-    private static let startsPerHour = 10
+    private static let startsPerHour = 13
+    /// For how long an idle phone holds a priority-5 push, which the next one replaces.
+    private static let idleDelay = Time.second
 
     let index: Int
     let version: Int
@@ -46,12 +52,20 @@ import Foundation
     private var issued: Set<String> = []
     private var startTimes: [Int64] = []
     private var lastCard = 0
+    /// The runs whose ended cards have made room for a start.
+    private var cleared: Set<Int> = []
+    private var heldPush: Push?
+    private let isIdle: Bool
     private let timeline: Timeline
 
-    init(_ timeline: Timeline, index: Int, version: Int) {
-        (self.timeline, self.index, self.version) = (timeline, index, version)
+    init(_ timeline: Timeline, index: Int, version: Int, isIdle: Bool) {
+        (self.timeline, self.index, self.version, self.isIdle) = (timeline, index, version, isIdle)
         (startToken, ordinaryToken) = (issueToken(), issueToken())
     }
+
+    var isFull: Bool { cards.count { $0.state == .running } >= Self.cardsMax }
+
+    func mayHaveCleared(_ run: Int) -> Bool { cleared.contains(run) }
 
     func runningCards(of run: Int) -> [Card] { cards.filter { $0.run == run && $0.state == .running } }
 
@@ -69,6 +83,20 @@ import Foundation
 
     func receive(_ push: Push) {
         if push.address == startToken { return start(push) }
+        guard isIdle, push.priority == 5, cards(at: push.address).contains(where: { $0.token != nil }) else {
+            return apply(push)
+        }
+        guard let other = heldPush else {
+            heldPush = push
+            return timeline.after(Self.idleDelay) { [self] in if let push = heldPush.take() { apply(push) } }
+        }
+        let (skipped, kept) = other.acceptedAt <= push.acceptedAt ? (other, push) : (push, other)
+        timeline.trace("phone \(index) skips the push to \(skipped.address)")
+        for card in cards(at: skipped.address) { card.skippedAt = timeline.now }
+        heldPush = kept
+    }
+
+    private func apply(_ push: Push) {
         var isShown = push.address == ordinaryToken
         for card in cards(at: push.address) {
             let content = push.content
@@ -85,21 +113,26 @@ import Foundation
         else { return }
         startTimes.removeAll { $0 <= timeline.now - Time.hour }
         guard startTimes.count < Self.startsPerHour else {
-            return onEvent(.droppedStart(run: attributes.run, .startBudget))
-        }
-        guard cards.count(where: { $0.state == .running }) < Self.cardsMax else {
-            return onEvent(.droppedStart(run: attributes.run, .cardLimit))
+            return onEvent(.droppedStart(run: attributes.run, .startBudget, until: startTimes[0] + Time.hour))
         }
         startTimes.append(timeline.now)
+        guard !isFull else { return onEvent(.droppedStart(run: attributes.run, .cardLimit, until: timeline.now)) }
+        if cards.count >= Self.cardsMax, let ended = cards.first(where: { $0.state == .ended }) {
+            cleared.insert(ended.run)
+            remove(ended)
+        }
         lastCard += 1
         let card = Card(id: "card\(lastCard)", attributes, channel: push.content.channel, now: timeline.now)
         (card.number, card.timestamp) = (push.content.state?.number ?? 0, push.content.timestamp ?? 0)
         if card.channel == nil, isAllowed { card.token = issueToken() }
         cards.append(card)
         timeline.trace("phone \(index) shows \(card.id) of run \(card.run), token \(card.token ?? "-")")
-        timeline.after(Self.lifetime) { [self] in end(card, dismissalDate: nil) }
+        timeline.after(Self.lifetime) { [self] in
+            card.hasExpired = card.state == .running
+            end(card, dismissalDate: nil)
+        }
         if push.alert != nil { onEvent(.alert(push)) }
-        onEvent(.started)
+        onEvent(.started(card))
     }
 
     /// Returns false if the content is no newer than the card's.

@@ -9,18 +9,26 @@
     private let timeline: Timeline
     private let app: StoryApp
     private let backend: StoryBackend
+    private let wakesForChannels: Bool
     /// The matches whose cards went without the app running since, and when those cards began.
     private var unobserved: [Int: Int64] = [:]
+    /// The cards whose tokens the backend has registered for the user in the phone's last step.
+    private var mergedCards: [Handset.Card] = []
 
-    init(_ timeline: Timeline, _ handset: Handset, _ node: StoryNode, _ backend: StoryBackend) {
+    init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ backend: StoryBackend) {
         (self.timeline, self.handset, self.backend) = (timeline, handset, backend)
-        inspector = Inspector(timeline, handset, person)
-        app = StoryApp(timeline, handset, node)
+        wakesForChannels = !story.traits.contains(.channelStartsDoNotWake)
+        inspector = Inspector(timeline, handset, person, nodeCount: story.nodeCount)
+        app = StoryApp(timeline, story, handset, backend.node)
         handset.onEvent = { [weak self] in self?.hear($0) }
-        app.onReport = { [weak self] in self?.noteReport() }
+        app.onReport = { [weak self] in
+            self?.inspector.starts.noteList(runningCount: $0)
+            self?.noteReport()
+        }
     }
 
     var screen: any Screen { handset }
+    var device: String { app.device }
 
     func close() { app.terminate() }
 
@@ -28,68 +36,66 @@
         app.process?.hear(event)
         switch event {
         case .card: break
-        case .started, .newToken:
-            timeline.after(timeline.draw(10...500)) { [self] in
-                app.wake()
-                noteAppRuns()
-            }
-        case .alert(let push): if let match = backend.match(of: push) { inspector.checkAlert(push, of: match) }
-        // After three repeats in a row, the next needs a report 15 minutes later.
-        case .droppedStart(let run, let excuse): inspector.excuse(run, excuse, for: 15 * Time.minute)
+        case .started(let card):
+            inspector.starts.noteArrival(of: card.run)
+            if card.channel == nil || wakesForChannels { wakeApp() }
+        case .newToken: wakeApp()
+        case .alert(let push):
+            if let match = backend.matches.match(of: push) { inspector.alerts.checkSound(push, of: match) }
+        case .droppedStart(let run, let excuse, let time):
+            timeline.trace("phone \(handset.index) drops a start of run \(run)")
+            inspector.referee.grant(excuse, for: run, until: .firstReport(after: time))
         }
     }
 
-    /// The phone must be right a moment later, unless something disturbs it meanwhile.
-    private func noteReport() {
-        guard handset.isOnline, backend.node.isUp else { return }
-        let (revision, time, crashes) = (person.revision, timeline.now, backend.node.crashCount)
-        timeline.after(Person.settlingTime) { [self] in
-            guard person.revision == revision else { return }
-            guard backend.node.crashCount == crashes else { return }
-            person.settle(at: timeline.now)
-            inspector.noteSettled(reportedAt: time)
-            inspector.hasMissedFailover = false
+    private func wakeApp() {
+        timeline.after(timeline.draw(10...500)) { [self] in
+            app.wake()
+            noteAppRuns()
         }
     }
+
+    private func noteReport() { if handset.isOnline { inspector.noteReport(to: backend.node) } }
+
+    /// The server's mistake lasts as long as the match, or until the phone has a new name.
+    private func excuseUnobserved(_ match: Int) { inspector.referee.grant(.unobserved, for: match, until: .at(.max)) }
 
     /// A swipe looks like the eight-hour limit once the card would have reached it.
     private func noteAppRuns() {
         for (match, startedAt) in unobserved where timeline.now > startedAt + Handset.lifetime - 10 * Time.minute {
-            inspector.excuse(match, .unobserved, for: 1_000 * Time.hour)
+            excuseUnobserved(match)
         }
         unobserved = [:]
     }
 
     func perform(_ action: PhoneAction) async {
+        if action != .signOutByBackend { mergedCards = [] }
         switch action {
         case .goOffline(let minutes, let opens): goOffline(for: minutes * Time.minute, opensAfterwards: opens)
         case .open: open()
         case .terminate:
-            if app.process?.isAwake == true { disturb(isChoice: false) }
+            if app.process?.isAwake == true { inspector.disturb(isChoice: false) }
             app.terminate()
         case .follow, .unfollow, .mute, .restart: if person.user != nil { choose(action) }
         case .swipe(let name): swipe(name)
         case .switchActivities(let isOn, let opens): switchActivities(on: isOn, opensAfterwards: opens)
         case .allow where !handset.isAllowed:
-            if !handset.cards.isEmpty { disturb(isChoice: false) }
+            if !handset.cards.isEmpty { inspector.disturb(isChoice: false) }
             handset.allow()
         case .rotateStartToken where handset.isOnline:
-            disturb(isChoice: false)
+            inspector.disturb(isChoice: false)
             handset.rotateStartToken()
         case .rotateUpdateTokens where handset.isOnline:
-            inspector.releaseAlerts()
+            inspector.alerts.release(nil)
             for match in backend.matches { match.changedAt = timeline.now }
             handset.rotateUpdateTokens()
         case .reinstall(let user, let keepsTokens): reinstall(for: user, keepsTokens: keepsTokens)
         case .signOut where person.user?.isEmpty == false: await signOut()
         case .signIn(let user) where user != person.user: await signIn(user)
+        case .signInByBackend(let user) where person.user ?? user != user: signInByBackend(user)
+        case .signOutByBackend where person.user?.isEmpty == false: await signOutByBackend()
         default: break
         }
-    }
-
-    private func disturb(isChoice: Bool) {
-        person.disturb(isChoice: isChoice)
-        inspector.releaseAlerts()
     }
 
     private func open() {
@@ -105,7 +111,7 @@
 
     private func goOffline(for duration: Int64, opensAfterwards: Bool) {
         guard handset.isOnline else { return }
-        disturb(isChoice: false)
+        inspector.disturb(isChoice: false)
         handset.isOnline = false
         timeline.after(duration) { [self] in
             guard !handset.isOnline else { return }
@@ -122,6 +128,7 @@
             person.follow(topic)
         case .unfollow(let topic, let endsCards) where person.topics.contains(topic):
             kit?.unfollow(topic, endingCards: endsCards)
+            inspector.starts.noteUnfollow()
             person.unfollow(topic, endingCards: endsCards, backend.matches)
         case .mute(let topic, let isMuted):
             kit?.setMuted(isMuted, topic: topic)
@@ -132,7 +139,7 @@
             person.restart(match.number)
         default: break
         }
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         for match in backend.matches { person.noteDue(match, at: timeline.now) }
         backend.noteAudienceChange()
         open()
@@ -142,50 +149,71 @@
         guard let match = backend.running(name), let card = handset.runningCards(of: match.number).first else { return }
         // The story does not say what a swipe means while a successor is on the screen or on its way.
         let isClear = handset.runningCards(of: match.number).count == 1 && !backend.isRestarting(match, for: person)
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         handset.remove(card)
         person.swipe(match.number)
-        if !isClear { person.leaveOpen(match.number) }
+        if !isClear || app.hasNewSession { person.leaveOpen(match.number) }
         unobserved[match.number] = card.startedAt
+        // A card that the app has never seen looks like a start that never arrived.
+        if card.seenAt == nil { excuseUnobserved(match.number) }
         if app.process?.isAwake == true { noteAppRuns() }
     }
 
     private func switchActivities(on isOn: Bool, opensAfterwards: Bool) {
         guard isOn != handset.isEnabled else { return }
         // Cards that went with the switch look swiped if it is on again, and swiped ones the reverse if it is off.
-        for match in unobserved.keys { inspector.excuse(match, .unobserved, for: 1_000 * Time.hour) }
+        for match in unobserved.keys { excuseUnobserved(match) }
         for card in handset.cards where card.state == .running {
             unobserved[card.run] = timeline.now + 1_000 * Time.hour
         }
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
         person.isEnabled = isOn
         handset.setEnabled(isOn)
         app.process?.hearSettings()
         if opensAfterwards { open() }
     }
 
+    // MARK: Accounts
+
+    func wipe() {
+        inspector.disturb(isChoice: true)
+        person.signOut()
+        inspector.alerts.forget()
+        replaceApp(keepsTokens: false)
+    }
+
     private func reinstall(for user: String, keepsTokens: Bool) {
         // Choices that the old installation has not sent go with it.
         let keepsTokens = keepsTokens && person.knownSince != nil
-        disturb(isChoice: true)
-        let isSamePerson = keepsTokens && (person.user == user || person.user == "")
-        app.reinstall(keepsTokens: keepsTokens)
-        (unobserved, person.isEnabled) = ([:], true)
-        person.forgetSwipes()
-        if !isSamePerson {
+        inspector.disturb(isChoice: true)
+        if !keepsTokens || person.user != user && person.user != "" {
             person.signOut()
-            inspector.forgetAlerts()
+            inspector.alerts.forget()
         }
+        replaceApp(keepsTokens: keepsTokens)
         if person.user != user { noteSignIn(user) }
         app.signIn(user)
         open()
     }
 
+    private func replaceApp(keepsTokens: Bool) {
+        app.reinstall(keepsTokens: keepsTokens)
+        unobserved = [:]
+        person.reinstall()
+        inspector.starts.forget()
+        if !keepsTokens { inspector.referee.withdraw([.unobserved]) }
+    }
+
     private func signOut() async {
-        disturb(isChoice: true)
+        let cards = handset.cards
+        inspector.disturb(isChoice: true)
         person.signOut()
         open()
         await app.signOut()
+        if let card = cards.first(where: { $0.state != .dismissed }) {
+            inspector.referee.fail(
+                "keeps its \(card.state) card of \(backend.matches[card.run - 1].name) after a sign-out")
+        }
     }
 
     private func signIn(_ user: String) async {
@@ -196,10 +224,51 @@
     }
 
     private func noteSignIn(_ user: String) {
-        let former = person.possibleAudiences.filter { !$0.isTopic && $0 != .user("") }
-        if former != [.user(user)] { inspector.forgetAlerts() }
-        inspector.forgetStarts()
+        inspector.noteSignIn(user)
         person.signIn(user)
-        disturb(isChoice: true)
+        inspector.disturb(isChoice: true)
+    }
+
+    /// The backend has the tokens that the app has reported, so the phone must be up to date.
+    private func signInByBackend(_ user: String) {
+        guard person.settledSince != nil, backend.node.isUp else { return }
+        let (isGuest, owner) = (person.user == "", #""user":"\#(user)","device":"\#(device)""#)
+        inspector.disturb(isChoice: true)
+        noteSignIn(user)
+        app.replaceSession(with: user)
+        for card in tokenCards {
+            let label = #""instance":\#(card.label?.instance ?? 1),"generation":\#(card.label?.generation ?? 0)"#
+            backend.post(
+                "activities/\(backend.matches[card.run - 1].name)/tokens",
+                #"{\#(owner),"token":"\#(card.token ?? "")",\#(label)}"#)
+        }
+        mergedCards = tokenCards
+        guard isGuest else { return }
+        let type = #""attributes_type":"StoryAttributes""#
+        backend.post("devices/tokens", #"{\#(owner),"kind":"start","token":"\#(handset.startToken)",\#(type)}"#)
+        backend.post("devices/tokens", #"{\#(owner),"kind":"ordinary","token":"\#(handset.ordinaryToken)"}"#)
+    }
+
+    /// The cards with a token must go before the app hears of the sign-out.
+    private func signOutByBackend() async {
+        guard handset.isOnline, backend.node.isUp else { return }
+        let cards = tokenCards.filter { card in person.settledSince != nil || mergedCards.contains { $0 === card } }
+        inspector.disturb(isChoice: true)
+        backend.post("devices/remove", #"{"user":"\#(person.user ?? "")","device":"\#(device)","end":true}"#)
+        await timeline.run(for: 10 * Time.second)
+        if let card = cards.first(where: { $0.state == .running }) {
+            inspector.referee.fail(
+                "keeps its card of \(backend.matches[card.run - 1].name) after the backend's sign-out")
+        }
+        await signOut()
+    }
+
+    /// The running cards whose tokens the server has had time to get.
+    private var tokenCards: [Handset.Card] {
+        handset.cards.filter {
+            $0.state == .running && $0.token != nil && timeline.now > $0.startedAt + Person.settlingTime
+                && backend.matches[$0.run - 1].isOpen(at: timeline.now)
+                && backend.matches[$0.run - 1].isCalm(at: timeline.now)
+        }
     }
 }

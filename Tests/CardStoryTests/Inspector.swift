@@ -1,160 +1,164 @@
-import CarillonKit
-
-/// Compares one phone with what its holder expects.
+/// Compares one phone with what its holder expects. It checks the Lock Screen, and has the starts and alerts checked.
 @MainActor final class Inspector {
-    /// What was checked, and how often an exception excused a wrong result.
-    struct Tally {
-        var screens = 0
-        var cards = 0
-        var alerts = 0
-        var fallbacks = 0
-        var excused: [Excuse: Int] = [:]
+    let referee: Referee
+    let starts: StartInspector
+    let alerts: AlertInspector
+    private let timeline: Timeline
+    private let screen: any Screen
+    private let person: Person
+    private var reasons: ReasonInspector
+    /// The matches whose wanted card was working at the last check, and that nobody has taken away since.
+    private var held: [Int: ShownCard.Link] = [:]
+    /// When the phone made the last report that has had time to take effect.
+    private var settledReportAt: Int64 = 0
 
-        mutating func add(_ other: Tally) {
-            (screens, cards) = (screens + other.screens, cards + other.cards)
-            (alerts, fallbacks) = (alerts + other.alerts, fallbacks + other.fallbacks)
-            excused.merge(other.excused, uniquingKeysWith: +)
+    init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, nodeCount: Int) {
+        (self.timeline, self.screen, self.person) = (timeline, screen, person)
+        referee = Referee(timeline, phone: screen.index)
+        starts = StartInspector(timeline, screen, person, referee, nodeCount: nodeCount)
+        alerts = AlertInspector(timeline, screen, person, referee, starts)
+        reasons = ReasonInspector(timeline, screen, person, referee, starts)
+    }
+
+    // MARK: Events
+
+    /// The holder has done something, or something has happened to the phone.
+    func disturb(isChoice: Bool) {
+        person.disturb(isChoice: isChoice)
+        noteChange(of: nil)
+    }
+
+    /// Something may rightly start or remove the card of a match, or with nil of any.
+    func noteChange(of match: Match?) {
+        held = held.filter { $0.key != match?.number ?? $0.key }
+        alerts.release(match)
+        starts.allowOne(of: match)
+    }
+
+    /// Call it before the person signs in.
+    func noteSignIn(_ user: String) {
+        if person.possibleAudiences.filter({ !$0.isTopic && $0 != .user("") }) != [.user(user)] { alerts.forget() }
+        starts.forget()
+    }
+
+    /// The phone must be right a moment later, unless something disturbs it meanwhile.
+    func noteReport(to node: StoryNode) {
+        guard node.isUp else { return }
+        let (revision, time, crashes) = (person.revision, timeline.now, node.crashCount)
+        timeline.after(Person.settlingTime) { [self] in
+            guard person.revision == revision, node.crashCount == crashes else { return }
+            person.settle(at: timeline.now)
+            // An app that was in the foreground already lists nothing.
+            settledReportAt = min(time, starts.listedAt)
+            referee.noteSettled(reportedAt: settledReportAt)
+            starts.noteSettled(reportedAt: settledReportAt)
         }
     }
 
-    private(set) var tally = Tally()
-    /// Whether the owner has crashed since the phone's last report.
-    var hasMissedFailover = false
-    private let timeline: Timeline
-    private let handset: any Screen
-    private let person: Person
-    private var heard: Set<String> = []
-    private var offered: Set<String> = []
-    /// The start alerts that the phone was waiting for when they were due.
-    private var awaited: Set<String> = []
-    /// The alerts that must reach APNs soon, by match.
-    private var owed: [Int: String] = [:]
-    private var starts: Set<String> = []
-    private var startTimes: [Int64] = []
-    /// Excuses that hold for a match, or with nil for all, until a report after their time.
-    private var excuses: [Int?: (excuse: Excuse, until: Int64)] = [:]
-
-    init(_ timeline: Timeline, _ handset: any Screen, _ person: Person) {
-        (self.timeline, self.handset, self.person) = (timeline, handset, person)
+    /// A crash loses the alerts and starts that are in flight.
+    func noteCrash(_ matches: [Match]) {
+        alerts.release(nil)
+        starts.allowOne(of: nil)
+        noteHandoff()
+        for match in matches
+        where !match.isCalm(at: timeline.now) || starts.isStarting(match) || starts.isLimited
+            || starts.hasJustGainedRoom(among: matches)
+        {
+            referee.grant(.failover, for: match.number, until: .firstReport(after: timeline.now))
+            held[match.number] = nil
+        }
     }
 
-    func excuse(_ match: Int?, _ excuse: Excuse, for duration: Int64) {
-        if excuses[match]?.until ?? 0 < timeline.now + duration { excuses[match] = (excuse, timeline.now + duration) }
+    func noteHandoff() { reasons.ownerChangedAt = timeline.now }
+
+    func checkAccepted(_ push: Push, among matches: [Match]) {
+        alerts.checkAccepted(push)
+        starts.checkAccepted(push, among: matches)
     }
-
-    func withdrawExcuse(_ match: Int) { excuses[match] = nil }
-
-    func noteSettled(reportedAt time: Int64) { excuses = excuses.filter { $0.value.until > time } }
-
-    /// Another person, or a new installation that nothing links to the old one, may hear an alert again.
-    func forgetAlerts() { heard = [] }
 
     // MARK: The Lock Screen
 
-    func checkScreen(_ matches: [Match]) {
+    /// `why` returns the server's reasons for this device by activity, or nil to leave them unchecked.
+    func checkScreen(_ matches: [Match], why: () -> [String: [String]]?) {
         guard person.settledSince != nil else { return }
-        tally.screens += 1
-        for match in matches
-        where timeline.now - match.changedAt >= Person.settlingTime && !match.hasTimer(near: timeline.now) {
-            let cards = handset.shownCards(of: match.number)
-            let hasJustArrived = cards.contains { timeline.now - $0.startedAt < Person.settlingTime }
-            guard !hasJustArrived else { continue }
-            let expectation = person.isEnabled ? person.expectation(of: match, at: timeline.now) : .noCard
-            if expectation == .card { tally.cards += 1 }
-            let lacksToken = cards.contains { !$0.getsUpdates }
-            if cards.count > (expectation == .noCard ? 0 : 1) {
-                report("shows \(cards.count) cards of \(match.name)", match, lacksToken ? .allowPrompt : nil)
-            } else if cards.isEmpty, expectation == .card {
-                report("has no card of \(match.name)", match, nil)
-            } else if let card = cards.first, card.number != match.state {
-                report(
-                    "shows state \(card.number) of \(match.name), not \(match.state)", match,
-                    lacksToken ? .allowPrompt : nil)
+        referee.count(.screens)
+        let (all, explanations) = (screen.shownCards, why())
+        for match in matches where match.isCalm(at: timeline.now) && !starts.isStarting(match) {
+            let cards = all.filter { $0.match == match.number }
+            guard cards.allSatisfy({ timeline.now - ($0.seenAt ?? $0.startedAt) >= Person.settlingTime }) else {
+                continue
+            }
+            checkRunning(cards.filter { $0.stage == .running }, of: match, among: matches)
+            checkEnded(cards, of: match)
+            if let explanations, match === matches.last(where: { $0.name == match.name }) {
+                reasons.check(explanations[match.name] ?? [], of: match, among: matches)
             }
         }
     }
 
-    private func report(_ text: String, _ match: Match, _ own: Excuse?) {
-        let excuse = own ?? (excuses[match.number] ?? excuses[nil])?.excuse ?? (hasMissedFailover ? .failover : nil)
-        guard let excuse else { return timeline.fail("phone \(handset.index) \(text)") }
-        timeline.trace("phone \(handset.index) \(text), excused by \(excuse.rawValue)")
-        tally.excused[excuse, default: 0] += 1
-    }
-
-    // MARK: Pushes
-
-    func checkAccepted(_ push: Push, of match: Match?) {
-        if let alert = push.alert { offered.insert(alert) }
-        let isStart = push.content.event == "start"
-        if isStart || push.content.event == nil { countTowardsLimit() }
-        guard isStart, let match else { return }
-        if let date = push.content.staleDate, Int64(date * 1_000) <= timeline.now {
-            timeline.fail("a start of \(match.name) is already stale")
-        }
-        let generation = push.content.attributes?.carillon?.generation ?? 0
-        if !starts.insert("\(push.address) \(match.number) \(generation)").inserted, person.knownSince != nil {
-            report("is sent generation \(generation) of \(match.name) twice", match, nil)
-        }
-        if person.knownSince != nil, push.address == handset.startToken, person.swiped.contains(match.number),
-            person.expectation(of: match, at: timeline.now) == .noCard
-        {
-            report("is sent a start for \(match.name), which was swiped away", match, nil)
+    private func checkRunning(_ cards: [ShownCard], of match: Match, among matches: [Match]) {
+        let expectation = person.isEnabled ? person.expectation(of: match, at: timeline.now) : .noCard
+        if cards.count > 1 {
+            let text = "shows \(cards.count) cards of \(match.name)"
+            referee.report(.surplusCard, of: match, text, visible: excuse(forTwins: cards))
+        } else if let card = cards.first, expectation == .noCard {
+            let excuse: Excuse? = card.seenAt == nil ? .asleep : awaitsCheck(match, card) ? .allowPrompt : nil
+            referee.report(.surplusCard, of: match, "shows an unwanted card of \(match.name)", visible: excuse)
+        } else if let card = cards.first {
+            referee.count(.cards)
+            if expectation == .card, card.link != .missing { held[match.number] = card.link }
+            guard card.number != match.state else { return }
+            let text = "shows state \(card.number) of \(match.name), not \(match.state)"
+            referee.report(.oldState, of: match, text, visible: hasMissed(match, card))
+        } else if expectation == .card {
+            checkAbsence(of: match, among: matches)
         }
     }
 
-    /// Another name of the phone has a count of its own, so its generations begin again.
-    func forgetStarts() { starts = [] }
-
-    private func countTowardsLimit() {
-        startTimes = startTimes.filter { $0 > timeline.now - Time.hour } + [timeline.now]
-        if startTimes.count >= 10 { excuse(nil, .rateLimit, for: Time.hour) }
+    private func checkAbsence(of match: Match, among matches: [Match]) {
+        guard !starts.hasJustGainedRoom(among: matches) else { return }
+        if held.removeValue(forKey: match.number) != .token, screen.isFull { return referee.count(.waitingCards) }
+        referee.report(.missingCard, of: match, "has \(screen.isFull ? "lost its" : "no") card of \(match.name)")
     }
 
-    func checkAlert(_ push: Push, of match: Match) {
-        guard let alert = push.alert else { return }
-        timeline.trace("phone \(handset.index) sounds \(alert)")
-        if !heard.insert(alert).inserted { timeline.fail("phone \(handset.index) sounds \(alert) twice") }
-        if match.starts.contains(where: { $0.alert == alert && $0.audience.isTopic }), !awaited.contains(alert) {
-            timeline.fail("phone \(handset.index) sounds \(alert), although it joined later")
+    private func checkEnded(_ cards: [ShownCard], of match: Match) {
+        let isOpen = match.isOpen(at: timeline.now)
+        for card in cards where card.stage != .running {
+            referee.count(.endedCards)
+            if match.starts.allSatisfy({ !person.pastAudiences.contains($0.audience) }) {
+                let text = "shows another user's ended card of \(match.name)"
+                referee.report(.surplusCard, of: match, text, visible: card.seenAt == nil ? .asleep : nil)
+            } else if card.stage == .ended, isOpen {
+                referee.fail("shows an ended card of \(match.name), which still runs")
+            } else if card.stage == .ended, card.number != match.state {
+                referee.fail("shows the final state \(card.number) of \(match.name), not \(match.state)")
+            } else if cards.contains(where: { $0.stage == .running && $0.startedAt > card.startedAt }), isOpen {
+                let text = "shows an expired card of \(match.name) beside its successor"
+                referee.report(.surplusCard, of: match, text, visible: excuse(forTwins: cards))
+            }
         }
-        guard let since = person.knownSince, since <= push.acceptedAt, person.user != nil else { return }
-        if person.isMuted(match, at: push.acceptedAt) == true {
-            report("sounds \(alert) while it is muted", match, nil)
-        }
-        let isForeign = match.starts.allSatisfy { !$0.audience.isTopic && !person.audiences.contains($0.audience) }
-        if isForeign { timeline.fail("phone \(handset.index) sounds \(alert), which is another user's") }
-    }
-
-    func noteDue(_ start: Match.Start) {
-        if person.possibleAudiences.contains(start.audience) { awaited.insert(start.alert) }
-    }
-
-    // MARK: Alerts that must come
-
-    /// Call it just before the event is published. `isEarlyEnd` means that no start was due yet.
-    func expectAlert(_ alert: String, of match: Match, fallback: Bool, isEarlyEnd: Bool) {
-        let time = isEarlyEnd ? match.firstDueAt : timeline.now
-        guard person.settledSince != nil, timeline.now - match.changedAt >= Person.settlingTime,
-            person.expectation(of: match, at: time) == .card, person.isMuted(match, at: time) == false
+        guard !isOpen, held.removeValue(forKey: match.number) != nil, cards.isEmpty,
+            !screen.mayHaveCleared(match.number)
         else { return }
-        let cards = handset.shownCards(of: match.number)
-        guard cards.allSatisfy({ timeline.now - $0.startedAt >= Person.settlingTime }) else { return }
-        let works = cards.contains(where: \.getsUpdates)
-        guard works || fallback && handset is Handset && (isEarlyEnd || !person.isEnabled || !cards.isEmpty) else {
-            return
-        }
-        owed[match.number] = alert
-        timeline.after(20 * Time.second) { [self] in
-            guard owed[match.number] == alert else { return }
-            if works { tally.alerts += 1 } else { tally.fallbacks += 1 }
-            if !offered.contains(alert) { report("gets no \(works ? "alert" : "fallback") for \(alert)", match, nil) }
-        }
+        referee.report(.missingCard, of: match, "does not show the final state of \(match.name)")
     }
 
-    /// A later change may overtake an alert.
-    func releaseAlerts(of match: Int? = nil) { owed = owed.filter { $0.key != match ?? $0.key } }
-}
+    /// The kit keeps the old card until the new one gets updates.
+    private func excuse(forTwins cards: [ShownCard]) -> Excuse? {
+        guard let newest = cards.last else { return nil }
+        return newest.seenAt == nil ? .asleep : newest.link == .missing ? .allowPrompt : nil
+    }
 
-extension Audience {
-    var isTopic: Bool { if case .topic = self { true } else { false } }
+    /// Why a card may have missed the last event.
+    private func hasMissed(_ match: Match, _ card: ShownCard) -> Excuse? {
+        if awaitsCheck(match, card) { return .allowPrompt }
+        if let time = card.skippedAt, timeline.now < time + 5 * Time.minute { return .idlePhone }
+        let wasOvertaken = abs(match.lastEventAt - card.startedAt) < 5 * Time.second
+        return card.seenAt == nil && wasOvertaken ? .asleep : nil
+    }
+
+    /// A card without a token learns of a change only from the check that follows a report.
+    private func awaitsCheck(_ match: Match, _ card: ShownCard) -> Bool {
+        card.link == .missing && settledReportAt < match.lastChange(before: timeline.now) + 2 * Time.second
+    }
 }

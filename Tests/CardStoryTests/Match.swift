@@ -1,9 +1,10 @@
 /// One run of an activity, from its start to its end, as its backend knows it.
 final class Match {
     struct Start {
-        let audience: Audience
+        var audience: Audience
         var dueAt: Int64
         let alert: String
+        let hasFallback: Bool
     }
 
     private static let idleTime = 8 * Time.hour
@@ -16,8 +17,9 @@ final class Match {
     /// When the backend last changed anything, which phones need a moment to follow.
     var changedAt: Int64 = 0
     var isOver = false
-    /// The users whose cards the backend has ended.
-    var endedFor: Set<String> = []
+    var isCancelled = false
+    /// The users whose cards the backend has ended, and whether the server surely had a device of theirs to end.
+    var endedFor: [String: Bool] = [:]
 
     init(number: Int, name: String) { (self.number, self.name) = (number, name) }
 
@@ -28,11 +30,27 @@ final class Match {
 
     func audiences(dueBy time: Int64) -> Set<Audience> { Set(starts.filter { $0.dueAt <= time }.map(\.audience)) }
 
+    /// The last request of the backend, or timer that has fired.
+    func lastChange(before time: Int64) -> Int64 {
+        (starts.map(\.dueAt) + [idleEnd]).filter { $0 <= time && !isOver }.reduce(changedAt, max)
+    }
+
+    /// Whether phones have had time to follow the last change.
+    func isCalm(at time: Int64) -> Bool { time - changedAt >= Person.settlingTime && !hasTimer(near: time) }
+
     /// Whether one of its timers fires so close to this time that either order would be right.
     func hasTimer(near time: Int64) -> Bool {
         !isOver && (-10 * Time.second...2 * Time.minute).contains(time - idleEnd)
             || starts.contains {
                 $0.dueAt > changedAt && (-10 * Time.second...Person.settlingTime).contains(time - $0.dueAt)
             }
+    }
+}
+
+extension [Match] {
+    /// A start names its match in the attributes, and any other push in its alert.
+    func match(of push: Push) -> Match? {
+        let number = push.content.attributes?.run ?? push.alert.flatMap { Int($0.split(separator: " ")[1]) }
+        return first { $0.number == number }
     }
 }

@@ -1,14 +1,3 @@
-/// Why a wrong Lock Screen is not counted as a fault.
-enum Excuse: String, CaseIterable {
-    case startBudget = "iOS's start budget"
-    case cardLimit = "iOS's card limit"
-    case rateLimit = "Carillon's hourly limit"
-    case allowPrompt = "an unanswered Allow prompt"
-    case failover = "a failover"
-    /// The app did not run between the cause and something else that explains a missing card.
-    case unobserved = "a swipe or switch that the app could not observe"
-}
-
 /// What the holder of a phone has chosen, and so expects to see. It knows nothing of Carillon's rules.
 final class Person {
     enum Expectation { case card, noCard, either }
@@ -29,6 +18,10 @@ final class Person {
     private(set) var revision = 0
     /// The audiences to which the server may still count the phone.
     private(set) var possibleAudiences: Set<Audience> = []
+    /// The audiences to which the phone has belonged since its last sign-out.
+    private(set) var pastAudiences: Set<Audience> = []
+    /// Who has signed in on this installation, in order.
+    private(set) var sessions: [String] = []
     /// The topics that were left without their cards, while the server may not know that.
     private var leftTopics: Set<Audience> = []
     /// Matches whose card may stay although their topic was left.
@@ -44,8 +37,8 @@ final class Person {
         let isMember = !match.audiences(dueBy: time).isDisjoint(with: audiences)
         guard isMember || kept.contains(match.number) else { return .noCard }
         if open.contains(match.number) { return .either }
-        if match.endedFor.contains(user) || swiped.contains(match.number) { return .noCard }
-        return isMember ? .card : .either
+        if match.endedFor[user] == true || swiped.contains(match.number) { return .noCard }
+        return isMember && match.endedFor[user] == nil ? .card : .either
     }
 
     /// Nil if the story does not say, as for a muted topic beside a start for the user.
@@ -66,6 +59,7 @@ final class Person {
         (settledSince, revision) = (nil, revision + 1)
         if isChoice { knownSince = nil }
         possibleAudiences.formUnion(audiences)
+        pastAudiences.formUnion(audiences)
     }
 
     func settle(at time: Int64) {
@@ -105,12 +99,18 @@ final class Person {
     func signIn(_ name: String) {
         if user != "" { signOut() }
         user = name
+        sessions.append(name)
     }
 
     func signOut() {
         forgetSwipes()
-        (user, topics, mutes, kept, leftTopics) = (nil, [], [], [], [])
+        (user, topics, mutes, kept, leftTopics, pastAudiences) = (nil, [], [], [], [], [])
     }
 
-    func forgetSwipes() { (open, swiped) = (open.union(swiped), []) }
+    func reinstall() {
+        forgetSwipes()
+        (isEnabled, sessions) = (true, user.map { [$0] } ?? [])
+    }
+
+    private func forgetSwipes() { (open, swiped) = (open.union(swiped), []) }
 }

@@ -30,6 +30,7 @@ struct Push {
 
     let address: String
     let content: Content
+    let priority: UInt8
     let acceptedAt: Int64
     let expiresAt: Int64
 
@@ -55,20 +56,24 @@ struct Push {
         var body: [UInt8] = []
         _ = item.layout.render(item.payload.span, stampSeconds: item.timestampSeconds, quiet: item.quiet, into: &body)
         let address = String(decoding: destination.address, as: UTF8.self)
-        timeline.trace("APNs gets \(destination.kind) \(address) \(String(decoding: body, as: UTF8.self))")
+        timeline.trace(
+            "APNs gets \(destination.kind) \(address) at \(item.priority) \(String(decoding: body, as: UTF8.self))")
         guard let content = try? JSONDecoder().decode([String: Push.Content].self, from: Data(body))["aps"] else {
             timeline.fail("a push cannot be decoded")
             return .failed(status: 400, reason: "BadPayload")
         }
         let push = Push(
-            address: address, content: content, acceptedAt: timeline.now, expiresAt: item.expirationSeconds * 1_000)
+            address: address, content: content, priority: item.priority, acceptedAt: timeline.now,
+            expiresAt: item.expirationSeconds * 1_000)
         let isBroadcast = destination.kind == .channel
-        if story.refusesDeadTokens, !isBroadcast, !handsets.contains(where: { $0.listens(to: address) }) {
+        if story.traits.contains(.refusesDeadTokens), !isBroadcast,
+            !handsets.contains(where: { $0.listens(to: address) })
+        {
             return .gone(status: 410, reason: "ExpiredToken", sinceMilliseconds: timeline.now)
         }
         for handset in handsets where isBroadcast ? handset.listens(to: address) : handset.hasIssued(address) {
             onAccepted(push, handset)
-            deliver(push, to: handset, slot: isBroadcast && !story.broadcastsDisplace ? address : "")
+            deliver(push, to: handset, slot: isBroadcast && !story.traits.contains(.broadcastsDisplace) ? address : "")
         }
         return .accepted
     }
@@ -81,7 +86,7 @@ struct Push {
     }
 
     private func deliver(_ push: Push, to handset: Handset, slot: String) {
-        timeline.after(timeline.draw(0...3) == 0 ? timeline.draw(500...3_000) : timeline.draw(20...200)) { [self] in
+        timeline.after(story.traits.contains(.slowPushes) ? 3 * Time.second : timeline.drawPushDelay()) { [self] in
             if handset.isOnline { return handset.receive(push) }
             if stored[handset.index][slot]?.acceptedAt ?? 0 <= push.acceptedAt { stored[handset.index][slot] = push }
         }

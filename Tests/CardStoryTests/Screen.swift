@@ -1,3 +1,5 @@
+@testable import CarillonKit
+
 /// What a phone of either platform shows.
 @MainActor protocol Screen: AnyObject {
     var index: Int { get }
@@ -5,23 +7,55 @@
     var startToken: String { get }
     /// Whether its cards of a topic follow a channel.
     var usesChannels: Bool { get }
+    /// Running and ended ones.
+    var shownCards: [ShownCard] { get }
+    /// Whether it would drop a start.
+    var isFull: Bool { get }
 
-    func shownCards(of match: Int) -> [ShownCard]
+    /// Whether the system may have taken away an ended card before its time.
+    func mayHaveCleared(_ match: Int) -> Bool
+}
+
+extension Screen {
+    func runningCards(of match: Match) -> [ShownCard] {
+        shownCards.filter { $0.match == match.number && $0.stage == .running }
+    }
 }
 
 struct ShownCard {
+    enum Stage {
+        case running, ended
+        /// Ended by the eight-hour limit.
+        case expired
+    }
+
+    enum Link { case token, channel, missing }
+
+    let id: String
+    let match: Int
     let number: Int
+    let stage: Stage
+    /// How it gets updates.
+    let link: Link
+    let address: String?
     let startedAt: Int64
-    /// False for a card that has neither a token nor a channel.
-    let getsUpdates: Bool
+    /// When the app first saw it.
+    let seenAt: Int64?
+    /// When an idle phone last dropped one of its priority-5 updates.
+    var skippedAt: Int64?
 }
 
 extension Handset: Screen {
     var usesChannels: Bool { version >= 18 }
 
-    func shownCards(of match: Int) -> [ShownCard] {
-        runningCards(of: match).map {
-            ShownCard(number: $0.number, startedAt: $0.startedAt, getsUpdates: $0.token != nil || $0.channel != nil)
+    var shownCards: [ShownCard] {
+        cards.map {
+            ShownCard(
+                id: $0.id, match: $0.run, number: $0.number,
+                stage: $0.state == .running ? .running : $0.hasExpired ? .expired : .ended,
+                link: $0.channel != nil ? .channel : $0.token != nil ? .token : .missing,
+                address: $0.token ?? $0.channel,
+                startedAt: $0.startedAt, seenAt: $0.seenAt, skippedAt: $0.skippedAt)
         }
     }
 }
@@ -31,8 +65,12 @@ extension Handset: Screen {
     var person: Person { get }
     var inspector: Inspector { get }
     var screen: any Screen { get }
+    /// The ID of the app's installation.
+    var device: String { get }
 
     func perform(_ action: PhoneAction) async
+    /// Replaces the app with a new installation that nobody has opened.
+    func wipe()
     func goOnline()
     func close()
 }

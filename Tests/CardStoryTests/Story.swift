@@ -1,65 +1,64 @@
 /// A day or two in the lives of some phones and their backend. Times are in milliseconds.
-struct Story: CustomStringConvertible {
-    struct Step {
+struct Story: Equatable {
+    struct Step: Equatable {
         /// The time since the step before.
         var pause: Int64
         var action: Action
     }
 
-    /// Decides the delays of the network, and is the same in a shrunk story.
-    var seed: UInt64
+    /// What differs between deployments, and behavior of APNs and iOS on which reports disagree.
+    enum Trait: String, CaseIterable {
+        /// Otherwise APNs accepts a push for a card that has gone, and delivers nothing.
+        case refusesDeadTokens = "APNs refuses dead tokens"
+        /// A stored broadcast takes the place of an offline phone's one stored push.
+        case broadcastsDisplace = "broadcasts displace stored pushes"
+        case slowPushes = "every push takes 3 s"
+        /// Of priority-5 pushes that come together, only the last applies.
+        case idlePhones = "phones are idle"
+        case channelStartsDoNotWake = "channel starts do not wake the app"
+        case shortDeviceIDs = "device IDs are short"
+        case threeNodes = "three nodes"
+    }
+
     /// Stands in `phones` for an Android phone.
     static let android = 0
 
+    /// Decides the delays of the network, and is the same in a shrunk story.
+    var seed: UInt64 = 1
     /// The major iOS version of each phone.
-    var phones: [Int]
-    /// Whether APNs refuses the token of a card that has gone, or accepts it and delivers nothing.
-    var refusesDeadTokens: Bool
-    /// Whether a stored broadcast takes the place of an offline phone's one stored push.
-    var broadcastsDisplace: Bool
-    var steps: [Step]
+    var phones: [Int] = []
+    var traits: Set<Trait> = []
     /// The number of devices from which an activity is split into partitions; nil for the usual one.
     var splitThreshold: Int?
+    var steps: [Step] = []
 
-    var description: String {
-        let lines = steps.map { "  after \(Time.text($0.pause)): \($0.action)" }
-        let head =
-            "seed \(seed), iOS \(phones), refusesDeadTokens \(refusesDeadTokens), "
-            + "broadcastsDisplace \(broadcastsDisplace), splitThreshold \(splitThreshold ?? 0)"
-        return ([head] + lines).joined(separator: "\n")
+    var nodeCount: Int { traits.contains(.threeNodes) ? 3 : 1 }
+
+    func deviceID(ofPhone index: Int, installation: Int) -> String {
+        traits.contains(.shortDeviceIDs)
+            ? "ph\(index)i\(installation)." : "phone-\(index)-installation-\(installation)."
     }
 }
 
-enum Audience: Hashable, CustomStringConvertible {
+enum Audience: Hashable {
     case topic(String)
     case user(String)
 
-    var description: String {
-        switch self {
-        case .topic(let name): "topic=\(name)"
-        case .user(let name): "user=\(name)"
-        }
-    }
+    var isTopic: Bool { if case .topic = self { true } else { false } }
 }
 
 /// An action that makes no sense at its time is skipped, so that any step can be taken out of a story.
-enum Action: CustomStringConvertible {
+enum Action: Equatable {
     case phone(Int, PhoneAction)
     case backend(String, BackendAction)
+    /// The user's phones lose the app, and the backend erases the user.
+    case erase(user: String)
     case crash
     case handOff
-
-    var description: String {
-        switch self {
-        case .phone(let index, let action): "phone \(index) \(action)"
-        case .backend(let name, let action): "\(name) \(action)".replacing("CardStoryTests.", with: "")
-        case .crash: "the owner crashes"
-        case .handOff: "the owner hands off"
-        }
-    }
+    case wait
 }
 
-enum PhoneAction {
+enum PhoneAction: Equatable {
     case goOffline(minutes: Int64, opensAfterwards: Bool)
     case open
     /// iOS ends the app's process.
@@ -77,9 +76,12 @@ enum PhoneAction {
     case signOut
     /// An empty name continues as a guest.
     case signIn(String)
+    /// The backend signs a guest in, or merges an account into another. The app learns of it at its next launch.
+    case signInByBackend(String)
+    case signOutByBackend
 }
 
-enum BackendAction {
+enum BackendAction: Equatable {
     /// Adds to the audience if the activity is running.
     case start(Audience, inMinutes: Int64, fallback: Bool)
     case move(toMinutes: Int64)
@@ -91,7 +93,7 @@ enum BackendAction {
     case restartCard(user: String)
 }
 
-enum Alerting { case quiet, alert, alertWithFallback }
+enum Alerting: CaseIterable { case quiet, alert, alertWithFallback }
 
 enum Time {
     static let second: Int64 = 1_000
@@ -101,5 +103,16 @@ enum Time {
     static func text(_ time: Int64) -> String {
         let parts = [(time / hour, "h"), (time / minute % 60, "min"), (time / second % 60, "s"), (time % second, "ms")]
         return time == 0 ? "0 s" : parts.filter { $0.0 != 0 }.map { "\($0.0) \($0.1)" }.joined(separator: " ")
+    }
+
+    static func parse(_ text: Substring) -> Int64? {
+        let (words, units) = (text.split(separator: " "), ["h": hour, "min": minute, "s": second, "ms": 1])
+        var time: Int64 = 0
+        for index in stride(from: 0, to: words.count, by: 2) {
+            guard let count = Int64(words[index]), index + 1 < words.count, let unit = units[String(words[index + 1])]
+            else { return nil }
+            time += count * unit
+        }
+        return time
     }
 }

@@ -5,12 +5,15 @@ import Foundation
 
 /// An app that uses the kit as Docs/Kit.md says, over its launches and installations.
 @MainActor final class StoryApp {
-    /// Called when the server has accepted a list of cards.
-    var onReport: () -> Void = {}
+    /// Called when the server has accepted a list of cards, with the number of running ones.
+    var onReport: (Int) -> Void = { _ in }
     private(set) var process: AppProcess?
+    /// Whether the backend has changed the user since the last launch.
+    private(set) var hasNewSession = false
     private let timeline: Timeline
     private let handset: Handset
     private let node: StoryNode
+    private let story: Story
     private var container: AppContainer
     private var installations = 1
     /// The user for whom the app's backend signs JWTs.
@@ -18,10 +21,12 @@ import Foundation
     /// The user of the JWT that the process has in memory.
     private var cachedUser: String?
 
-    init(_ timeline: Timeline, _ handset: Handset, _ node: StoryNode) {
-        (self.timeline, self.handset, self.node) = (timeline, handset, node)
-        container = AppContainer(device: "p\(handset.index)i1")
+    init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ node: StoryNode) {
+        (self.timeline, self.story, self.handset, self.node) = (timeline, story, handset, node)
+        container = AppContainer(device: story.deviceID(ofPhone: handset.index, installation: 1))
     }
+
+    var device: String { story.deviceID(ofPhone: handset.index, installation: installations) }
 
     @discardableResult
     func open() -> Carillon? { wake(foregroundTime: timeline.draw(1_000...20_000)) }
@@ -33,7 +38,7 @@ import Foundation
             return process.kit
         }
         let new = AppProcess(timeline, handset, container) { [weak self] in self?.send($0, reply: $1) }
-        process = new
+        (process, hasNewSession) = (new, false)
         new.wake(foregroundTime: foregroundTime)
         new.kit?.launch(sources: [new])
         let digits = Array(handset.ordinaryToken)
@@ -51,7 +56,7 @@ import Foundation
     func reinstall(keepsTokens: Bool) {
         terminate()
         installations += 1
-        (container, session) = (AppContainer(device: "p\(handset.index)i\(installations)"), nil)
+        (container, session) = (AppContainer(device: device), nil)
         handset.reinstall(keepsTokens: keepsTokens)
     }
 
@@ -59,6 +64,12 @@ import Foundation
         let kit = open()
         session = user
         kit?.signIn(user: user)
+    }
+
+    /// The app finds the new session at its next launch.
+    func replaceSession(with user: String) {
+        terminate()
+        (session, hasNewSession) = (user, true)
     }
 
     /// The session lasts until the kit has made its first attempt.
@@ -82,8 +93,10 @@ import Foundation
         timeline.after(timeline.draw(20...300)) { [self] in
             node.serve(message, of: claims) { [self] response in
                 let body = String(decoding: message.body, as: UTF8.self)
-                timeline.trace("\(request.path) \(body) -> \(response.status) \(response.text)")
-                if response.status == 200, body.contains("\"cards\"") { onReport() }
+                timeline.trace("phone \(handset.index) \(request.path) \(body) -> \(response.status) \(response.text)")
+                if response.status == 200, body.contains(#""cards""#) {
+                    onReport(body.components(separatedBy: #""running""#).count - 1)
+                }
                 timeline.after(30) { [self] in
                     let answer = CarillonResponse(status: Int(response.status), body: Data(response.body))
                     reply(handset.isOnline ? .success(answer) : .failure(URLError(.networkConnectionLost)))

@@ -3,6 +3,11 @@ import Foundation
 
 /// Carries out a backend's steps over the HTTP API, and keeps its matches.
 @MainActor final class StoryBackend {
+    private struct Count: Decodable { let devices: Int }
+
+    /// Takes the place of an erased user.
+    private static let nobody = Audience.user("nobody")
+
     let node: StoryNode
     var holders: [any PhoneHolder] = []
     private(set) var matches: [Match] = []
@@ -10,6 +15,9 @@ import Foundation
     private var lastEvent = 0
     /// When a user's card of a match was last restarted.
     private var restarts: [String: Int64] = [:]
+    /// The activities that an erasure may have removed, and that the backend leaves alone.
+    private var abandoned: Set<String> = []
+    private(set) var erasureCount = 0
 
     init(_ timeline: Timeline, _ node: StoryNode) { (self.timeline, self.node) = (timeline, node) }
 
@@ -18,11 +26,6 @@ import Foundation
     }
 
     private func open(_ name: String) -> Match? { matches.last { $0.name == name && $0.isOpen(at: timeline.now) } }
-
-    func match(of push: Push) -> Match? {
-        let number = push.content.attributes?.run ?? push.alert.flatMap { Int($0.split(separator: " ")[1]) }
-        return matches.first { $0.number == number }
-    }
 
     /// Whether the new card of a restart may not have reached the phone yet.
     func isRestarting(_ match: Match, for person: Person) -> Bool {
@@ -33,12 +36,14 @@ import Foundation
     /// Someone who follows within moments of a start counts as waiting for it.
     func noteAudienceChange() {
         for start in matches.flatMap(\.starts) where (0...3 * Time.second).contains(timeline.now - start.dueAt) {
-            for holder in holders { holder.inspector.noteDue(start) }
+            for holder in holders { holder.inspector.alerts.noteDue(start) }
         }
     }
 
     func perform(_ action: BackendAction, on name: String) {
-        guard node.isUp, matches.last(where: { $0.name == name })?.hasTimer(near: timeline.now) != true else { return }
+        guard node.isUp, !abandoned.contains(name),
+            matches.last(where: { $0.name == name })?.hasTimer(near: timeline.now) != true
+        else { return }
         if case .start(let audience, let minutes, let fallback) = action {
             return start(name, for: audience, in: minutes * Time.minute, fallback: fallback)
         }
@@ -52,7 +57,7 @@ import Foundation
             watch(match)
         case .cancel where isScheduled:
             post(match, "schedule/cancel", "{}")
-            match.isOver = true
+            (match.isOver, match.isCancelled) = (true, true)
         case .update(let alerting): publish("update", to: match, alerting)
         case .updateHourly(let hours):
             for hour in 1...hours {
@@ -79,26 +84,50 @@ import Foundation
             match.state = lastEvent
         }
         let start = Match.Start(
-            audience: audience, dueAt: timeline.now + delay, alert: "start \(match.number) \(lastEvent)")
+            audience: audience, dueAt: timeline.now + delay, alert: "start \(match.number) \(lastEvent)",
+            hasFallback: fallback)
         match.starts.append(start)
+        // Another topic can mute or unmute the card.
+        if running != nil { for holder in holders { holder.inspector.noteChange(of: match) } }
         let payload =
             #"{"aps":{"event":"start","attributes-type":"StoryAttributes","attributes":{"run":\#(match.number)},"#
             + #""content-state":{"number":\#(match.state)},"alert":{"title":"\#(start.alert)","body":"Now"}}}"#
         let schedule = delay > 0 ? "&not_before_ms=\(start.dueAt)" : ""
         watch(match)
-        post(match, "events?\(audience)&fallback=\(fallback)\(schedule)", payload, mayConflict: running != nil) {
+        let mayConflict = running != nil && mayBeRefused(start, of: match)
+        post(
+            match, "events?\(audience.field)=\(audience.name)&fallback=\(fallback)\(schedule)", payload,
+            mayConflict: mayConflict
+        ) {
             [timeline] response in
-            // A further start is refused if its user's devices all have the card, or have refused it.
             if response.status == 409 { match.starts.removeLast() } else { match.lastEventAt = timeline.now }
         }
+    }
+
+    /// A further start for a user is refused if it adds none of the user's devices.
+    private func mayBeRefused(_ start: Match.Start, of match: Match) -> Bool {
+        let others = Set(match.starts.map(\.audience)).subtracting([start.audience])
+        return !start.audience.isTopic
+            && knownPhones(of: start.audience.name).allSatisfy {
+                !others.isDisjoint(with: $0.person.pastAudiences) || $0.inspector.starts.hasStarted(match)
+            }
+    }
+
+    /// The user's phones that the server must know.
+    private func knownPhones(of user: String) -> [any PhoneHolder] {
+        holders.filter { $0.person.user == user && $0.person.knownSince != nil }
     }
 
     private func watch(_ match: Match) {
         for time in Set(match.starts.map(\.dueAt)).sorted() where time >= timeline.now {
             timeline.after(time - timeline.now) { [self] in
-                for holder in holders {
-                    holder.person.noteDue(match, at: time)
-                    for start in match.starts where start.dueAt == time { holder.inspector.noteDue(start) }
+                for start in match.starts where start.dueAt == time {
+                    for holder in holders {
+                        holder.person.noteDue(match, at: time)
+                        holder.inspector.starts.allowOne(of: match)
+                        holder.inspector.alerts.noteDue(start)
+                        if match.starts.count == 1 { holder.inspector.alerts.expect(start, of: match, among: matches) }
+                    }
                 }
             }
         }
@@ -109,9 +138,10 @@ import Foundation
         let title = "\(event) \(match.number) \(lastEvent)"
         let (fallback, isScheduled) = (alerting == .alertWithFallback, match.firstDueAt > timeline.now)
         for holder in holders {
-            holder.inspector.releaseAlerts(of: match.number)
+            holder.inspector.alerts.release(match)
             guard alerting != .quiet, !isScheduled || event == "end" else { continue }
-            holder.inspector.expectAlert(title, of: match, fallback: fallback, isEarlyEnd: isScheduled)
+            holder.inspector.alerts.expect(
+                title, of: match, among: matches, fallback: fallback, isEarlyEnd: isScheduled)
         }
         let alert = alerting == .quiet ? "" : #","alert":{"title":"\#(title)","body":"Now"}"#
         (match.state, match.lastEventAt) = (lastEvent, timeline.now)
@@ -122,22 +152,54 @@ import Foundation
 
     private func control(_ action: String, of match: Match, for user: String) {
         lastEvent += 1
-        post(match, "cards/\(action)", #"{"user":"\#(user)"}"#) { [self] response in
-            // The backend learns from the count whether the user had a device in the audience.
-            let hasFoundDevice = !response.text.contains(#""devices":0"#)
-            if action == "restart" {
-                match.endedFor.remove(user)
-                restarts["\(match.number) \(user)"] = timeline.now
-            } else if hasFoundDevice {
-                match.endedFor.insert(user)
+        let known = knownPhones(of: user).count {
+            !match.audiences(dueBy: timeline.now).isDisjoint(with: $0.person.audiences)
+        }
+        if action == "restart" {
+            match.endedFor[user] = nil
+            restarts["\(match.number) \(user)"] = timeline.now
+        } else {
+            match.endedFor[user] = known > 0 || match.endedFor[user] == true
+        }
+        for holder in holders where holder.person.possibleAudiences.contains(.user(user)) {
+            holder.inspector.noteChange(of: match)
+            if action == "restart" { holder.person.restart(match.number) }
+            if holder.person.knownSince == nil { holder.person.leaveOpen(match.number) }
+            // Only the app can end a card on a channel.
+            if handsetHasChannel(holder, match) { holder.inspector.disturb(isChoice: false) }
+        }
+        post(match, "cards/\(action)", #"{"user":"\#(user)"}"#) { [timeline] response in
+            let count = (try? JSONDecoder().decode(Count.self, from: Data(response.body)))?.devices ?? 0
+            if count < known { timeline.fail("the \(action) of \(match.name) counts \(count) of \(known) devices") }
+        }
+    }
+
+    /// Afterwards no row may name the user, or an installation that only the user has had, before as a guest.
+    func erase(_ user: String) async {
+        guard node.isUp else { return }
+        let own = holders.filter { $0.person.possibleAudiences.contains(.user(user)) }
+        let devices = own.filter { $0.person.knownSince != nil && [[user], ["", user]].contains($0.person.sessions) }
+            .map(\.device)
+        for holder in own { holder.wipe() }
+        // What arrives after the erasure is stored as usual.
+        await timeline.run(for: Time.second)
+        post("users/erase", #"{"user":"\#(user)"}"#)
+        for match in matches {
+            match.endedFor[user] = nil
+            for index in match.starts.indices where match.starts[index].audience == .user(user) {
+                match.starts[index].audience = Self.nobody
             }
-            for holder in holders where holder.person.possibleAudiences.contains(.user(user)) {
-                holder.inspector.releaseAlerts(of: match.number)
-                if action == "restart" { holder.person.restart(match.number) }
-                if holder.person.knownSince == nil { holder.person.leaveOpen(match.number) }
-                // Only the app can end a card on a channel.
-                if handsetHasChannel(holder, match) { holder.person.disturb(isChoice: false) }
+            if match.starts.allSatisfy({ $0.audience == Self.nobody }),
+                match === matches.last(where: { $0.name == match.name })
+            {
+                abandoned.insert(match.name)
             }
+        }
+        await timeline.run(for: 2 * Time.minute)
+        erasureCount += 1
+        for text in [user] + devices {
+            let kinds = node.kindsOfRows(containing: text).sorted()
+            if !kinds.isEmpty { timeline.fail("the erasure of \(user) leaves \(text) in the rows \(kinds)") }
         }
     }
 
@@ -149,13 +211,20 @@ import Foundation
         _ match: Match, _ path: String, _ body: String, mayConflict: Bool = false, then: ((HTTPResponse) -> Void)? = nil
     ) {
         match.changedAt = timeline.now
+        let header = ["idempotency-key": "e\(lastEvent)"]
+        post("activities/\(match.name)/\(path)", body, header: header, mayConflict: mayConflict, then: then)
+    }
+
+    func post(
+        _ path: String, _ body: String, header: [String: String] = [:], mayConflict: Bool = false,
+        then: ((HTTPResponse) -> Void)? = nil
+    ) {
         let request = HTTPRequest(
-            method: "POST", target: "/v1/apps/\(StoryNode.app)/activities/\(match.name)/\(path)",
-            header: ["idempotency-key": "e\(lastEvent)"], body: Array(body.utf8))
+            method: "POST", target: "/v1/apps/\(StoryNode.app)/\(path)", header: header, body: Array(body.utf8))
         node.serve(request) { [timeline] response in
-            timeline.trace("\(match.name)/\(path) \(body) -> \(response.status) \(response.text)")
+            timeline.trace("backend \(path) \(body) -> \(response.status) \(response.text)")
             if response.status >= 300, response.status != 409 || !mayConflict {
-                timeline.fail("\(match.name)/\(path) is refused: \(response.text)")
+                timeline.fail("\(path) is refused: \(response.text)")
             }
             then?(response)
         }

@@ -5,7 +5,12 @@ import CarillonPrimitives
 @MainActor struct StoryRun {
     struct Outcome {
         var failure: String?
-        var tally = Inspector.Tally()
+        var tally = Tally()
+        /// How many steps were played.
+        var stepCount = 0
+
+        /// The failure without its numbers and time.
+        var failureKind: String? { failure.map { $0.split(separator: ", at ")[0].filter { !$0.isNumber } } }
     }
 
     private let timeline: Timeline
@@ -15,56 +20,35 @@ import CarillonPrimitives
 
     static func play(_ story: Story, isTraced: Bool = false) async -> Outcome {
         let run = StoryRun(story, isTraced: isTraced)
+        run.timeline.trace("\(story)")
+        var outcome = Outcome()
         await run.startNode()
         for step in story.steps where run.timeline.failure == nil {
             await run.pass(step.pause)
-            run.timeline.trace("STEP \(step.action)")
+            run.timeline.trace("STEP \(step.action.text)")
+            outcome.stepCount += 1
             await run.perform(step.action)
         }
         await run.finish()
-        var outcome = Outcome(failure: run.timeline.failure)
-        for holder in run.holders { outcome.tally.add(holder.inspector.tally) }
+        outcome.failure = run.timeline.failure
+        outcome.tally.checked[.erasures] = run.backend.erasureCount
+        for holder in run.holders { outcome.tally.add(holder.inspector.referee.tally) }
         await run.close()
         return outcome
-    }
-
-    /// Takes out steps, and shortens pauses, for as long as the story fails.
-    static func shrink(_ story: Story) async -> Story {
-        var best = story
-        for size in [8, 4, 2, 1, 1] {
-            var index = best.steps.count - size
-            while index >= 0 {
-                var shorter = best
-                shorter.steps.removeSubrange(index..<index + size)
-                var sameTimes = shorter
-                if index < shorter.steps.count {
-                    sameTimes.steps[index].pause += best.steps[index..<index + size].map(\.pause).reduce(0, +)
-                }
-                if await play(shorter).failure != nil {
-                    best = shorter
-                } else if await play(sameTimes).failure != nil {
-                    best = sameTimes
-                }
-                index = min(index, best.steps.count) - size
-            }
-        }
-        for index in best.steps.indices where best.steps[index].pause > Time.minute {
-            var quicker = best
-            quicker.steps[index].pause = Time.minute
-            if await play(quicker).failure != nil { best = quicker }
-        }
-        return best
     }
 
     private init(_ story: Story, isTraced: Bool) {
         let timeline = Timeline(seed: story.seed, isTraced: isTraced)
         let names = story.steps.compactMap { if case .backend(let name, _) = $0.action { name } else { nil } }
-        let node = StoryNode(timeline, activities: Set(names), splitThreshold: story.splitThreshold)
+        let node = StoryNode(
+            timeline, activities: Set(names), splitThreshold: story.splitThreshold, nodeCount: story.nodeCount)
         let backend = StoryBackend(timeline, node)
-        let handsets = story.phones.enumerated().map { Handset(timeline, index: $0, version: $1) }
+        let handsets = story.phones.enumerated().map {
+            Handset(timeline, index: $0, version: $1, isIdle: story.traits.contains(.idlePhones))
+        }
         let holders: [any PhoneHolder] = handsets.map {
-            guard $0.version == Story.android else { return Holder(timeline, $0, node, backend) }
-            return AndroidHolder(timeline, index: $0.index, node, backend)
+            guard $0.version == Story.android else { return Holder(timeline, story, $0, backend) }
+            return AndroidHolder(timeline, story, index: $0.index, backend)
         }
         let androids = holders.compactMap { $0 as? AndroidHolder }
         let apns = PushService(timeline, story, handsets)
@@ -73,10 +57,10 @@ import CarillonPrimitives
         node.send = { item, destination in
             guard destination.provider == .fcm else { return apns.take(item, for: destination) }
             let isKnown = androids.contains { $0.take(item, for: destination) }
-            return isKnown || !story.refusesDeadTokens
+            return isKnown || !story.traits.contains(.refusesDeadTokens)
                 ? .accepted : .gone(status: 404, reason: "UNREGISTERED", sinceMilliseconds: nil)
         }
-        apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, of: backend.match(of: $0)) }
+        apns.onAccepted = { holders[$1.index].inspector.checkAccepted($0, among: backend.matches) }
         for handset in handsets {
             (holders[handset.index] as? Holder)?.onOnline = { [weak apns] in apns?.deliverStored(to: handset) }
         }
@@ -93,12 +77,15 @@ import CarillonPrimitives
         switch action {
         case .phone(let index, let action): await holders[index].perform(action)
         case .backend(let name, let action): backend.perform(action, on: name)
+        case .erase(let user): await backend.erase(user)
+        case .wait: break
         case .crash:
             node.crash()
-            for holder in holders { holder.inspector.hasMissedFailover = true }
+            for holder in holders { holder.inspector.noteCrash(backend.matches) }
             await timeline.run(for: timeline.draw(500...5_000))
             await startNode()
         case .handOff:
+            for holder in holders { holder.inspector.noteHandoff() }
             node.isUp = false
             await node.handOff()
             node.isUp = true
@@ -108,12 +95,19 @@ import CarillonPrimitives
     /// Checks the phones once they have had time to follow the last step, then every half hour, and at the end.
     private func pass(_ duration: Int64) async {
         let end = timeline.now + duration
-        var interval = Person.settlingTime + Time.second
-        repeat {
+        guard duration >= 5 * Time.second else { return await timeline.run(for: duration) }
+        for round in 0... {
+            let interval = round == 0 ? Person.settlingTime + Time.second : 29 * Time.minute
             await timeline.run(for: min(interval, end - timeline.now))
-            for holder in holders { holder.inspector.checkScreen(backend.matches) }
-            interval = 29 * Time.minute
-        } while timeline.now < end && timeline.failure == nil
+            for holder in holders {
+                holder.inspector.checkScreen(backend.matches) {
+                    // Asking takes longer than all other checks together.
+                    guard round % 6 == 0 else { return nil }
+                    return node.reasons(user: holder.person.user ?? "", device: holder.device, at: timeline.now)
+                }
+            }
+            if timeline.now >= end || timeline.failure != nil { return }
+        }
     }
 
     /// Every phone comes online and reports, again after the limits have had time to pass.
@@ -129,7 +123,7 @@ import CarillonPrimitives
     }
 
     private func close() async {
-        node.crash()
+        node.stop()
         for holder in holders { holder.close() }
         await timeline.finishTasks()
         timeline.discardActions()

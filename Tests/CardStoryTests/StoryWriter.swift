@@ -1,102 +1,150 @@
 import CarillonRandomness
 
-/// Draws a story from a seed.
+/// Draws a story from a seed. Starting a node costs as much as many steps, so stories are long and busy.
 struct StoryWriter {
     private static let topics = ["red", "blue"]
-    private static let users = ["ann", "bob"]
+    private static let users = ["alice", "alice", "bruno"]
 
     private var random: SplitMix64
+    private var story: Story
+    /// Whether more activities are wanted than an iPhone can run.
+    private let isCrowded: Bool
     private var names: [String] = []
-    private var started: [String] = []
-    private var phoneCount = 0
+    /// The activities that are probably running.
+    private var running: [String] = []
 
+    /// Every fourth story splits its activities, every eighth over three nodes. Every third is crowded.
     static func story(seed: UInt64) -> Story {
-        var writer = StoryWriter(random: SplitMix64(seed: seed))
-        return writer.write(seed: seed)
+        var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
+        writer.writeSetting()
+        if seed % 4 == 3 { writer.split() }
+        writer.writeOpening()
+        for _ in 0..<30 + writer.random.below(20) { writer.writeScene() }
+        return writer.story
     }
 
-    private mutating func write(seed: UInt64) -> Story {
-        phoneCount = pick([1, 1, 2, 3])
-        names = (1...pick([1, 2, 3, 4, 7])).map { "a\($0)" }
-        var actions: [Action] = []
-        for index in 0..<phoneCount {
-            actions.append(.phone(index, .signIn(pick(["ann", "ann", "bob", ""]))))
-            if chance(80) { actions.append(.phone(index, .allow)) }
-            for topic in Self.topics where chance(70) { actions.append(.phone(index, .follow(topic))) }
+    private mutating func writeSetting() {
+        story.phones =
+            [pick([17, 18])] + (0..<pick([1, 2, 2])).map { _ in pick([17, 18, Story.android, Story.android]) }
+        let traits: [Story.Trait] = [
+            .refusesDeadTokens, .broadcastsDisplace, .idlePhones, .channelStartsDoNotWake, .shortDeviceIDs,
+        ]
+        story.traits = Set(traits.filter { _ in chance(50) })
+        names = (1...(isCrowded ? pick([6, 7]) : pick([2, 3, 4]))).map { "a\($0)" }
+    }
+
+    private mutating func split() {
+        story.splitThreshold = pick([1, 2])
+        if story.seed % 8 == 7 { story.traits.insert(.threeNodes) }
+    }
+
+    private mutating func writeOpening() {
+        for index in story.phones.indices {
+            var actions: [PhoneAction] = [.signIn(isCrowded && index == 0 ? "alice" : pick(Self.users + ["", ""]))]
+            if chance(65) { actions.append(.allow) }
+            for topic in Self.topics where chance(isCrowded ? 95 : 70) { actions.append(.follow(topic)) }
+            for action in actions { add(.phone(index, action), after: 0) }
         }
-        var steps = actions.map { Story.Step(pause: 0, action: $0) }
-        for _ in 0..<12 + random.below(24) { steps += scene() }
-        return Story(
-            seed: seed, phones: (0..<phoneCount).map { _ in pick([17, 18]) }, refusesDeadTokens: chance(50),
-            broadcastsDisplace: chance(50), steps: steps)
+        let isBurst = chance(30)
+        for name in names where isCrowded || chance(60) {
+            start(name, after: isBurst ? random.below(3_000) : pick([20, 60, 90]) * Time.second, mayWait: !isCrowded)
+        }
     }
 
-    private mutating func scene() -> [Story.Step] {
+    private mutating func writeScene() {
         switch random.below(100) {
-        case _ where started.isEmpty && chance(60): return [step(start(pick(names)))]
-        case 0..<4: return names.map { Story.Step(pause: random.below(3_000), action: start($0)) }
-        case 4..<7: return [Story.Step(pause: pick([0, 30, 150, pause()]), action: .crash)]
-        case 7..<10: return [Story.Step(pause: pick([0, 30, 150, pause()]), action: .handOff)]
-        case 10..<52: return [step(backendAction())]
-        default: return phoneActions(Int(random.below(Int64(phoneCount)))).map { step($0) }
+        case 0..<3: add(.crash, after: pick([0, 30, 150, pause()]))
+        case 3..<6: add(.handOff, after: pick([0, 30, 150, pause()]))
+        case 6..<7: writeErasure()
+        case 7..<25: writeRound()
+        case 25..<55: writeBackendAction()
+        default:
+            let index = Int(random.below(Int64(story.phones.count)))
+            for action in phoneActions() { add(.phone(index, action), after: pause()) }
+            if chance(30) { add(.phone(index, .open), after: pause()) }
         }
     }
 
-    private mutating func backendAction() -> Action {
-        let name = pick(started.isEmpty ? names : started)
-        let alerting = pick([Alerting.quiet, .alert, .alertWithFallback])
+    /// Updates all activities within a second or two.
+    private mutating func writeRound() {
+        let isQuiet = chance(35)
+        for (index, name) in running.enumerated() {
+            let alerting = isQuiet ? .quiet : pick([Alerting.quiet, .alert, .alertWithFallback, .alertWithFallback])
+            add(.backend(name, .update(alerting)), after: index == 0 ? Time.minute + pause() : random.below(300))
+        }
+    }
+
+    private mutating func writeErasure() {
+        add(.erase(user: pick(Self.users)), after: pause())
+        for index in story.phones.indices {
+            let actions: [PhoneAction] = [.signIn(pick(Self.users)), .allow, .follow(pick(Self.topics))]
+            for action in actions { add(.phone(index, action), after: 0) }
+        }
+    }
+
+    private mutating func writeBackendAction() {
+        let idle = names.filter { !running.contains($0) }
+        if !idle.isEmpty, running.isEmpty || chance(45) { return start(pick(idle), after: pause()) }
+        let (name, alerting) = (pick(running), pick(Alerting.allCases))
         switch random.below(100) {
-        case 0..<22: return start(pick(names))
-        case 22..<27: return .backend(name, .move(toMinutes: pick([1, 45, 700])))
-        case 27..<30: return .backend(name, .cancel)
-        case 30..<72: return .backend(name, .update(alerting))
-        case 72..<82: return .backend(name, .updateHourly(hours: pick([4, 20])))
-        case 82..<92: return .backend(name, .end(alerting))
-        case 92..<96: return .backend(name, .endCard(user: pick(Self.users)))
-        default: return .backend(name, .restartCard(user: pick(Self.users)))
+        case 0..<12: start(name, after: pause())
+        case 12..<42: add(.backend(name, .update(alerting)), after: pause())
+        case 42..<54: add(.backend(name, .updateHourly(hours: pick([4, 20]))), after: pause())
+        case 54..<78:
+            add(.backend(name, .end(alerting)), after: pause())
+            running.removeAll { $0 == name }
+        case 78..<91: add(.backend(name, .endCard(user: pick(Self.users))), after: pause())
+        default: add(.backend(name, .restartCard(user: pick(Self.users))), after: pause())
         }
     }
 
-    private mutating func start(_ name: String) -> Action {
-        started.append(name)
-        let audience: Audience = chance(55) ? .topic(pick(Self.topics)) : .user(pick(["ann", "ann", "bob"]))
-        return .backend(name, .start(audience, inMinutes: pick([0, 0, 0, 0, 5, 100, 600]), fallback: chance(40)))
+    private mutating func start(_ name: String, after delay: Int64, mayWait: Bool = true) {
+        let audience: Audience = chance(55) ? .topic(pick(Self.topics)) : .user(isCrowded ? "alice" : pick(Self.users))
+        let minutes: Int64 = mayWait ? pick([0, 0, 0, 0, 0, 5, 100, 600]) : 0
+        add(.backend(name, .start(audience, inMinutes: minutes, fallback: chance(60))), after: delay)
+        if minutes > 0, chance(15) { return add(.backend(name, .cancel), after: pause()) }
+        if minutes > 0, chance(30) { add(.backend(name, .move(toMinutes: pick([1, 45, 700]))), after: pause()) }
+        if !running.contains(name) { running.append(name) }
     }
 
-    private mutating func phoneActions(_ index: Int) -> [Action] {
-        let (topic, name) = (pick(Self.topics), pick(started.isEmpty ? names : started))
-        let user = pick(["ann", "ann", "bob", ""])
-        let actions: [PhoneAction] =
-            switch random.below(100) {
-            case 0..<17: [.goOffline(minutes: pick([2, 10, 45, 900]), opensAfterwards: chance(70))]
-            case 17..<29: [.open]
-            case 29..<37: [.terminate]
-            case 37..<46: [.follow(topic)]
-            case 46..<54: [.unfollow(topic, endingCards: chance(60))] + (chance(40) ? [.follow(topic)] : [])
-            case 54..<63: [.mute(topic: chance(60) ? topic : nil, chance(70))]
-            case 63..<70: [.swipe(name)]
-            case 70..<72: [.restart(name)]
-            case 72..<76: [.switchActivities(on: false, opensAfterwards: chance(75))]
-            case 76..<81: [.switchActivities(on: true, opensAfterwards: chance(75))]
-            case 81..<83: [.allow]
-            case 83..<86: [.rotateStartToken]
-            case 86..<89: [.rotateUpdateTokens]
-            case 89..<92: [.reinstall(user: user, keepsTokens: chance(50))] + (chance(70) ? [.allow] : [])
-            case 92..<96: [.signOut] + (chance(50) ? [.signIn("")] : []) + [.signIn(user)]
-            default: [.signIn(user)]
-            }
-        return actions.map { .phone(index, $0) }
+    private mutating func phoneActions() -> [PhoneAction] {
+        let (topic, name) = (pick(Self.topics), pick(running.isEmpty ? names : running))
+        let (user, muted) = (pick(Self.users + [""]), chance(60) ? topic : nil)
+        let follows: [PhoneAction] = chance(70) ? [.follow(topic)] : []
+        return switch random.below(100) {
+        case 0..<14: [.goOffline(minutes: pick([2, 10, 45, 45, 900]), opensAfterwards: chance(75))]
+        case 14..<22: [.open]
+        case 22..<29: [.terminate]
+        case 29..<35: [.follow(topic)]
+        case 35..<43: [.unfollow(topic, endingCards: chance(60))] + follows
+        case 43..<50: [.mute(topic: muted, true)]
+        case 50..<54: [.mute(topic: nil, false), .mute(topic: topic, false)]
+        case 54..<56: [true, false, true, false].map { .mute(topic: muted, $0) }
+        case 56..<65: [.swipe(name)] + (chance(30) ? [.restart(name)] : [])
+        case 65..<71: [.switchActivities(on: false, opensAfterwards: chance(85))]
+        case 71..<76: [.switchActivities(on: true, opensAfterwards: chance(75))]
+        case 76..<78: [.allow]
+        case 78..<81: [.rotateStartToken]
+        case 81..<84: [.rotateUpdateTokens]
+        case 84..<87: [.reinstall(user: user, keepsTokens: chance(50))] + (chance(70) ? [.allow] : []) + follows
+        case 87..<91:
+            [pick([.signOut, .signOutByBackend])] + (chance(50) ? [.signIn("")] : []) + follows + [.signIn(user)]
+        case 91..<95: [.signInByBackend(pick(Self.users))] + (chance(25) ? [.signOutByBackend, .signIn(user)] : [])
+        default: [.signIn(user)] + follows
+        }
     }
 
-    private mutating func step(_ action: Action) -> Story.Step { Story.Step(pause: pause(), action: action) }
+    private mutating func add(_ action: Action, after pause: Int64) {
+        story.steps.append(Story.Step(pause: pause, action: action))
+    }
 
     private mutating func pause() -> Int64 {
         switch random.below(100) {
-        case 0..<18: random.below(2 * Time.second)
-        case 18..<30: random.below(30) * Time.second
-        case 30..<77: (1 + random.below(10)) * Time.minute
-        case 77..<95: (20 + random.below(100)) * Time.minute
-        default: (300 + random.below(240)) * Time.minute
+        case 0..<16: random.below(2 * Time.second)
+        case 16..<26: random.below(30) * Time.second
+        case 26..<80: (1 + random.below(10)) * Time.minute
+        case 80..<98: (20 + random.below(100)) * Time.minute
+        default: (300 + random.below(170)) * Time.minute
         }
     }
 

@@ -21,6 +21,8 @@ import CarillonRandomness
 
     func draw(_ range: ClosedRange<Int64>) -> Int64 { range.lowerBound + random.below(Int64(range.count)) }
 
+    func drawPushDelay() -> Int64 { draw(0...3) == 0 ? draw(500...3_000) : draw(20...200) }
+
     func after(_ delay: Int64, _ action: @escaping @MainActor () -> Void) {
         let time = now + max(0, delay)
         actions.insert((time, action), at: actions.lastIndex { $0.at > time }.map { $0 + 1 } ?? 0)

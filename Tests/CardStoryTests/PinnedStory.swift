@@ -1,0 +1,113 @@
+/// A story that has shown a fault, in the words of Story+Text.swift. It is played once in each setting.
+struct PinnedStory {
+    private static let everyPhone = ["iOS 17", "iOS 18, split at 1", "Android"]
+    private static let bothSizes = ["iOS 17", "iOS 17, split at 1, device IDs are short"]
+
+    let name: String
+    let settings: [String]
+    let steps: String
+
+    private init(_ name: String, on settings: [String] = everyPhone, _ steps: String) {
+        (self.name, self.settings, self.steps) = (name, settings, steps)
+    }
+
+    static let all = accounts + topics + limits
+
+    private static let guestWithCard =
+        "phone 0 signs in as a guest; phone 0 taps Allow; phone 0 follows red; a1 starts for topic red"
+    private static let aliceFollows = "phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red"
+    private static let fullPhone = ([aliceFollows] + (1...5).map { "a\($0) starts for topic red" }).joined(
+        separator: ";")
+
+    private static let accounts = [
+        PinnedStory(
+            "a guest keeps a card with a token at sign-in", on: everyPhone + ["iOS 17, split at 1"],
+            "\(guestWithCard); phone 0 signs in as bruno; a1 updates"),
+        PinnedStory(
+            "a guest returns after a sign-out",
+            """
+            phone 0 signs in as a guest; phone 0 follows red; a1 starts for topic red
+            phone 0 signs in as alice; phone 0 signs in as a guest; phone 0 follows red
+            """),
+        PinnedStory(
+            "a guest's topics do not pass a user who signed out offline",
+            """
+            phone 0 signs in as a guest; phone 0 follows red; a1 starts for topic red; phone 0 terminates the app
+            phone 0 goes offline for 10 min and then opens the app; phone 0 signs in as bruno; phone 0 signs in as alice
+            """),
+        PinnedStory(
+            "a reinstall does not repeat a fallback's alert", on: bothSizes,
+            """
+            phone 0 turns Live Activities off and then opens the app; phone 0 signs in as bruno
+            a1 starts for user bruno with fallback; phone 0 reinstalls the app as bruno with the same tokens
+            """),
+        PinnedStory(
+            "a guest's reinstall does not undo the end of a user's card",
+            """
+            \(aliceFollows); a1 starts for topic red; a1 is ended for alice; phone 0 signs in as a guest
+            phone 0 follows red; phone 0 reinstalls the app as alice with the same tokens
+            """),
+        PinnedStory(
+            "a start from before the sign-in follows a newer one",
+            "a1 starts for user alice; after 16 min, a2 starts for user alice; phone 0 signs in as alice"),
+        PinnedStory(
+            "a start that outlives a sign-out is removed", on: ["iOS 17, every push takes 3 s"],
+            "\(aliceFollows); a1 starts for user alice; after 0 s, phone 0 signs in as a guest"),
+        PinnedStory(
+            "a sign-out removes ended cards", on: ["iOS 18"],
+            "\(aliceFollows); a1 starts for topic red; a1 ends; phone 0 signs in as bruno"),
+        PinnedStory(
+            "a guest whom the backend signs in gets no fallback beside the card", on: bothSizes,
+            "\(guestWithCard); phone 0 is given to alice by the backend; a1 updates with an alert and fallback"),
+        PinnedStory(
+            "a merged account's card belongs to the second user", on: bothSizes,
+            """
+            \(aliceFollows); a1 starts for topic red; phone 0 is given to bruno by the backend
+            a1 updates with an alert; phone 0 is signed out by the backend
+            """),
+        PinnedStory(
+            "an erasure leaves nothing of a former guest", on: bothSizes,
+            "\(guestWithCard); phone 0 signs in as alice; alice is erased"),
+    ]
+
+    private static let topics = [
+        PinnedStory(
+            "the end of a guest's card is no swipe of the user",
+            "\(guestWithCard); phone 0 unfollows red and ends its cards; phone 0 signs in as alice; phone 0 follows red"
+        ),
+        PinnedStory(
+            "a scheduled start does not keep the card of an ended topic",
+            """
+            \(aliceFollows); phone 0 follows blue; a1 starts for topic red; a1 starts for topic blue in 100 min
+            phone 0 unfollows red and ends its cards
+            """),
+        PinnedStory(
+            "a muted card is replaced once", on: ["iOS 18"],
+            "\(aliceFollows); a1 starts for topic red; phone 0 mutes red; a1 updates with an alert"),
+    ]
+
+    private static let limits = [
+        PinnedStory(
+            "a full phone gets fallbacks, and the card when it has room", on: ["iOS 17", "iOS 18"],
+            """
+            \(fullPhone); a6 starts for topic red with fallback; a6 updates with an alert and fallback
+            phone 0 opens the app; a1 ends; a6 updates with an alert
+            """),
+        PinnedStory(
+            "a full phone's token cards are renewed", on: ["iOS 17"],
+            """
+            \(fullPhone); a6 starts for topic red
+            \((1...6).map { "a\($0) updates hourly for 9 h" }.joined(separator: ";")); after 9 h, a1 ends
+            """),
+        PinnedStory(
+            "muting counts towards the hourly limit", on: ["iOS 18"],
+            "\(aliceFollows); a1 starts for topic red;"
+                + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),
+        PinnedStory(
+            "an idle phone gets the newest state on each card", on: ["iOS 17, phones are idle"],
+            """
+            \(aliceFollows); a1 starts for topic red; a2 starts for user alice; a3 starts for user alice
+            a1 updates; after 100 ms, a2 updates; after 100 ms, a3 updates; after 6 min, a1 ends
+            """),
+    ]
+}

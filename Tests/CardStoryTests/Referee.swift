@@ -1,0 +1,119 @@
+/// A way in which a phone can be wrong.
+enum Flaw { case missingCard, surplusCard, oldState, missedAlert, unwantedAlert, unwantedStart }
+
+/// Why a flaw is not counted as a fault. Each is a documented exception to the guarantees.
+enum Excuse: String, CaseIterable {
+    case startBudget = "iOS's start budget"
+    case cardLimit = "a full phone that has not reported"
+    case rateLimit = "Carillon's limits on starts"
+    case allowPrompt = "an unanswered Allow prompt"
+    case failover = "a start lost in a crash"
+    /// The app did not run between the cause and something else that explains a missing card.
+    case unobserved = "a swipe or switch that the app could not observe"
+    case asleep = "a start that did not wake the app"
+    case idlePhone = "the wait for a repeat at priority 10"
+
+    /// How many flaws it may excuse in 1,000 screens: about twice what long runs measure.
+    var ceiling: Int {
+        switch self {
+        case .startBudget: 5
+        case .cardLimit: 40
+        case .rateLimit: 40
+        case .allowPrompt: 100
+        case .failover: 5
+        case .unobserved: 10
+        case .asleep: 100
+        case .idlePhone: 10
+        }
+    }
+
+    fileprivate func covers(_ flaw: Flaw) -> Bool {
+        switch self {
+        case .failover: flaw == .missingCard
+        // The start that is lacking may be the one that mutes or unmutes a channel card.
+        case .startBudget, .cardLimit, .rateLimit: [.missingCard, .missedAlert, .unwantedAlert].contains(flaw)
+        case .unobserved: flaw != .oldState
+        // These hold only as long as a card shows their cause, so they are never granted for a time.
+        case .allowPrompt, .asleep, .idlePhone: false
+        }
+    }
+}
+
+/// What was checked, and how often an exception excused a flaw.
+struct Tally: CustomStringConvertible {
+    enum Check: String, CaseIterable {
+        case screens
+        case cards = "running cards"
+        case endedCards = "ended cards"
+        case waitingCards = "cards that wait on full phones"
+        case starts, alerts, fallbacks, reasons, erasures
+    }
+
+    var checked: [Check: Int] = [:]
+    var excused: [Excuse: Int] = [:]
+
+    var description: String {
+        let checks = Check.allCases.map { "\(checked[$0] ?? 0) \($0.rawValue)" }
+        let excuses = Excuse.allCases.map { "\(rate(of: $0)) by \($0.rawValue)" }
+        return
+            "Checked \(checks.joined(separator: ", ")). Excused in 1,000 screens: \(excuses.joined(separator: ", "))."
+    }
+
+    /// In 1,000 screens.
+    func rate(of excuse: Excuse) -> Int { (excused[excuse] ?? 0) * 1_000 / max(1, checked[.screens] ?? 0) }
+
+    mutating func add(_ other: Tally) {
+        checked.merge(other.checked, uniquingKeysWith: +)
+        excused.merge(other.excused, uniquingKeysWith: +)
+    }
+}
+
+/// Fails the story for one phone's flaws, unless an excuse holds.
+@MainActor final class Referee {
+    enum End {
+        case at(Int64)
+        /// The server cannot know of the loss before that.
+        case firstReport(after: Int64)
+    }
+
+    private(set) var tally = Tally()
+    private let timeline: Timeline
+    private let phone: Int
+    /// Without a match, an excuse holds for all.
+    private var grants: [(excuse: Excuse, match: Int?, end: End)] = []
+
+    init(_ timeline: Timeline, phone: Int) { (self.timeline, self.phone) = (timeline, phone) }
+
+    func count(_ check: Tally.Check) { tally.checked[check, default: 0] += 1 }
+
+    func grant(_ excuse: Excuse, for match: Int?, until end: End) { grants.append((excuse, match, end)) }
+
+    func withdraw(_ excuses: Set<Excuse>, for match: Int? = nil) {
+        grants.removeAll { excuses.contains($0.excuse) && $0.match == match ?? $0.match }
+    }
+
+    func noteSettled(reportedAt time: Int64) {
+        grants.removeAll {
+            switch $0.end {
+            case .at(let end): end <= timeline.now
+            case .firstReport(let earliest): earliest < time
+            }
+        }
+    }
+
+    func excuse(for flaw: Flaw, of match: Match) -> Excuse? {
+        grants.first { grant in
+            if case .at(let end) = grant.end, end <= timeline.now { return false }
+            return grant.excuse.covers(flaw) && grant.match ?? match.number == match.number
+        }?.excuse
+    }
+
+    /// `visible` is an excuse whose cause is on the screen.
+    func report(_ flaw: Flaw, of match: Match, _ text: String, visible: Excuse? = nil) {
+        guard let excuse = visible ?? excuse(for: flaw, of: match) else { return fail(text) }
+        timeline.trace("phone \(phone) \(text), excused by \(excuse.rawValue)")
+        tally.excused[excuse, default: 0] += 1
+    }
+
+    func fail(_ text: String) { timeline.fail("phone \(phone) \(text)") }
+}

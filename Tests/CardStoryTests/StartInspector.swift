@@ -1,0 +1,178 @@
+@testable import CarillonKit
+
+/// Checks that each start for one phone is needed, since iOS takes few. A fault therefore cannot excuse itself by
+/// using up a budget.
+@MainActor final class StartInspector {
+    private struct Start {
+        let at: Int64
+        let isRenewal: Bool
+        /// How many starts in a row, this one included, have not become a card.
+        var lostCount: Int
+    }
+
+    /// Something that may need one further start of a match, or without a match of each.
+    private struct Cause {
+        let match: Int?
+        let at: Int64
+        var usedBy: Set<Int> = []
+    }
+
+    /// The settings of the stories' app.
+    private static let startsPerHour = 10
+    private static let renewalAge = 450 * Time.minute
+    private static let renewalRetry = renewalAge / 32
+    private static let limitRetry = 5 * Time.minute
+    private static let repeatPause = 15 * Time.minute
+
+    private let timeline: Timeline
+    private let screen: any Screen
+    private let person: Person
+    private let referee: Referee
+    private let nodeCount: Int
+    private var latest: [Int: Start] = [:]
+    private var causes: [Cause] = []
+    private var generations: Set<String> = []
+    /// The last hour's starts, and their fallbacks without a match.
+    private var recent: [(at: Int64, match: Match?)] = []
+    /// Since when all starts surely count towards one hourly limit.
+    private var countedSince: Int64?
+    private var limitEnd: Int64 = 0
+    private(set) var listedAt: Int64 = 0
+    /// The cards that have filled the phone in its last lists, and when they were first listed together.
+    private var fullList: (cards: Set<String>, since: Int64)?
+    private var endedAddresses: Set<String> = []
+
+    init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, _ referee: Referee, nodeCount: Int) {
+        (self.timeline, self.screen, self.person, self.referee) = (timeline, screen, person, referee)
+        self.nodeCount = nodeCount
+    }
+
+    // MARK: What the server can know
+
+    var isLimited: Bool { timeline.now < limitEnd }
+    var wasListedFull: Bool { fullList != nil }
+
+    func hasStarted(_ match: Match) -> Bool { latest[match.number] != nil }
+
+    /// Whether the phone has listed the cards that fill it, and none of them is about to go.
+    func isKnownFull(among matches: [Match]) -> Bool {
+        guard let fullList, person.knownSince != nil, timeline.now > fullList.since + 3 * Time.second else {
+            return false
+        }
+        let cards = screen.shownCards.filter { $0.stage == .running }
+        return Set(cards.map(\.id)) == fullList.cards
+            && cards.allSatisfy { card in
+                person.expectation(of: matches[card.match - 1], at: timeline.now) != .noCard
+                    && !endedAddresses.contains(card.address ?? "")
+                    && timeline.now < (latest[card.match]?.at ?? 0) + Self.renewalAge
+                    && timeline.now < card.startedAt + Self.renewalAge
+            }
+    }
+
+    /// Whether the server may be filling a place that has just become free.
+    func hasJustGainedRoom(among matches: [Match]) -> Bool {
+        wasListedFull && matches.contains { !$0.isCalm(at: timeline.now) || isStarting($0) }
+    }
+
+    /// Whether a start has just left, or a card's age calls for one about now.
+    func isStarting(_ match: Match) -> Bool {
+        guard let start = latest[match.number] else { return false }
+        let age = timeline.now - start.at
+        return age < 5 * Time.second || (-Time.second...Person.settlingTime).contains(age - Self.renewalAge)
+            || wasListedFull && (-Time.second...2 * Time.minute).contains(age - Handset.lifetime)
+    }
+
+    // MARK: Events
+
+    func allowOne(of match: Match?) { causes.append(Cause(match: match?.number, at: timeline.now)) }
+
+    /// Another name of the phone has its own generations, list and hourly count.
+    func forget() { (generations, countedSince, fullList) = ([], nil, nil) }
+
+    /// The starts of a topic that was left no longer count towards the hourly limit.
+    func noteUnfollow() { countedSince = nil }
+
+    func noteList(runningCount: Int) {
+        let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
+        listedAt = timeline.now
+        guard screen.isFull, runningCount == cards.count else { return fullList = nil }
+        if fullList?.cards != cards { fullList = (cards, timeline.now) }
+    }
+
+    func noteArrival(of match: Int) {
+        latest[match]?.lostCount = 0
+        referee.withdraw([.failover, .cardLimit, .startBudget], for: match)
+    }
+
+    func noteSettled(reportedAt time: Int64) {
+        countedSince = countedSince ?? timeline.now
+        if time >= limitEnd, !screen.isFull { causes.removeAll { $0.at <= time } }
+        // A repeat needs a report that comes when nothing stands in its way.
+        for (match, start) in latest where start.lostCount > 0 {
+            let end = max(limitEnd, start.lostCount > 3 ? start.at + Self.repeatPause : 0)
+            if time < end { referee.grant(.rateLimit, for: match, until: .firstReport(after: end)) }
+        }
+    }
+
+    // MARK: Checks
+
+    func checkAccepted(_ push: Push, among matches: [Match]) {
+        if push.content.event == "end" { endedAddresses.insert(push.address) }
+        if push.content.event == nil, push.alert?.hasPrefix("start") == true { countTowardsLimit(nil) }
+        guard push.content.event == "start", let match = matches.match(of: push) else { return }
+        if let date = push.content.staleDate, Int64(date * 1_000) <= timeline.now {
+            referee.fail("is sent a start of \(match.name) that is already stale")
+        }
+        countTowardsLimit(push.address == screen.startToken ? match : nil)
+        guard push.address == screen.startToken else { return }
+        referee.count(.starts)
+        let generation = push.content.attributes?.carillon?.generation ?? 0
+        if !generations.insert("\(push.address) \(match.number) \(generation)").inserted, person.knownSince != nil {
+            referee.fail("is sent generation \(generation) of \(match.name) twice")
+        }
+        if person.knownSince != nil, person.swiped.contains(match.number),
+            person.expectation(of: match, at: timeline.now) == .noCard
+        {
+            referee.report(.unwantedStart, of: match, "is sent a start of \(match.name), which was swiped away")
+        }
+        if isKnownFull(among: matches) {
+            referee.fail("is sent a start of \(match.name), although it is listed as full")
+        }
+        checkNeed(of: match)
+    }
+
+    private func checkNeed(of match: Match) {
+        let last = latest[match.number]
+        let isRenewal = last.map { renews(match, after: $0) } ?? false
+        let isRepeat = last.map { $0.lostCount > 0 && listedAt > $0.at && timeline.now > $0.at + 10 * Time.second }
+        latest[match.number] = Start(
+            at: timeline.now, isRenewal: isRenewal || isRepeat == true && last?.isRenewal == true,
+            lostCount: (last?.lostCount ?? 0) + 1)
+        guard !isRenewal, isRepeat != true else { return }
+        let cause = causes.firstIndex { $0.match ?? match.number == match.number && !$0.usedBy.contains(match.number) }
+        if let cause {
+            causes[cause].usedBy.insert(match.number)
+        } else if last != nil {
+            referee.fail("is sent a needless start of \(match.name)")
+        }
+    }
+
+    /// A renewal is tried again until the server has the new card's token.
+    private func renews(_ match: Match, after last: Start) -> Bool {
+        let age = timeline.now - last.at + 10 * Time.second
+        let isConfirmed =
+            last.lostCount == 0 && screen.runningCards(of: match).last.map { $0.link != .missing } == true
+            && person.settledSince ?? .max <= last.at
+        return age >= Self.renewalAge || last.isRenewal && age >= Self.renewalRetry && !isConfirmed
+    }
+
+    private func countTowardsLimit(_ match: Match?) {
+        recent = recent.filter { $0.at > timeline.now - Time.hour + Time.second } + [(timeline.now, match)]
+        // A topic start counts only until its activity ends.
+        let count = recent.count { $0.at >= countedSince ?? .max && $0.match?.isOpen(at: timeline.now) == true }
+        if count > Self.startsPerHour * nodeCount { referee.fail("is sent \(count) starts in an hour") }
+        guard recent.count >= Self.startsPerHour else { return }
+        limitEnd = recent[recent.count - Self.startsPerHour].at + Time.hour + Self.limitRetry + Person.settlingTime
+        referee.grant(.rateLimit, for: nil, until: .at(limitEnd))
+    }
+}
