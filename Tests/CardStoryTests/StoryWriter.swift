@@ -56,7 +56,8 @@ struct StoryWriter {
         case 0..<3: add(.crash, after: pick([0, 30, 150, pause()]))
         case 3..<6: add(.handOff, after: pick([0, 30, 150, pause()]))
         case 6..<7: writeErasure()
-        case 7..<25: writeRound()
+        case 7..<22: writeRound(isQuiet: chance(35))
+        case 22..<25: writeSpellWithoutCards()
         case 25..<55: writeBackendAction()
         default:
             let index = Int(random.below(Int64(story.phones.count)))
@@ -66,12 +67,20 @@ struct StoryWriter {
     }
 
     /// Updates all activities within a second or two.
-    private mutating func writeRound() {
-        let isQuiet = chance(35)
+    private mutating func writeRound(isQuiet: Bool) {
         for (index, name) in running.enumerated() {
             let alerting = isQuiet ? .quiet : pick([Alerting.quiet, .alert, .alertWithFallback, .alertWithFallback])
             add(.backend(name, .update(alerting)), after: index == 0 ? Time.minute + pause() : random.below(300))
         }
+    }
+
+    /// The first phone, an iPhone, depends on fallbacks for a while.
+    private mutating func writeSpellWithoutCards() {
+        add(.phone(0, .switchActivities(on: false, opensAfterwards: true)), after: pause())
+        writeRound(isQuiet: false)
+        writeBackendAction()
+        writeRound(isQuiet: false)
+        add(.phone(0, .switchActivities(on: true, opensAfterwards: true)), after: pause())
     }
 
     private mutating func writeErasure() {
