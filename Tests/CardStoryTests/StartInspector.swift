@@ -8,6 +8,7 @@
         let isRenewal: Bool
         /// How many starts in a row, this one included, have not become a card.
         var lostCount: Int
+        var arrivedAt: Int64 = 0
     }
 
     /// Something that may need one further start of a match, or without a match of each.
@@ -79,7 +80,7 @@
         guard let start = latest[match.number] else { return false }
         let age = timeline.now - start.at
         return age < 5 * Time.second || (-Time.second...Person.settlingTime).contains(age - Self.renewalAge)
-            || wasListedFull && (-Time.second...2 * Time.minute).contains(age - Handset.lifetime)
+            || wasListedFull && (-Time.second...6 * Time.minute).contains(age - Handset.lifetime)
     }
 
     // MARK: Events
@@ -95,12 +96,17 @@
     func noteList(runningCount: Int) {
         let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
         listedAt = timeline.now
+        // The list may have left the phone just before a start arrived.
+        for (match, start) in latest where timeline.now < start.arrivedAt + 500 {
+            causes.append(Cause(match: match, at: timeline.now))
+        }
         guard screen.isFull, runningCount == cards.count else { return fullList = nil }
         if fullList?.cards != cards { fullList = (cards, timeline.now) }
     }
 
     func noteArrival(of match: Int) {
         latest[match]?.lostCount = 0
+        latest[match]?.arrivedAt = timeline.now
         referee.withdraw([.failover, .cardLimit, .startBudget], for: match)
     }
 

@@ -10,6 +10,7 @@ import Wire
 @testable import CarillonConsensus
 @testable import CarillonCoordination
 @testable import CarillonGateway
+@testable import CarillonOperations
 @testable import CarillonOwner
 @testable import CarillonReplication
 
@@ -77,6 +78,11 @@ import Wire
             shards.sweepAt = 0
         }
         core.coordinator?.nextReconcile = .max
+    }
+
+    /// Looks at full phones less often once nothing happens, or that would be most of a story's turns.
+    func slowPolls(quietFor time: Int64) {
+        core?.owner.fullPhones.idlePauseMilliseconds = time < Time.minute ? 10 * Time.second : 4 * Time.minute
     }
 
     func resumeScans() { core?.coordinator?.nextReconcile = .min }

@@ -35,6 +35,8 @@ import Wire
     private var lastNumber: Int64 = 0
     private var alarm: Int64 = .max
     private var lastRoundAt: Int64 = 0
+    /// When the last request came or push left.
+    private var lastInputAt: Int64 = 0
     private var campaignAt: Int64 = 0
 
     /// With three nodes, a split activity has a partition on each, and requests enter at random nodes.
@@ -156,6 +158,7 @@ import Wire
     }
 
     func ask(_ message: ProducerMessage, as user: String, respond: @escaping (GatewayMessage?) -> Void) {
+        lastInputAt = timeline.now
         wake()
         guard let member = draw(from: members.filter { $0.core != nil }), let core = member.core else {
             return respond(nil)
@@ -203,6 +206,7 @@ import Wire
         var deadline = now.bootMilliseconds + Self.sleepMax
         for member in members {
             if hasSettled { member.skipScans() }
+            member.slowPolls(quietFor: timeline.now - lastInputAt)
             let isIdle = hasSettled && waiting.isEmpty
             deadline = min(deadline, member.workDeadline, isIdle ? .max : member.core?.nextDeadline ?? .max)
         }
@@ -296,7 +300,7 @@ import Wire
 
     private func dispatch(_ item: PushItem, to destination: Destination, _ member: StoryMember, _ core: NodeCore) {
         let arrival = max(timeline.now, member.lanes[destination] ?? 0) + timeline.draw(10...100)
-        member.lanes[destination] = arrival + 50
+        (member.lanes[destination], lastInputAt) = (arrival + 50, timeline.now)
         timeline.after(arrival - timeline.now) { [self] in
             guard member.core === core else { return }
             tell(.report([LaneReport(item, to: destination, send(item, destination))]), to: member, core, after: 50)

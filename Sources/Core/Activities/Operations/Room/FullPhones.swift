@@ -14,14 +14,16 @@ import Wire
 /// next round makes up for a lost message or a failover.
 package final class FullPhones {
     private static let stepMilliseconds: Int64 = 50
-    /// The pause between rounds, and how long it can get on a node that has no other work.
+    /// The pause between rounds.
     private static let pauseMilliseconds: Int64 = 1_000
-    private static let idlePauseMilliseconds: Int64 = 10_000
     /// A large audience's end may take longer than this to settle.
     private static let endMilliseconds: Int64 = 30_000
     private static let lifetimeMilliseconds: Int64 = 8 * 3_600_000
     /// A turn's rows travel to the replicas in one message.
     private static let bytesPerTurn: Int = 262_144
+
+    /// By how much the pause can grow on a node that has no other work.
+    var idlePauseMilliseconds: Int64 = 10_000
 
     private var nextSlot: Int = 0
     /// In milliseconds since boot.
@@ -42,7 +44,7 @@ package final class FullPhones {
     private var hasWork: Bool { registry.table.mayHaveFullPhones && context.featureLevel.supports(.fullPhones) }
 
     /// In milliseconds since boot.
-    package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : Self.idlePauseMilliseconds) : .max }
+    package var deadline: Int64 { hasWork ? nextStepAt + (isBehind ? 0 : idlePauseMilliseconds) : .max }
 
     /// Whether the list makes its phone full, or may end that.
     package func mustStore(_ list: CardList) -> Bool {
