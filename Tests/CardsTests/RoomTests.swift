@@ -61,6 +61,17 @@ import Wire
         row("the old card still runs", false) { $0 = old(.onChannel) }
     }
 
+    @Test func theAlertOfADroppedStartFallsBackWhileItIsNews() {
+        let row = Table(usual: .started.with { ($0.wanted.hasFallback, $0.wanted.dueAt) = (true, now - minute) }) {
+            $0.owesAlertOfDroppedStart
+        }
+        row("recent", true)
+        row("old", false) { $0.now += minute }
+        row("a quiet repeat", false) { $0.card.generation = 2 }
+        row("muted", false) { $0.wanted.isMuted = true }
+        row("heard", false) { $0.apply(.fallbackSent) }
+    }
+
     @Test func aTokenCardIsEndedForItsSuccessor() {
         let row = decisions(old(.showing))
         row("due", .record(.endedForSuccessor, .renewing))
@@ -69,7 +80,7 @@ import Wire
 
         let ended = decisions(
             old(.showing).with {
-                ($0.since, $0.seen.tokenSince) = (now, nil)
+                ($0.since, $0.seen.tokenSince, $0.card.confirmed) = (now, nil, 1)
                 $0.apply(.endedForSuccessor)
             })
         ended("the end has a lead", .wait(.renewing, until: now + 3 * second))
@@ -88,6 +99,7 @@ import Wire
         row("not due", nil) { $0.card.sentAt = now - hour }
         row("with room", nil) { $0.seen.isFull = false }
         row("over the hourly limit", nil) { $0.wanted.isLimited = true }
+        row("no successor can be sent", nil) { $0.wanted.stage = .paused }
         row("after the end", nil) { $0.wanted.stage = .ended }
         row("it has come since the list", nil) { $0.list([:]) }
     }

@@ -35,8 +35,9 @@ import Wire
             let problem = checks.problem(with: push("start", to: story.phones[3].startToken, fields))
             #expect(problem?.1.hasSuffix(text) == true)
         }
-        #expect(
-            story.phones.filter(\.hasKit).allSatisfy { $0.actedAt != nil && $0.cards.contains { $0.activity == 5 } })
+        for phone in story.phones where phone.hasKit {
+            #expect((phone.actedAt != nil || phone.role == .isFull) && phone.cards.contains { $0.activity == 5 })
+        }
         story.client.now += 2 * Story.renewalMilliseconds
         #expect(checks.problemAtRest()?.0 == .cardsAreRenewed)
     }

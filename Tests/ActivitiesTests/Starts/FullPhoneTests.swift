@@ -121,6 +121,33 @@ import Wire
         #expect(orders.count == before + 1 && stadium.starts.count == before + 6)
     }
 
+    @Test mutating func theAlertsOfADroppedStartAreHeardOnce() {
+        open()
+        stadium.deliver(withFallback(Stadium.start()))
+        list(cards(5))
+        stadium.run(after: 20_000)
+        #expect(fallbacks == 1)
+        stadium.deliver(withFallback(Stadium.event("goal")))
+        list(cards(4))
+        stadium.run(after: 5_000)
+        stadium.report("ann", 2)
+        stadium.run()
+        #expect(fallbacks == 2 && orders.map(\.isSilentStart) == [false, true])
+        #expect(stadium.arrived.filter { $0.destination.kind == .token }.allSatisfy { $0.item.quiet })
+    }
+
+    @Test(arguments: [false, true]) mutating func aCardThatTheAppStartedMakesRoom(isOnChannel: Bool) {
+        open()
+        if isOnChannel { stadium.driver.makeChannel(CoreDriver.channel("order")) } else { stadium.report("ann", 0) }
+        stadium.run(after: 2 * Stadium.hour)
+        list(cards(4) + order(0))
+        stadium.deliver(event(Stadium.start(), of: "next"))
+        #expect(stadium.starts.isEmpty)
+        if isOnChannel { stadium.deliver(CoreDriver.event("end", CoreDriver.channel("order"), .end)) }
+        stadium.run(after: isOnChannel ? 0 : 6 * Stadium.hour)
+        #expect(stadium.starts.count == 1)
+    }
+
     @Test mutating func aCardThatIsEndedForTheDeviceMakesRoom() {
         open()
         stadium.deliver(Stadium.start())
@@ -177,6 +204,8 @@ import Wire
         #expect(orders.map(\.generation) == [1, 2] && reason() == .renewing)
         stadium.run(after: 15 * 60_000)
         #expect(orders.map(\.generation) == [1, 2, 3] && stadium.starts.count == 3)
+        stadium.deliver(withFallback(Stadium.event("0")))
+        #expect(fallbacks == 1)
         stadium.report("ann", 3)
         stadium.deliver(Stadium.event("1"))
         #expect(stadium.receivers(of: "state-1") == ["ann3"] && reason() == .shown)

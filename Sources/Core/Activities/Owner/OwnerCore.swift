@@ -62,7 +62,7 @@ package final class OwnerCore {
         cards = CardLayer(context: context, registry: registry, events: events)
         retention = Retention(context: context, registry: registry, events: events, cards: cards)
         signOuts = SignOutEnforcer(context: context, registry: registry, events: events, cards: cards)
-        fullPhones = FullPhones(context: context, registry: registry, keys: events.keys, cards: cards.queries)
+        fullPhones = FullPhones(context: context, registry: registry, events: events, cards: cards.queries)
         let splits = SplitActivities(
             context: context, registry: registry, events: events, cards: cards, retention: retention)
         publisher = Publisher(context: context, events: events, cards: cards, retention: retention, splits: splits)

@@ -72,11 +72,12 @@ package final class CardLayer {
             reconciler: reconciler)
         reviewer = CardReviewer(
             context: context, registry: registry, records: records, audiences: audiences, collector: collector,
-            editor: editor, subscriptions: subscriptions, conditions: conditions, reconciler: reconciler)
+            editor: editor, subscriptions: subscriptions, conditions: conditions, reconciler: reconciler,
+            fallbacks: fallbacks)
         resender = StateResender(context: context, registry: registry, events: events)
         requests = CardRequests(
             context: context, registry: registry, events: events, records: records, collector: collector,
-            editor: editor, limits: limits)
+            editor: editor, limits: limits, conditions: conditions)
         loader = StartLoader(
             context: context, registry: registry, keys: events.keys, records: records, editor: editor,
             reconciler: reconciler, channels: channels)

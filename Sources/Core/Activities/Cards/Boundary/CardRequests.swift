@@ -17,6 +17,7 @@ package struct CardRequests {
     let collector: FactCollector
     let editor: CardEditor
     let limits: StartLimits
+    let conditions: StartConditions
 
     package func serve(_ input: CardInput) {
         guard let shard = context.writableShard(of: input.key, input.origin) else { return }
@@ -129,7 +130,11 @@ package struct CardRequests {
         if let plan = records[keyState], plan.instance == instance {
             let facts: CardFacts = collector.facts(of: input.name, in: plan)
             var rules: CardRules = facts.rules
-            rules.wanted.isLimited = facts.seen.isFull && collector.decision(on: facts).reason == .limited
+            // A card leaves its place on a full phone only for a successor that can be sent.
+            if facts.seen.isFull {
+                rules.wanted.isLimited = collector.decision(on: facts).reason == .limited
+                if facts.request.map(conditions.mayStartAgain) != true { rules.wanted.stage = .paused }
+            }
             let isForeign: Bool = collector.isForeign(to: input.name, plan)
             if let reason = rules.decideRemoval(ofCard: generation, isForeign: isForeign) { return .remove(reason) }
         }

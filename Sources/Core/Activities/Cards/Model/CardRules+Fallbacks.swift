@@ -2,6 +2,8 @@ import CarillonActivityTypes
 
 /// The rules for sending an alert as an ordinary notification.
 extension CardRules {
+    private static let alertMilliseconds: Int64 = 120_000
+
     enum FailedStart {
         /// The rules have just found an obstacle.
         case blocked
@@ -16,6 +18,12 @@ extension CardRules {
         case .blocked: return !hasHeardFallback && decide().getsFallback
         case .refused(let wasRecalled): return !wasRecalled && !sent.marks.contains(.hadFallback)
         }
+    }
+
+    /// Whether the alert of a start that a full phone has dropped is still news. Later starts have none.
+    var owesAlertOfDroppedStart: Bool {
+        let isRecent: Bool = now - wanted.dueAt < Self.alertMilliseconds
+        return wanted.hasFallback && !wanted.isMuted && !hasHeardFallback && sent.card?.generation == 1 && isRecent
     }
 
     var hasHeardFallback: Bool { sent.marks.contains(.hadFallback) || seen.hadFallbackBefore }

@@ -128,7 +128,7 @@ extension CardRules {
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
         // Whole seconds let neighboring records share a check.
         let time: Int64 = (earliest + 999) / 1_000 * 1_000
-        return max(time, now) < seen.reportedAt + Self.freshMilliseconds ? time : nil
+        return max(time, now) < seen.reportedAt + Self.freshMilliseconds || obstacle == .phoneFull ? time : nil
     }
 
     /// Only an app that lists its cards is known to remove the old one.

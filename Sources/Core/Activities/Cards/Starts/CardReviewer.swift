@@ -36,15 +36,16 @@ final class CardReviewer {
     private let subscriptions: StartSubscriptions
     private let conditions: StartConditions
     private let reconciler: StartReconciler
+    private let fallbacks: FallbackSender
 
     init(
         context: OwnerContext, registry: DeviceRegistry, records: StartRecords, audiences: Audiences,
         collector: FactCollector, editor: CardEditor, subscriptions: StartSubscriptions, conditions: StartConditions,
-        reconciler: StartReconciler
+        reconciler: StartReconciler, fallbacks: FallbackSender
     ) {
         (self.context, self.registry, self.records, self.audiences) = (context, registry, records, audiences)
         (self.collector, self.editor, self.subscriptions) = (collector, editor, subscriptions)
-        (self.conditions, self.reconciler) = (conditions, reconciler)
+        (self.conditions, self.reconciler, self.fallbacks) = (conditions, reconciler, fallbacks)
         policies = context.settings.cardPolicies
     }
 
@@ -182,6 +183,9 @@ final class CardReviewer {
                 // Older nodes could not store that a card which has gone is to return.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
                 editor.apply(event, at: place, in: plan)
+                if event == .dropped, facts.rules.owesAlertOfDroppedStart, let request = facts.request {
+                    fallbacks.add(place, of: request)
+                }
             case .start, .fail, .adopt: return (place, facts, decision)
             }
         }

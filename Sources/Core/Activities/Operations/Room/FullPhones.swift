@@ -1,8 +1,10 @@
 import CarillonActivityTypes
 package import CarillonCards
 import CarillonCoreTypes
+import CarillonDelivery
 package import CarillonDevices
-package import CarillonKeys
+package import CarillonEvents
+import CarillonKeys
 import CarillonPrimitives
 package import CarillonRows
 import Wire
@@ -33,11 +35,11 @@ package final class FullPhones {
 
     private let context: OwnerContext
     private let registry: DeviceRegistry
-    private let keys: KeyStore
+    private let events: EventLayer
     private let cards: CardQueries
 
-    package init(context: OwnerContext, registry: DeviceRegistry, keys: KeyStore, cards: CardQueries) {
-        (self.context, self.registry, self.keys, self.cards) = (context, registry, keys, cards)
+    package init(context: OwnerContext, registry: DeviceRegistry, events: EventLayer, cards: CardQueries) {
+        (self.context, self.registry, self.events, self.cards) = (context, registry, events, cards)
     }
 
     private var now: Moment { context.now }
@@ -87,16 +89,33 @@ package final class FullPhones {
 
     /// False for a card that another node serves.
     private func hasStopped(_ card: ReportedCard, on name: DeviceName, app: String, listedAt: Int64) -> Bool {
-        guard let key = Key(app: app, kind: .activity, name: String(decoding: card.activity, as: UTF8.self)),
-            case let part = keys.split(of: key)?.part(of: registry.table.home(of: name)),
-            let keyState = keys.states[key.with(partitionShard: part)], context.shards.releases(keyState.shard)
-        else { return false }
-        // A card that the app has started itself need not know its instance.
-        if card.generation > 0, card.instance != keyState.instance { return card.instance < keyState.instance }
-        guard let end = keyState.current, end.isEnd else {
-            return cards.hasStopped(
-                card.generation, on: name, in: keyState, listedAt: listedAt, now: now.wallMilliseconds)
+        let text: String = String(decoding: card.activity, as: UTF8.self)
+        // A card that the app has started itself may be named after a channel, and need not know its instance.
+        let isOwn: Bool = card.generation == 0
+        if isOwn, let channel = Key(app: app, kind: .channel, name: text).flatMap(served), hasEnded(channel) {
+            return true
         }
+        guard let key = Key(app: app, kind: .activity, name: text),
+            case let part = events.keys.split(of: key)?.part(of: registry.table.home(of: name)),
+            let keyState = served(key.with(partitionShard: part))
+        else { return false }
+        if !isOwn, card.instance != keyState.instance { return card.instance < keyState.instance }
+        if hasEnded(keyState) { return true }
+        if isOwn, let token = events.tokens.reportedToken(of: name, instance: keyState.instance, keyState),
+            let since = events.tokens.active[token]?.followsSinceMilliseconds,
+            case let timeLimit = since + Self.lifetimeMilliseconds, listedAt < timeLimit
+        {
+            return timeLimit <= now.wallMilliseconds
+        }
+        return cards.hasStopped(card.generation, on: name, in: keyState, listedAt: listedAt, now: now.wallMilliseconds)
+    }
+
+    private func served(_ key: Key) -> KeyState? {
+        events.keys.states[key].flatMap { context.shards.releases($0.shard) ? $0 : nil }
+    }
+
+    private func hasEnded(_ keyState: KeyState) -> Bool {
+        guard let end = keyState.current, end.isEnd else { return false }
         return end.isSettled || end.isReleased && now.wallMilliseconds >= end.dueAtMilliseconds + Self.endMilliseconds
     }
 
