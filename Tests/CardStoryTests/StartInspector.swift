@@ -96,8 +96,8 @@
     func noteList(runningCount: Int) {
         let cards = Set(screen.shownCards.filter { $0.stage == .running }.map(\.id))
         listedAt = timeline.now
-        // The list may have left the phone just before a start arrived.
-        for (match, start) in latest where timeline.now < start.arrivedAt + 500 {
+        // The list may have crossed a start on its way.
+        for (match, start) in latest where timeline.now < max(start.at + 4 * Time.second, start.arrivedAt + 500) {
             causes.append(Cause(match: match, at: timeline.now))
         }
         guard screen.isFull, runningCount == cards.count else { return fullList = nil }
