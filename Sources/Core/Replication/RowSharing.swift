@@ -38,9 +38,10 @@ struct SharingSweep {
 }
 
 extension ShardSet {
-    /// Lets all rows borrow at once, after they have been loaded.
-    package func shareBytes() {
-        guard let sharing, sharing.hasLenders else { return }
+    /// Lets the loaded rows borrow at once, and later ones as they come.
+    package func shareBytes(by sharing: any RowSharing) {
+        self.sharing = sharing
+        guard sharing.hasLenders else { return }
         for shard in shards { shard.table.shareBytes(at: 0..<shard.table.rows.count, sharing) }
     }
 }

@@ -32,7 +32,7 @@ package final class ShardSet {
     private let firstStream: UInt64
     let shards: [HeldShard]
     let sizes: ReplicaSizes
-    let sharing: (any RowSharing)?
+    var sharing: (any RowSharing)?
     var sharingSweep: SharingSweep = SharingSweep()
     /// The shards that this node has ever been given to own, by number: all that periodic work has to look at.
     var led: [HeldShard] = []
@@ -67,11 +67,7 @@ package final class ShardSet {
 
     /// Makes the shards of a node from what it has stored. `generation` is the node's own: it tells the
     /// answers to this run from those to earlier ones.
-    package init(
-        settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards(),
-        sharing: (any RowSharing)? = nil
-    ) {
-        self.sharing = sharing
+    package init(settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards()) {
         (shards, sizes, spoilt) = (loaded.shards, loaded.sizes, loaded.spoilt)
         self.settings = settings
         self.me = me

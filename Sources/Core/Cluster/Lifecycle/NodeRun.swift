@@ -33,9 +33,7 @@ final class NodeRun {
     ) {
         let (me, generation) = (identity.id, identity.generation)
         var random = SplitMix64(seed: seed)
-        shards = ShardSet(
-            settings: settings.shards, me: me, generation: generation, loaded: store.takeShards(),
-            sharing: owner.sharing)
+        shards = ShardSet(settings: settings.shards, me: me, generation: generation, loaded: store.takeShards())
         outbox.write([identity.write] + shards.finishRestore())
         membership = Membership(
             settings: settings.membership, clusterName: settings.clusterName, me: description.member(identity),
@@ -85,7 +83,6 @@ final class NodeRun {
             drain, timers)
         // The registry's owner sends only changes, so the stored copy is loaded first.
         loader.observeRegistry()
-        shards.shareBytes()
         bridge.alignBatches()
         bootstrap.start(bootstrapConfig: store.bootstrapConfig, stored: store.log, randomBytes: randomBytes, now: now)
         loop.settle(now: now)

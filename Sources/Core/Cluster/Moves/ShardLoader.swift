@@ -100,10 +100,12 @@ final class ShardLoader {
 
     // MARK: The registry
 
-    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start.
+    /// Gives `OwnerCore` the whole local copy of the registry to look up tokens in, at the start. Cards can then
+    /// borrow their tokens from it.
     func observeRegistry() {
         owner.observe(
             registry: rows(of: Shard.registry), isWhole: true)
+        shards.shareBytes(by: owner.sharing)
     }
 
     /// Undoes the changes of a former owner that have not reached its replica.
