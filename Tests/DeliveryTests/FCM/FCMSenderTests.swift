@@ -148,14 +148,14 @@ private final class FCMWorld {
             let token = Destination(kind: .startToken, app: 0, address: Array("@token:\(device)".utf8))
             let card = CardAddress(start: 1, generation: 1, floor: 0).subscriber(of: token)
             item.event = device < 1_000 ? .update : .start
-            item.isBulk = device < 1_000 || isWindowWide
+            item.isBulk = device < 1_000 ? device % 2 == 0 : isWindowWide
             world.sender.lanes.offer(item, to: item.event == .start ? token : card, now: world.now)
         }
         world.run(for: 500)
         let demand = world.budget.withBudget { $0.measureDemand(now: world.time)[0] }
         #expect(demand.startsPerSecond > 0 && demand.urgentPerSecond == 0)
         world.run(for: 3_000)
-        #expect(world.sent.prefix(215).count { $0.request.item.event == .start } == 200)
+        #expect(world.sent.prefix(216).count { $0.request.item.event == .start } == 200)
     }
 
     @Test func retriesWaitTenSecondsKeepTheAlertAndStopWithinAnHour() {

@@ -4,7 +4,7 @@ import CarillonPrimitives
 ///
 /// A large audience becomes ready all at once and takes seconds to serve, or far longer under a low budget. Its lanes
 /// therefore queue apart, and so does each rank. The queues take turns so that none starves. A large audience gets few
-/// turns while another one of a higher rank waits.
+/// turns while another one of a higher rank waits, and so do all plain updates while a start waits.
 struct ReadyLanes {
     /// What a lane has to send, from the most pressing down.
     enum Rank: UInt8 {
@@ -59,9 +59,11 @@ struct ReadyLanes {
 
     private static let queues: Int = 6
     private static let urgentBulk: Int = Place(isBulk: true, rank: .urgent).queue
+    private static let startSmall: Int = Place(rank: .start).queue
     private static let startBulk: Int = Place(isBulk: true, rank: .start).queue
+    private static let plainSmall: Int = Place().queue
     private static let plainBulk: Int = Place(isBulk: true).queue
-    /// How many turns in a row a large audience gives up.
+    /// How many turns in a row a queue gives up.
     private static let yieldsMax: Int = 15
 
     /// Two for each queue, by `Place.line`.
@@ -105,11 +107,16 @@ struct ReadyLanes {
         return lines[2 * queue + (lines[2 * queue].count > 0 ? 0 : 1)].removeFirst()
     }
 
-    /// The waiting queue to which this one gives most of its turns. The starts of a large audience count as small
-    /// while their window is narrow, so plain updates yield to those too.
+    /// The waiting queue to which this one gives most of its turns. Size does not count between starts and plain
+    /// updates, because a large audience is started, and then catches up, a few devices at a time.
     private func queueAbove(_ queue: Int) -> Int? {
-        guard queue == Self.plainBulk || queue == Self.startBulk else { return nil }
-        let last: Int = queue == Self.plainBulk ? Self.startBulk : Self.urgentBulk
-        return (Self.urgentBulk...last).first { count(in: $0) > 0 }
+        let higher: ClosedRange<Int>
+        switch queue {
+        case Self.startBulk: higher = Self.urgentBulk...Self.urgentBulk
+        case Self.plainSmall: higher = Self.startSmall...Self.startBulk
+        case Self.plainBulk: higher = Self.urgentBulk...Self.startBulk
+        default: return nil
+        }
+        return higher.first { count(in: $0) > 0 }
     }
 }
