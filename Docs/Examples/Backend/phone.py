@@ -44,8 +44,8 @@ class Phone:
         self._running: set[int] = set()
         self._score: int = 0
 
-    def start(self, card: int, *, on_channel: bool = False) -> None:
-        """Returns when APNs has accepted the start."""
+    def start(self, *cards: int, on_channel: bool = False) -> None:
+        """Sends the starts at the same moment, and returns when APNs has accepted them."""
         audience: events.StartOptions = {"devices": [{"user": self._user, "device": self._device}]}
         if on_channel:
             self._carillon.register_devices([{"user": self._user, "device": self._device, "add_topics": [self._run]}])
@@ -53,12 +53,17 @@ class Phone:
         options: events.StartOptions = {
             **audience, "expires_at": datetime.now(UTC) + START_LIFETIME, "stale_after_s": 0, "end_after_idle_s": 0,
         }
-        self._running.add(card)
-        self._confirm(self._carillon.start(
-            self._name(card), self._state(), attributes_type="MatchAttributes", attributes={"teams": f"Card {card}"},
-            alert={"title": "Phone check", "body": f"Card {card}"}, **options,
-        ))
-        self.starts += 1
+        self._running.update(cards)
+        batch = [
+            events.start(
+                self._name(card), self._state(), attributes_type="MatchAttributes",
+                attributes={"teams": f"Card {card}"}, alert={"title": "Phone check", "body": f"Card {card}"}, **options,
+            )
+            for card in cards
+        ]
+        for ack in self._carillon.publish(batch):
+            self._confirm(ack)
+            self.starts += 1
 
     def restart(self, card: int) -> None:
         """Replaces the card with a quiet start, as a renewal does."""

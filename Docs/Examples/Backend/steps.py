@@ -82,12 +82,14 @@ class Steps:
     def sixth_card(self) -> None:
         """iOS shows five cards and drops the sixth"""
         tell("Open the app, and leave it open while more cards start.")
-        for card in range(1, 6):
+        for card in range(1, 5):
             if self._phone.record(card)["state"] == "none":
                 self._phone.start(card)
-        self._need([1, 2, 3, 4, 5])
-        self._phone.start(6)
+        self._need([1, 2, 3, 4])
+        # Together, because Carillon sends no start to a phone that has reported five cards.
+        self._phone.start(5, 6)
         try:
+            self._need([5])
             has_appeared = ask("Lock the phone and wait ten seconds. Is card 6 there?")
             expect(not has_appeared and not self._phone.is_shown(6), "The sixth card appeared.")
         finally:
