@@ -110,6 +110,13 @@ import Wire
         row("at eight hours", false) { $0.now += 7 * hour }
         row("a minute later", true) { $0.now += 7 * hour + minute }
         row("listed even later", false) { ($0.now, $0.seen.reportedAt) = (now + 8 * hour, now + 8 * hour) }
+        row("five minutes after that list", true) {
+            ($0.now, $0.seen.reportedAt) = (now + 8 * hour + 5 * minute, now + 8 * hour)
+        }
+        row("listed after its successor's start", true) {
+            ($0.card.generation, $0.seen.reportedAt) = (2, now - 5 * minute)
+        }
+        row("listed before it", false) { ($0.card.generation, $0.seen.reportedAt) = (2, now - 2 * hour) }
         row("ended", true) { $0.apply(.revoked(.device)) }
         row("the end is under way", false) { ($0.phase, $0.since) = (.withdrawn, now) }
         row("listed after its end", false) { ($0.phase, $0.seen.reportedAt) = (.withdrawn, now) }

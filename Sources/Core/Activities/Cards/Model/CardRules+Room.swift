@@ -6,6 +6,8 @@ extension CardRules {
     private static let endLeadMilliseconds: Int64 = 3_000
     /// The phone counts a card's hours from the arrival of its start.
     private static let lateArrivalMilliseconds: Int64 = 60_000
+    /// A card that was listed past its time limit, or after its successor's start, can go unreported at any moment.
+    private static let overdueMilliseconds: Int64 = 300_000
 
     /// What has to happen before the card's successor can be started; nil if nothing.
     func freeingOwnPlace(_ reason: CardReason) -> CardDecision? {
@@ -20,8 +22,11 @@ extension CardRules {
 
     /// Whether a card that ran at the time of a list has since left its place to other activities.
     static func hasStopped(_ generation: UInt16, listedAt: Int64, _ sent: CardRecord, now: Int64) -> Bool {
-        guard let card = sent.card, card.generation == generation else { return false }
+        guard let card = sent.card, generation <= card.generation else { return false }
         let timeLimit: Int64 = card.sentAt + Sighting.lifetimeMilliseconds + lateArrivalMilliseconds
+        let wasOverdue: Bool = listedAt >= (generation < card.generation ? card.sentAt : timeLimit)
+        if wasOverdue, listedAt + overdueMilliseconds <= now { return true }
+        guard generation == card.generation else { return false }
         if listedAt < timeLimit, timeLimit <= now { return true }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
         return wasEnded && listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
