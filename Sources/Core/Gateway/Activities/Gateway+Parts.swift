@@ -33,7 +33,7 @@ extension Gateway {
             return nil
         }
         let since: Int64 = now.bootMilliseconds
-        search(for: tokens, of: whole, core, now: now) { gateway, held, core, now in
+        search(for: tokens, of: whole, needsAll: false, core, now: now) { gateway, held, core, now in
             if let refusal = gateway.refusal(ofWaiting: whole.message, since: since, core, now: now) {
                 return gateway.finish(whole, .nack(refusal))
             }
@@ -55,7 +55,7 @@ extension Gateway {
         let step = Step(awaiting: 1) { gateway, responses, core, now in
             guard responses.refusal == nil else { return gateway.finish(request, responses[0]) }
             let tokens: [[UInt8]] = moves.keys.sorted { $0.lexicographicallyPrecedes($1) }
-            gateway.search(for: tokens, of: request, core, now: now) { gateway, held, core, now in
+            gateway.search(for: tokens, of: request, needsAll: true, core, now: now) { gateway, held, core, now in
                 let removals: [RequestDivider.Share] = RequestDivider(request, core.owner, held: held)
                     .removals(after: tokens.compactMap { moves[$0] })
                 gateway.remove(removals, thenFinish: request, with: responses[0], core, now: now)

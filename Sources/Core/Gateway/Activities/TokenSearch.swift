@@ -60,10 +60,10 @@ extension TokenSearch {
 }
 
 extension Gateway {
-    /// Asks each node with a part for the tokens, and goes on with what they have. If one cannot say, the request is
-    /// refused.
+    /// Asks each node with a part for the tokens, and goes on with what they have. With `needsAll`, the request is
+    /// refused if one cannot say. Otherwise that node is passed over, so that its failover delays only its own parts.
     mutating func search(
-        for tokens: [[UInt8]], of request: SplitRequest, _ core: NodeCore, now: Moment,
+        for tokens: [[UInt8]], of request: SplitRequest, needsAll: Bool, _ core: NodeCore, now: Moment,
         then next: @escaping (inout Gateway, [[UInt8]: [HeldToken]], NodeCore, Moment) -> Void
     ) {
         let shards: [UInt16] = [core.shard(of: request.activity.name) ?? 0] + request.split.shards
@@ -71,9 +71,9 @@ extension Gateway {
             $0.lexicographicallyPrecedes($1)
         }
         let step = Step(awaiting: byOwner.count) { gateway, responses, core, now in
-            if let refusal = responses.refusal { return gateway.finish(request, .nack(refusal)) }
+            if needsAll, let refusal = responses.refusal { return gateway.finish(request, .nack(refusal)) }
             var all: [[UInt8]: [HeldToken]] = [:]
-            for response in responses {
+            for response in responses where [response].refusal == nil {
                 var found: [HeldToken] = []
                 guard case .devices(_, let document) = response,
                     Coder.decode(document, { TokenSearch.code(&found, &$0) })

@@ -259,7 +259,11 @@ package final class Registrar {
         guard lacksEnd || isRenamed || changesHost else { return context.buffer.write(keyState.shard, known.stored) }
         events.tokens.remove(known.destination)
         if isRenamed {
-            if changesHands { replaceToken(of: owner) }
+            if changesHands {
+                // The card has left its former user, who must get no fallback beside it.
+                cards.reports.noteSignOutEnd(of: known.owner)
+                replaceToken(of: owner)
+            }
             (row.user, row.device) = (name.user, name.device)
             row.registeredAtMilliseconds = max(row.registeredAtMilliseconds, registry.timeAfterSignOut(of: name))
         }

@@ -90,6 +90,9 @@ package final class TokenRemover {
         if let known {
             context.buffer.recall(from: known, of: known.keyState)
             events.settler.removeToken(input.destination)
+            // This is how a token that has changed hands leaves its former part of a split activity.
+            let changesHands: Bool = !known.row.user.isEmpty && !input.user.isEmpty && known.row.user != input.user
+            if changesHands, end == nil { cards.reports.noteSignOutEnd(of: known.owner) }
         }
         if isQuarantined { events.tokens.removeQuarantined(input.destination) }
         if let end { cards.noteEnd(end, input, owner) }
