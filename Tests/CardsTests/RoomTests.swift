@@ -34,6 +34,9 @@ import Wire
         waiting("a successor goes first", .wait(.phoneFull, until: now + 4 * second)) {
             ($0.seen.isFull, $0.seen.reportedAt) = (false, now - second)
         }
+        waiting("room, but over the hourly limit", .wait(.limited, until: now + 5 * minute)) {
+            ($0.seen.isFull, $0.wanted.isLimited) = (false, true)
+        }
         waiting("expired meanwhile", .wait(.tooLate)) { $0.wanted.isClosed = true }
         #expect(StoredStatus(state: .refused, reason: "phone-full").phase == .failed(.phoneFull))
         #expect(CardRecord(.failed(.phoneFull)).storedStatus.reason == "phone-full")
@@ -54,6 +57,9 @@ import Wire
 
     @Test func alertsFallBackOnlyWithoutACard() {
         let row = Table(usual: full(.withoutCard)) { $0.decide().getsFallback }
+        row("room, but over the hourly limit", true) {
+            ($0.phase, $0.seen.isFull, $0.wanted.isLimited) = (.failed(.phoneFull), false, true)
+        }
         row("waiting", true)
         row("muted", false) { $0.wanted.isMuted = true }
         row("the app has started one", false) { $0.list([0: .running]) }

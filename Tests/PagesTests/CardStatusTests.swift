@@ -112,6 +112,22 @@ import Wire
         #expect(found.text.contains("card restart") == (seenAt == 1))
     }
 
+    @Test func aCardOnThePhoneWaitsForTheHourlyLimit() {
+        let found: JSONValue = merged(row(["reason": "limited"]), ["start": ["state": "channel"]])
+        let answer: Answer = why(["found": [found], "devices": [["user": "ann", "device": "new"]]])
+        expect(answer, isWell: false, "muted or unmuted yet")
+    }
+
+    @Test func anActivityWhosePhonesAreAllFullSaysSoFirst() {
+        let key: JSONValue = match([
+            "event": "start", "outcome": "failed", "reason": "refused", "on_channel": 0,
+            "start_counts": ["known": 1, "refused": 1], "start_refusals": ["phone-full": 1],
+        ])
+        let found: Answer = why(["names": [key]])
+        expect(found, isWell: false, "five running cards")
+        #expect(!found.text.contains("token again"))
+    }
+
     @Test func anUnconfirmedStartMayBeOffline() {
         #expect(why(card: ["reason": "awaiting-phone"]).text.contains("offline or locked"))
     }

@@ -107,6 +107,17 @@ import Wire
         #expect(orders.map(\.isSilentStart) == [true] && fallbacks == 1)
     }
 
+    @Test mutating func theFallbacksOfWaitingCardsLeaveTheHourlyLimitToTheirStarts() {
+        open()
+        list(cards(5))
+        for number in 0..<8 {
+            stadium.deliver(event(withFallback(Stadium.start("s", user: "ann")), of: "waiting\(number)"))
+        }
+        list([])
+        stadium.run(after: 6_000)
+        #expect(fallbacks == 8 && stadium.starts.count == 8)
+    }
+
     @Test(arguments: [false, true]) mutating func anEndMakesRoomWithoutAReport(wasDropped: Bool) {
         open()
         startMatches(5)

@@ -162,6 +162,13 @@ struct CardStatus {
         case "no-start-token": return tokenless
         case Finding.phoneFull: return Finding.fullPhone(key)
         case "refused": return Finding.refusal(start?.text("reason") ?? "", of: key)
+        case "limited" where ["joined", "channel"].contains(start?.text("state")):
+            return Finding(
+                fact: """
+                    The card of \(key.link) cannot be renewed, restarted, muted or unmuted yet: the device has reached \
+                    its hourly limit of starts.
+                    """,
+                advice: "It is replaced within the hour. To allow more, raise `limits.starts_per_device_hour`.")
         case "limited":
             return Finding(
                 fact: "\(key.link) was not started: the device has reached its hourly limit of starts.",

@@ -215,6 +215,10 @@ extension Finding {
         {
             return off
         }
+        let waiting: Int64 = key.details.metric("start_refusals", phoneFull)
+        if key.miss != nil, waiting > 0, waiting == key.details.metric("start_counts", "known") {
+            return fullPhone(key)
+        }
         let isExcused: Bool =
             key.isMissMinor || isReached && (key.missesOnlyBadTokens || key.failedForOthers)
             || key.isTokenless && key.startsAt != nil

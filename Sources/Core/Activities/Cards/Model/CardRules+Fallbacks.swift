@@ -38,7 +38,7 @@ extension CardRules {
             let getsNoStart: Bool =
                 reason == .noStartToken || reason == .refused || reason == .tooLate || reason == .phoneFull
             let hasOwnCard: Bool = seen.hasToken || seen.cards.contains(where: \.isCurrent)
-            return getsNoStart && !hasOwnCard
+            return (getsNoStart || reason == .limited && keepsWaitingForRoom) && !hasOwnCard
         }
         let isOnChannel: Bool = sent.phase == .showing(.channel) || sent.card?.isOnChannel == true
         if sent.phase.isClosed || isOnChannel { return reason == .timeLimit }

@@ -16,7 +16,7 @@ extension CardRules {
             return .wait(hasActivitiesOff ? .activitiesOff : failure?.reason ?? .tooLate)
         }
         if seen.startedItself { return CardDecision(.adopt, .shown) }
-        if let obstacle, wanted.isFirstPass || obstacle != sent.phase.failure {
+        if let obstacle, wanted.isFirstPass || obstacle != sent.phase.failure, !keepsWaitingForRoom {
             return CardDecision(.fail(obstacle), obstacle.reason)
         }
         return firstStart
@@ -29,6 +29,9 @@ extension CardRules {
         }
         return start(.first, isQuiet: wanted.isMuted || !deservesAlert, .starting)
     }
+
+    /// A card that waits for room keeps that record, and its fallbacks, while the hourly limit holds it back.
+    var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
 
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }

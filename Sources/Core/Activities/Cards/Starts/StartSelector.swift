@@ -161,7 +161,8 @@ final class StartSelector {
             guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, producer),
                 fallbacks.add(place, of: request)
             else { break }
-            limits.count(facts.name, producer, for: request)
+            // A card that waits for room is counted when it is started.
+            if failure != .phoneFull { limits.count(facts.name, producer, for: request) }
         case .wait, .record, .subscribe: break
         }
         return nil
