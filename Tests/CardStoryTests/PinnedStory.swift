@@ -63,7 +63,7 @@ struct PinnedStory {
             "a merged account's card belongs to the second user", on: bothSizes,
             """
             \(aliceFollows); a1 starts for topic red; phone 0 is given to bruno by the backend
-            a1 updates with an alert; phone 0 is signed out by the backend
+            after 12 min, a1 updates with an alert and fallback; phone 0 is signed out by the backend
             """),
         PinnedStory(
             "an erasure leaves nothing of a former guest", on: bothSizes,

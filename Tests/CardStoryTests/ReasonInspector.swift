@@ -58,6 +58,7 @@
                 person.pastAudiences.contains($0.audience) && !person.audiences.contains($0.audience)
             }
         )
+        let hasPast = starts.hasStarted(match) || person.sessions.count > 1
         let facts: [(Bool, [String])] = [
             (!person.isEnabled, ["activities-off"]),
             (person.swiped.contains(match.number), ["dismissed"]),
@@ -65,8 +66,8 @@
             (own.contains { $0.dueAt > timeline.now }, ["scheduled"]),
             (past.contains(where: \.audience.isTopic), ["unfollowed"]),
             (own.isEmpty, [Self.nothing, "not-in-audience"]),
-            // An earlier session of the user on this phone has left a record.
-            (own.isEmpty && starts.hasStarted(match), ["signed-out", "unfollowed", "dismissed", "ended-by-app"]),
+            // An earlier session on this phone may have left a record, also of a card that only waited.
+            (own.isEmpty && hasPast, ["signed-out", "unfollowed", "dismissed", "ended-by-app"]),
         ]
         return facts.filter(\.0).flatMap(\.1)
     }

@@ -13,16 +13,16 @@ enum Excuse: String, CaseIterable {
     case asleep = "a start that did not wake the app"
     case idlePhone = "the wait for a repeat at priority 10"
 
-    /// How many flaws it may excuse in 1,000 screens: about twice what long runs measure.
+    /// How many flaws it may excuse in 1,000 screens: at least twice the measured rate.
     var ceiling: Int {
         switch self {
         case .startBudget: 5
-        case .cardLimit: 40
-        case .rateLimit: 40
-        case .allowPrompt: 100
+        case .cardLimit: 20
+        case .rateLimit: 20
+        case .allowPrompt: 130
         case .failover: 5
         case .unobserved: 10
-        case .asleep: 100
+        case .asleep: 25
         case .idlePhone: 10
         }
     }
