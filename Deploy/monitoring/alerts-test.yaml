@@ -186,3 +186,16 @@ tests:
           - exp_labels: {job: carillon, severity: warning}
             exp_annotations: {summary: "The last complete export of carillon is too old, or there is none"}
       - {eval_time: 41h, alertname: CarillonBackupOld}
+  - name: one node rejoins with an empty disk, and later all nodes come back empty
+    interval: 1m
+    input_series:
+      - {series: 'carillon_cluster_fingerprint{job="carillon",instance="n1"}', values: "77x19 _x9 41x400"}
+      - {series: 'carillon_cluster_fingerprint{job="carillon",instance="n2"}', values: "77x4 0x2 77x11 _x9 41x400"}
+    alert_rule_test:
+      - {eval_time: 19m, alertname: CarillonClusterReplaced}
+      - eval_time: 31m
+        alertname: CarillonClusterReplaced
+        exp_alerts:
+          - exp_labels: {job: carillon, severity: critical}
+            exp_annotations: {summary: "The nodes of carillon have founded a new, empty cluster; restore a backup"}
+      - {eval_time: 7h, alertname: CarillonClusterReplaced}

@@ -32,6 +32,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Prometheus finds no node of {{ $labels.job }}"
+      - alert: CarillonClusterReplaced
+        expr: |
+          max by (job) (max_over_time((carillon_cluster_fingerprint > 0)[6h:1m]))
+            != min by (job) (min_over_time((carillon_cluster_fingerprint > 0)[6h:1m]))
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.job }} have founded a new, empty cluster; restore a backup"
       - alert: CarillonShardsUnserved
         expr: sum by (job) (carillon_cluster_shards_active) < 4097
         for: 1m

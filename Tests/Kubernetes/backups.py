@@ -62,8 +62,12 @@ def backup_and_restore() -> None:
     release.wait_until_healthy(3)
     assert release.records() == []
     start_restore_pod(release)
-    in_restore_pod("carillon", "import", kept[-1], "--dry-run")
-    in_restore_pod("carillon", "import", kept[-1])
+    for job in ("empty-1", "empty-2", "empty-3"):
+        back_up(release, job)
+    last_good, kept = kept[-1], in_restore_pod("ls").split()
+    assert len(kept) == 3 and kept[0] == last_good, kept
+    in_restore_pod("carillon", "import", last_good, "--dry-run")
+    in_restore_pod("carillon", "import", last_good)
     assert release.records() == records
 
     step("a new installation finds the backups")

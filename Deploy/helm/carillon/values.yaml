@@ -81,7 +81,7 @@ tls:
 backup:
   enabled: false
   schedule: "17 3 * * *"
-  # How many exports to keep. The volume needs room for one more.
+  # How many exports to keep. The volume needs room for one more, and for the last one before a loss of data.
   keep: 7
   # The age of the last export at which CarillonBackupOld fires: 26 hours.
   alertAfterSeconds: 93600

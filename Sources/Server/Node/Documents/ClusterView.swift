@@ -125,7 +125,12 @@ struct ClusterView {
 
     func write(_ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers, _ json: inout JSONWriter) {
         let channels = core.state.channelCount
-        let metrics = (term: core.term, stateIndex: core.stateIndex, channels: channels, conditions: conditions)
+        // 48 bits of the random identity, because Prometheus stores doubles.
+        let fingerprint: UInt64 = core.cluster.map { $0.low >> 16 } ?? 0
+        let metrics = (
+            fingerprint: fingerprint, term: core.term, stateIndex: core.stateIndex, channels: channels,
+            conditions: conditions
+        )
         Metrics.cluster.write(metrics, &json) { json in writeCluster(core, conditions, &json) }
         json.name("members")
         json.beginArray()

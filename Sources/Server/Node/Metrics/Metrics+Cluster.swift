@@ -10,10 +10,14 @@ internal import Messaging
 /// The metrics of the cluster as this node sees it, and of what happens between the nodes.
 extension Metrics {
     static let cluster = MetricSection<
-        (term: UInt64, stateIndex: UInt64, channels: Int, conditions: [HealthCondition])
+        (fingerprint: UInt64, term: UInt64, stateIndex: UInt64, channels: Int, conditions: [HealthCondition])
     >(
         ["cluster"],
         [
+            .gauge(
+                "fingerprint", "Changes when the nodes found a new cluster; 0 until this node has joined one.",
+                metric: "carillon_cluster_fingerprint"
+            ) { $0.fingerprint },
             .gauge("term", "The coordinator's term.", metric: "carillon_cluster_term") { $0.term },
             .gauge("state_index", "Index of the last coordinator log entry applied on this node.") { $0.stateIndex },
             .gauge(
