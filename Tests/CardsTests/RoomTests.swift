@@ -98,6 +98,28 @@ import Wire
         }
     }
 
+    @Test func onlyTheAppRemovesACardWithoutAToken() {
+        let restarted = full(.started, [1: .running]).with {
+            $0.sent = CardRecord($0.phase, marks: [.sent, .accepted], since: $0.since, card: $0.card)
+            $0.apply(.listedRunning(hasToken: false))
+            $0.apply(.restarted)
+        }
+        let row = decisions(restarted)
+        row("restarted", waits)
+        row("ended, and then restarted", waits) {
+            $0.apply(.revoked(.device))
+            $0.apply(.restarted)
+        }
+        row("removed", .start(.replacement, .replacing)) {
+            $0.list([1: .removed])
+            $0.seen.isFull = false
+        }
+        #expect(restarted.decide().getsFallback)
+        #expect(restarted.decideRemoval(ofCard: 1, isForeign: false) == .replaced)
+        let ended = restarted.with { $0.apply(.revoked(.device)) }
+        #expect(!CardRules.hasStopped(1, listedAt: ended.since, ended.sent, now: now))
+    }
+
     @Test func onlyTheAppRemovesAChannelCard() {
         decisions(old(.onChannel))("due", waits)
         let row = Table(usual: old(.onChannel)) { $0.decideRemoval(ofCard: 1, isForeign: false) }

@@ -68,7 +68,8 @@ struct CardRecord: Hashable {
         case .dropped where phase.mayHaveCard:
             return [takeAway(as: .failed(.phoneFull), endsToken: true, now), retire(as: .withdrawn, now)]
         case .endedForSuccessor where phase.mayHaveCard:
-            return [.endToken, enter(.sent(.accepted), now), retire(as: .restarted, now), .flush]
+            let entered: CardEffects = enter(.sent(.accepted), adding: .tokenReported, now)
+            return [.endToken, entered, retire(as: .restarted, now), .flush]
         // The sign-out itself ends the token or subscriber.
         case .signedOut where phase.mayHaveCard:
             return [.recallStart, enter(.signedOut, now), retire(as: .withdrawn, now)]

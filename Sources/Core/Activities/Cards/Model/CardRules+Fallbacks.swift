@@ -43,7 +43,7 @@ extension CardRules {
         let isOnChannel: Bool = sent.phase == .showing(.channel) || sent.card?.isOnChannel == true
         if sent.phase.isClosed || isOnChannel { return reason == .timeLimit }
         guard let since = seen.tokenSince else {
-            return sent.phase == .sent(.overdue) || reason == .renewing || reason == .startLost
+            return sent.phase == .sent(.overdue) || reason == .renewing || reason == .startLost || reason == .phoneFull
         }
         return identifiesCards && now >= since + seen.lifetime
     }

@@ -16,6 +16,7 @@ extension CardRules {
         if seen.hasToken, sent.phase.mayHaveCard { return .record(.endedForSuccessor, reason) }
         let hasMissedEnd: Bool = !card.isRetired && Sighting(sent, seen) == .missing
         guard seen.runningGenerations.allSatisfy({ $0 < card.floor }), !hasMissedEnd else { return .wait(.phoneFull) }
+        if card.isRetired, Self.neverHadToken(sent) { return .wait(.phoneFull) }
         let isEndUnderWay: Bool = card.isRetired && abs(now - sent.since) < Self.endLeadMilliseconds
         return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
     }
@@ -29,6 +30,12 @@ extension CardRules {
         guard generation == card.generation else { return false }
         if listedAt < timeLimit, timeLimit <= now { return true }
         let wasEnded: Bool = !sent.phase.mayHaveCard && sent.phase != .sending && !card.isOnChannel
-        return wasEnded && listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
+        guard wasEnded, sent.phase.isClosed || !neverHadToken(sent) else { return false }
+        return listedAt <= sent.since && sent.since + endLeadMilliseconds <= now
+    }
+
+    /// No end can have reached such a card. A record that was taken over from a former name lacks both marks.
+    private static func neverHadToken(_ sent: CardRecord) -> Bool {
+        !sent.marks.contains(.tokenReported) && (sent.phase.mayHaveCard || sent.marks.contains(.sent))
     }
 }
