@@ -30,6 +30,12 @@ struct PinnedStory {
             phone 0 signs in as alice; phone 0 signs in as a guest; phone 0 follows red
             """),
         PinnedStory(
+            "only the part that serves a phone explains its card", on: ["iOS 17, Android, split at 1, delays 135"],
+            """
+            phone 0 signs in as alice; phone 1 signs in as a guest; a1 starts for user alice with fallback
+            phone 1 signs in as alice; phone 1 signs out; phone 1 signs in as alice
+            """),
+        PinnedStory(
             "a guest's topics do not pass a user who signed out offline",
             """
             phone 0 signs in as a guest; phone 0 follows red; a1 starts for topic red; phone 0 terminates the app

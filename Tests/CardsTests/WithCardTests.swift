@@ -107,6 +107,33 @@ import Wire
         recent("if the list is still fresh by then", .wait(.startLost)) { $0.card.repeats = 3 }
     }
 
+    @Test func aFullPhoneIsTheReasonForAMissingCard() {
+        let raced = CardRules.started.with {
+            ($0.card.sentAt, $0.seen.isFull) = (now - 10 * second, true)
+            $0.list([:], ago: 9 * second)
+        }
+        decisions(raced)("while the start may still arrive", .wait(.phoneFull, until: now + 5 * second))
+        #expect(raced.decide().getsFallback)
+    }
+
+    @Test func aNewOwnerDoesNotCallAStartLostByAnOldList() {
+        let row = decisions(
+            .started.with {
+                $0.list([:], ago: 30 * minute)
+                $0.seen.mayLackLaterList = true
+            })
+        row("without a token", .wait(.awaitingPhone))
+        row("which is overdue", .wait(.noUpdateToken)) { $0.phase = .sent(.overdue) }
+        row("on a channel", .wait(.awaitingPhone)) { ($0.phase, $0.card.isOnChannel) = (.showing(.channel), true) }
+        row("a card that had its token is gone", .wait(.startLost)) {
+            ($0.phase, $0.seen.tokenSince) = (.showing(.token), now - hour)
+        }
+        row("a subscriber proves no earlier card", .wait(.shown)) {
+            ($0.phase, $0.seen.tokenSince, $0.seen.phone) = (.showing(.token), now - hour, .android)
+        }
+        row("a fresh list still has it repeated", repeated) { $0.list([:]) }
+    }
+
     @Test func aCardIsReplaced() {
         decisions(.showing)("after a restart", replaced) { $0.apply(.restarted) }
         let muted = CardRules.onChannel.with { ($0.wanted.choosesChannel, $0.wanted.isMuted) = (true, true) }

@@ -51,12 +51,14 @@ package struct CardQueries {
         records[keyState].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
     }
 
-    /// The decision about a device, whether it is in the audience or not; nil if the activity has had no start.
+    /// The decision about a device, whether it is in the audience or not. Nil if the activity has had no start, or
+    /// if another of its parts decides.
     package func explain(_ device: DeviceName, in keyState: KeyState) -> CardExplanation? {
         guard let plan = records[keyState], plan.anchor != nil || plan.ledger.place(of: device) != nil else {
             return nil
         }
         let facts: CardFacts = collector.facts(of: device, in: plan)
+        guard !collector.hasMovedOn(facts, from: plan) else { return nil }
         let decision: CardDecision = collector.decision(on: facts)
         var result: CardExplanation = CardExplanation(decision.reason)
         if case .wait(let time) = decision.action, decision.reason != .starting { result.nextAt = time }

@@ -81,6 +81,7 @@ final class FactCollector {
         if sent.phase.mayHaveCard, !facts.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
             facts.rules.wanted.audience = .signedOut
         }
+        if place != nil, sent.phase.isVacant, hasMovedOn(facts, from: plan) { facts.rules.wanted.audience = .signedOut }
         if !plan.attempts.isEmpty, let token = facts.device?.token {
             facts.rules.isStartInLane = plan.attempts.contains(StartPlan.Token(token.destination))
         }
@@ -105,6 +106,8 @@ final class FactCollector {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)
             seen.isFull = table.isFull(name) && seen.listsCards && context.featureLevel.supports(.fullPhones)
+            seen.mayLackLaterList =
+                seen.reportedAt < plan.anchor?.loadedAt ?? 0 && !seen.isFull && profile.cards.allSatisfy(\.isCurrent)
             seen.hadFallbackBefore =
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
@@ -114,8 +117,8 @@ final class FactCollector {
         {
             let card: ReportedCard = ReportedCard(
                 instance: plan.instance, generation: entry.generation, status: entry.isRunning ? .running : nil)
-            (seen.reportedAt, seen.cards, seen.isComplete) = (
-                entry.reportedAt, entry.generation > 0 ? [card] : [], true
+            (seen.reportedAt, seen.cards, seen.isComplete, seen.mayLackLaterList) = (
+                entry.reportedAt, entry.generation > 0 ? [card] : [], true, false
             )
         }
         seen.highestGeneration = seen.cards.reduce(seen.highestGeneration) { max($0, $1.generation) }
@@ -149,6 +152,11 @@ final class FactCollector {
         return CardFacts(
             rules: CardRules(wanted: wanted, sent: sent, seen: seen, now: context.now.wallMilliseconds), name: name,
             device: device, provider: provider, request: request)
+    }
+
+    /// Whether another part of a split activity serves the device, as can happen when it signs in again.
+    func hasMovedOn(_ facts: CardFacts, from plan: StartPlan) -> Bool {
+        facts.device != nil && !facts.seen.hasToken && !registry.table.isServed(facts.name, by: plan.keyState)
     }
 
     func isMuted(_ name: DeviceName, in plan: StartPlan) -> Bool {

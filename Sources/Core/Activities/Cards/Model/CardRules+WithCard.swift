@@ -101,7 +101,7 @@ extension CardRules {
             return renewalTime ?? .max <= now ? start(.renewal(attempt: 1), .renewing) : start(.replacement, .replacing)
         }
         if let time = repeatTime(ofUnsubscribed: card) ?? (sighting == .missing ? repeatTime(ofMissing: card) : nil) {
-            guard time <= now else { return .wait(.startLost, until: time) }
+            guard time <= now else { return .wait(obstacle == .phoneFull ? .phoneFull : .startLost, until: time) }
             return obstacle == .phoneFull ? .record(.dropped, .phoneFull) : start(.repeated, .startLost)
         }
         if needsOtherChannel(card) { return start(.replacement, .replacing) }
@@ -153,7 +153,11 @@ extension CardRules {
 
     /// The reason of a card that needs no start.
     private func condition(_ sighting: Sighting) -> CardReason {
-        if sighting == .missing { return .startLost }
+        if sighting == .missing {
+            let mayHaveComeSince: Bool =
+                seen.hasToken ? seen.phone.subscribesAtStart || awaitsSuccessorToken : sent.phase != .showing(.token)
+            return seen.mayLackLaterList && mayHaveComeSince ? condition(.unknown) : .startLost
+        }
         if sighting == .running, hasLostPredecessor { return .noUpdateToken }
         if sent.card?.isRenewing == true { return .renewing }
         if let card = sent.card, now >= max(card.sentAt, seen.tokenSince ?? card.expiresAt) + seen.lifetime {

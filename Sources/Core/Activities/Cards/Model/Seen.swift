@@ -20,6 +20,8 @@ struct Seen {
     var hadFallbackBefore: Bool = false
     /// When the phone last listed its cards; 0 if it never has.
     var reportedAt: Int64 = 0
+    /// Whether a routine list may have followed that one, and been lost with a former owner.
+    var mayLackLaterList: Bool = false
     /// The first of the lists in a row that lack the latest start, so that further ones do not put its repeat off.
     var missingSince: Int64?
     /// The entries of the last list for this instance.

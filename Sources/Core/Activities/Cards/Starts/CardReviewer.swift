@@ -170,7 +170,8 @@ final class CardReviewer {
             plan.missingSince.removeValue(forKey: place)
             switch decision.action {
             case .wait(let time):
-                if decision.reason == .startLost, time ?? .max < now + CardRules.freshMilliseconds {
+                let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
+                if isMissing, facts.sent.phase.mayHaveCard, time ?? .max < now + CardRules.freshMilliseconds {
                     plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: place)
                 }
                 if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }

@@ -139,6 +139,7 @@ package final class PhoneLookup {
         for device in devices where found.count <= Self.phonesMax {
             let recorded: [KeyState] = activities.prefix(Self.probesMax / devices.count).filter {
                 $0.account.app == device.app && cards.queries.starts(of: $0).start(on: device) != nil
+                    && cards.queries.explain(device, in: $0) != nil
             }
             let siblings: [DeviceName] = devices.filter {
                 $0.app == device.app && $0.user == device.user && !$0.user.isEmpty && registry.table.slot(of: $0) != nil
