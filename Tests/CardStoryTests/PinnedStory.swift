@@ -72,6 +72,12 @@ struct PinnedStory {
             after 12 min, a1 updates with an alert and fallback; phone 0 is signed out by the backend
             """),
         PinnedStory(
+            "a merged account's card that moves to another part gets no fallback", on: ["iOS 18, split at 1"],
+            """
+            phone 0 taps Allow; phone 0 signs in as alice; a4 starts for user alice
+            phone 0 is given to bruno by the backend; a4 ends with an alert and fallback
+            """),
+        PinnedStory(
             "an erasure leaves nothing of a former guest", on: bothSizes,
             "\(guestWithCard); phone 0 signs in as alice; alice is erased"),
     ]

@@ -181,11 +181,17 @@ package final class Registrar {
         let destination = input.destination
         let environment: Destination.Environment? =
             destination.environment ?? events.tokens.environment(of: destination)
+        let former: TokenOwner? =
+            events.tokens.active[destination]?.owner ?? events.tokens.quarantine[destination]?.owner
         events.signOutEnds.cancel(for: destination)
         events.tokens.leaveQuarantine(destination)
         cards.noteCreator(keyState, input.producer)
         if let moved = events.tokens.active[destination] { context.buffer.recall(from: moved, of: moved.keyState) }
         events.settler.removeToken(destination)
+        // The token may change hands as it leaves quarantine, or another part of its activity on this node.
+        if let former, former.keyState.key.whole == keyState.key.whole, former.loses(to: input.user) {
+            cards.reports.noteSignOutEnd(of: former)
+        }
         let owner = TokenOwner(keyState: keyState, instance: instance, user: input.user, device: input.device)
         if role == .successor, let old = cards.succession.confirm(input, in: keyState) {
             old.markReplaced()

@@ -90,14 +90,18 @@ package final class TokenRemover {
         if let known {
             context.buffer.recall(from: known, of: known.keyState)
             events.settler.removeToken(input.destination)
-            // This is how a token that has changed hands leaves its former part of a split activity.
-            let changesHands: Bool = !known.row.user.isEmpty && !input.user.isEmpty && known.row.user != input.user
-            if changesHands, end == nil { cards.reports.noteSignOutEnd(of: known.owner) }
         }
         if isQuarantined { events.tokens.removeQuarantined(input.destination) }
+        // This is how a token that has changed hands leaves its former part of a split activity on another node.
+        if let owner, end == nil, owner.loses(to: input.user) { cards.reports.noteSignOutEnd(of: owner) }
         if let end { cards.noteEnd(end, input, owner) }
         return .unregistered(
             wasKnown: known != nil || isQuarantined, instance: known?.instance ?? 0,
             tokens: known.map { $0.keyState.wholeTokenCount(of: $0.row.instance) } ?? 0)
     }
+}
+
+extension TokenOwner {
+    /// Whether the token changes hands if it is registered for that user.
+    func loses(to next: [UInt8]) -> Bool { !user.isEmpty && !next.isEmpty && user != next }
 }
