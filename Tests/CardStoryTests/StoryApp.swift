@@ -112,7 +112,7 @@ extension PhoneClaims {
             #"{"app":"\#(StoryNode.app)","sub":"\#(user)","device":"\#(device)","#
             + #""exp":\#(now / 1_000 + 600),"topics":[""],"activities":[""]}"#
         let parts = [#"{"alg":"HS256"}"#, payload, "signature"].map {
-            Data($0.utf8).base64EncodedString().replacingOccurrences(of: "=", with: "")
+            String(decoding: Data($0.utf8).base64EncodedData().prefix { $0 != UInt8(ascii: "=") }, as: UTF8.self)
         }
         return try? PhoneToken(parts.joined(separator: ".")).claims(for: StoryNode.app, nowMilliseconds: now)
     }

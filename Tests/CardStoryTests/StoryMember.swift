@@ -3,6 +3,7 @@ import CarillonCoreTypes
 import CarillonDelivery
 import CarillonMembership
 import CarillonPrimitives
+import CarillonRows
 import LiveActivity
 import Wire
 
@@ -83,6 +84,17 @@ import Wire
     /// Looks at full phones less often once nothing happens, or that would be most of a story's turns.
     func slowPolls(quietFor time: Int64) {
         core?.owner.fullPhones.idlePauseMilliseconds = time < Time.minute ? 10 * Time.second : 4 * Time.minute
+    }
+
+    /// Does with full phones what two turns would. Returns false if a card has stopped, or other work is near.
+    func pollsInVain(now: Moment) -> Bool {
+        guard let owner = core?.owner else { return false }
+        owner.context.now = now
+        owner.fullPhones.takeTurn()
+        defer { owner.fullPhones.takeTurn() }
+        // Until a look is due, its deadline hides the later ones.
+        let next = now.bootMilliseconds + Time.second
+        return workDeadline > (owner.fullPhones.deadline < next ? now.bootMilliseconds : next)
     }
 
     func resumeScans() { core?.coordinator?.nextReconcile = .min }

@@ -203,6 +203,11 @@ import Wire
             }
         }
         hasSettled = isServing
+        setAlarm()
+    }
+
+    private func setAlarm() {
+        let now = now
         var deadline = now.bootMilliseconds + Self.sleepMax
         for member in members {
             if hasSettled { member.skipScans() }
@@ -213,7 +218,19 @@ import Wire
         let time = timeline.now + max(deadline, now.bootMilliseconds + 1) - now.bootMilliseconds
         guard time < alarm || alarm <= timeline.now else { return }
         alarm = time
-        timeline.after(time - timeline.now) { [self] in if alarm == time { round() } }
+        timeline.after(time - timeline.now) { [self] in
+            guard alarm == time else { return }
+            if onlyPolls() { setAlarm() } else { round() }
+        }
+    }
+
+    /// Several nodes look at full phones every second, because each probe gives them a second turn. While nothing
+    /// happens, they only take that look, and a whole round once a minute. Returns false if a round is needed.
+    private func onlyPolls() -> Bool {
+        guard members.count > 1, hasSettled, waiting.isEmpty, timeline.now - lastInputAt >= Time.minute,
+            timeline.now - lastRoundAt < Time.minute
+        else { return false }
+        return members.allSatisfy { $0.pollsInVain(now: now) }
     }
 
     private func turn(_ member: StoryMember, now: Moment) {
