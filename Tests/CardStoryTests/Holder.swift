@@ -148,7 +148,8 @@
     private func swipe(_ name: String) {
         guard let match = backend.running(name), let card = handset.runningCards(of: match.number).first else { return }
         // The story does not say what a swipe means while a successor is on the screen or on its way.
-        let isClear = handset.runningCards(of: match.number).count == 1 && !backend.isRestarting(match, for: person)
+        let isRestarting = backend.isRestarting(match, for: person, shownSince: card.startedAt)
+        let isClear = handset.runningCards(of: match.number).count == 1 && !isRestarting
         inspector.disturb(isChoice: true)
         handset.remove(card)
         person.swipe(match.number)

@@ -28,9 +28,10 @@ import Foundation
     private func open(_ name: String) -> Match? { matches.last { $0.name == name && $0.isOpen(at: timeline.now) } }
 
     /// Whether the new card of a restart may not have reached the phone yet.
-    func isRestarting(_ match: Match, for person: Person) -> Bool {
+    func isRestarting(_ match: Match, for person: Person, shownSince: Int64 = .max) -> Bool {
         guard let time = restarts["\(match.number) \(person.user ?? "")"] else { return false }
-        return person.settledSince == nil || timeline.now < time + Person.settlingTime
+        // On a full phone, the card from before the restart stays until the app runs.
+        return person.settledSince == nil || timeline.now < time + Person.settlingTime || shownSince < time
     }
 
     /// Someone who follows within moments of a start counts as waiting for it.
