@@ -134,6 +134,15 @@ import Wire
         row("a fresh list still has it repeated", repeated) { $0.list([:]) }
     }
 
+    @Test func aListThatMayHaveCrossedAnAndroidStartDoesNotProveItLost() {
+        let android = CardRules.showing.with { $0.seen.phone = .android }
+        let row = decisions(android.with { $0.list([:], ago: hour - 15 * second + 1) })
+        row("once it is too old for a repeat", .wait(.shown))
+        row("a later list does", .wait(.startLost)) { $0.seen.reportedAt += 1 }
+        row("an iPhone would have sent another", .wait(.startLost)) { $0.seen.phone = Seen.Capabilities() }
+        row("a fresh one still has it repeated", repeated) { $0.now -= 59 * minute }
+    }
+
     @Test func aCardIsReplaced() {
         decisions(.showing)("after a restart", replaced) { $0.apply(.restarted) }
         let muted = CardRules.onChannel.with { ($0.wanted.choosesChannel, $0.wanted.isMuted) = (true, true) }

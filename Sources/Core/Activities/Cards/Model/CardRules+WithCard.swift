@@ -154,6 +154,9 @@ extension CardRules {
     /// The reason of a card that needs no start.
     private func condition(_ sighting: Sighting) -> CardReason {
         if sighting == .missing {
+            // A list may cross the start, and an app whose start subscribes it sends no other when the card comes.
+            let mayHaveCrossed: Bool = seen.reportedAt < (sent.card?.sentAt ?? 0) + Self.arrivalMilliseconds
+            if mayHaveCrossed, seen.phone.subscribesAtStart, seen.hasToken { return condition(.unknown) }
             let mayHaveComeSince: Bool =
                 seen.hasToken ? seen.phone.subscribesAtStart || awaitsSuccessorToken : sent.phase != .showing(.token)
             return seen.mayLackLaterList && mayHaveComeSince ? condition(.unknown) : .startLost
