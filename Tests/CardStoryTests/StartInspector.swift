@@ -8,6 +8,8 @@
         let isRenewal: Bool
         /// How many starts in a row, this one included, have not become a card.
         var lostCount: Int
+        /// Whether a list came so shortly before the provider took it that the server may have sent it first.
+        let mayPrecedeList: Bool
         var arrivedAt: Int64 = 0
     }
 
@@ -150,10 +152,13 @@
     private func checkNeed(of match: Match) {
         let last = latest[match.number]
         let isRenewal = last.map { renews(match, after: $0) } ?? false
-        let isRepeat = last.map { $0.lostCount > 0 && listedAt > $0.at && timeline.now > $0.at + 10 * Time.second }
+        let isRepeat = last.map {
+            (listedAt > $0.at ? $0.lostCount > 0 : $0.mayPrecedeList) && timeline.now > $0.at + 10 * Time.second
+        }
         latest[match.number] = Start(
             at: timeline.now, isRenewal: isRenewal || isRepeat == true && last?.isRenewal == true,
-            lostCount: (last?.lostCount ?? 0) + 1)
+            lostCount: (last?.lostCount ?? 0) + 1,
+            mayPrecedeList: listedAt > 0 && timeline.now < listedAt + Time.second)
         guard !isRenewal, isRepeat != true else { return }
         let cause = causes.firstIndex { $0.match ?? match.number == match.number && !$0.usedBy.contains(match.number) }
         if let cause {
