@@ -132,6 +132,19 @@ import Wire
         row("it has come since the list", nil) { $0.list([:]) }
     }
 
+    @Test func aChannelCardMakesRoomForTheRepeatOfItsDroppedSuccessor() {
+        let dropped = full(.onChannel, [1: .running]).with {
+            ($0.card.generation, $0.card.sentAt, $0.seen.reportedAt) = (2, now - 5 * second, now - second)
+        }
+        let row = Table(usual: dropped) { $0.decideRemoval(ofCard: 1, isForeign: false) }
+        row("right after the start", .replaced)
+        row("right after a later list", .replaced) { $0.card.sentAt = now - 20 * minute }
+        row("the list is older than the start", nil) { $0.seen.reportedAt = now - minute }
+        row("with room", nil) { $0.seen.isFull = false }
+        row("over the hourly limit", nil) { $0.wanted.isLimited = true }
+        row("the repeat has to pause", nil) { ($0.card.generation, $0.card.repeats) = (5, 3) }
+    }
+
     @Test func aListedCardStopsCounting() {
         let row = Table(usual: .showing) { CardRules.hasStopped(1, listedAt: $0.seen.reportedAt, $0.sent, now: $0.now) }
         row("running", false)

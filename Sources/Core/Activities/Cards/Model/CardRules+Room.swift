@@ -8,6 +8,8 @@ extension CardRules {
     private static let lateArrivalMilliseconds: Int64 = 60_000
     /// A card that was listed past its time limit, or after its successor's start, can go unreported at any moment.
     private static let overdueMilliseconds: Int64 = 300_000
+    /// The longest wait for a quick repeat.
+    private static let repeatMilliseconds: Int64 = 16_000
 
     /// What has to happen before the card's successor can be started; nil if nothing.
     func freeingOwnPlace(_ reason: CardReason) -> CardDecision? {
@@ -19,6 +21,14 @@ extension CardRules {
         if card.isRetired, Self.neverHadToken(sent) { return .wait(.phoneFull) }
         let isEndUnderWay: Bool = card.isRetired && abs(now - sent.since) < Self.endLeadMilliseconds
         return isEndUnderWay ? .wait(reason, until: sent.since + Self.endLeadMilliseconds) : nil
+    }
+
+    /// The app checks its cards right after each list, when the repeat of a dropped start is not due yet.
+    func successorLacksRoom(_ reason: CardReason) -> Bool {
+        guard reason == .startLost, seen.isFull else { return reason == .phoneFull }
+        var later: CardRules = self
+        later.now += Self.repeatMilliseconds
+        return later.decideApartFromEnd().reason == .phoneFull
     }
 
     /// Whether a card that ran at the time of a list has since left its place to other activities.

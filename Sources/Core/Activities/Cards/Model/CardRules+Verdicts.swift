@@ -59,7 +59,7 @@ extension CardRules {
         if wanted.audience == .never { return isForeign ? .notInAudience : nil }
         if wanted.audience == .dropped || wanted.audience == .signedOut { return reason }
         if reason == .dismissed || reason == .endedByApp { return reason }
-        if reason == .phoneFull, wanted.stage == .running, seen.runningGenerations.contains(generation) {
+        if wanted.stage == .running, seen.runningGenerations.contains(generation), successorLacksRoom(reason) {
             return .replaced
         }
         guard let card = sent.card else { return nil }

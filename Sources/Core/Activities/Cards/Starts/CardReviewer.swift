@@ -171,7 +171,10 @@ final class CardReviewer {
             switch decision.action {
             case .wait(let time):
                 let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
-                if isMissing, facts.sent.phase.mayHaveCard, time ?? .max < now + CardRules.freshMilliseconds {
+                // A repeat that only lacks room must not wait again with the cards that compete for its place.
+                let lacksOnlyRoom: Bool = decision.reason == .phoneFull && facts.seen.missingSince != nil
+                let isRepeatNear: Bool = isMissing && time ?? .max < now + CardRules.freshMilliseconds
+                if facts.sent.phase.mayHaveCard, isRepeatNear || lacksOnlyRoom {
                     plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: place)
                 }
                 if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
