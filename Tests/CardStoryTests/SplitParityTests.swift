@@ -104,9 +104,11 @@ import Wire
     }
 
     @Test(arguments: [false, true]) func erasureFindsAGuestAfterASignOutAndInStarts(isSplit: Bool) async throws {
-        let crowd = try await startedCrowd(isSplit: isSplit, of: "")
+        let crowd = try await Crowd(isSplit: isSplit)
         defer { crowd.close() }
+        await crowd.addDevices(of: "")
         await crowd.publish("start", Crowd.attributes, query: "?device=ph0")
+        try await crowd.start()
         await crowd.addDevices(of: "bob", 0..<5)
         await crowd.postEach("devices/remove", of: 2..<5) { Crowd.name("bob", $0) }
         await crowd.postEach("users/erase", of: 0..<5) { #""user":"bob\#($0)""# }
@@ -129,7 +131,7 @@ import Wire
         await crowd.addDevices(of: "", 1..<4, topic: "other")
         await crowd.restartEachNode()
         _ = await crowd.takePushes(.start)
-        await crowd.postEach("devices", of: 1..<4) {
+        await crowd.updateDevices(1..<4) {
             #""user":"ann0","device":"ph\#($0)","add_topics":["red"],"start_token":"\#(Crowd.startToken($0))""#
         }
         #expect(await crowd.takePushes(.start).isEmpty)
@@ -142,9 +144,9 @@ import Wire
     func aSignOutTakesTheCardOfAGuestWhoHadUnfollowed(isSplit: Bool, next: String) async throws {
         let crowd = try await startedCrowd(isSplit: isSplit, of: "")
         defer { crowd.close() }
-        await crowd.postEach("devices") { Crowd.name("", $0) + #","remove_topics":["red"]"# }
+        await crowd.updateDevices { Crowd.name("", $0) + #","remove_topics":["red"]"# }
         await crowd.addDevices(of: "ann", topic: "other")
-        await crowd.wait(Time.minute)
+        await crowd.wait(10 * Time.minute)
         await crowd.postEach("devices/remove") { Crowd.name("ann", $0) + #","end":true"# }
         await crowd.addDevices(of: next)
         #expect(await crowd.takePushes(.start) == Crowd.phones.map(Crowd.startToken))
