@@ -42,6 +42,22 @@ import Wire
         #expect(checks.problemAtRest()?.0 == .cardsAreRenewed)
     }
 
+    @Test func onlyThreeRepeatsExcuseAMissingCard() throws {
+        var world = World(seed: 1, options: SimulationOptions())
+        let story = Story(.renewal, seed: 1, chaosMilliseconds: 15_000, apple: &world.apple)
+        let phone: StoryPhone = try #require(story.phones.first { $0.role == .missesStarts })
+        func start(_ generation: Int) -> StoryPush {
+            push("start", to: phone.startToken, #""attributes":{"carillon":{"generation":\#(generation)}}"#)
+        }
+        phone.start(start(1), apple: &world.apple)
+        for generation in 1...4 {
+            phone.noteOffer(of: start(generation))
+            let problem: String? = CardChecks(story: story).problemAtRest(with: story.activities[1], on: phone)
+            #expect((problem == nil) == (generation == 4), "\(generation)")
+        }
+        #expect(phone.offeredGenerations == [1: 4])
+    }
+
     @Test func datesIdleEndsAndFallbacksAreSent() throws {
         var (world, story, checks) = try run(.lifecycle)
         #expect(checks.lifecycle.dates.count > 10)

@@ -3,6 +3,9 @@ internal import LiveActivity
 /// I34: a phone keeps exactly one current card of each running activity, and renewals do not disturb its user. A full
 /// phone gets no start until one of its cards has ended.
 struct CardChecks {
+    /// Further repeats of a start wait for 15 minutes (Docs/Renewal.md).
+    private static let quickRepeatsMax: UInt16 = 3
+
     let story: Story
 
     func problem(withStart push: StoryPush, of activity: StoryActivity, on phone: StoryPhone) -> String? {
@@ -33,8 +36,8 @@ struct CardChecks {
         guard activity.course == .continues, phone.keeps(activity) else { return nil }
         let cards: [StoryPhone.Card] = phone.cards.filter { $0.activity == activity.index }
         guard let newest = cards.max(by: { $0.generation < $1.generation }) else {
-            // Repeats are limited, so a connection that keeps losing them can use them up.
-            if phone.lostStartCount > 1 { return nil }
+            // A node cannot know that a fault has lost a repeat, and the story ends before the pause after the last.
+            if phone.offeredGenerations[activity.index] ?? 0 > Self.quickRepeatsMax { return nil }
             // A start that may have arrived is repeated only for an app that lists its cards.
             return phone.missed.contains(activity.index) || phone.hasKit && activity.includes(phone)
                 ? "is not started again, though the app lacks it" : nil

@@ -49,8 +49,8 @@ final class StoryPhone {
     let ordinaryToken: String
     private(set) var cards: [Card] = []
     private(set) var missed: Set<Int> = []
-    /// Starts that a sick connection to APNs has lost.
-    var lostStartCount: Int = 0
+    /// By activity: the highest generation that a node has handed to its sender, whether it arrived or not.
+    private(set) var offeredGenerations: [Int: UInt16] = [:]
     /// Lets a full phone report although it has had no start, since faults may have lost them all.
     var mayReport: Bool = false
     private(set) var registeredAt: Int64?
@@ -96,6 +96,11 @@ final class StoryPhone {
     }
 
     // MARK: Pushes
+
+    func noteOffer(of start: StoryPush) {
+        guard let activity = start.activity else { return }
+        offeredGenerations[activity] = max(offeredGenerations[activity] ?? 0, start.generation)
+    }
 
     func start(_ push: StoryPush, apple: inout AppleSide) {
         guard let activity = push.activity, let number = push.number else { return }

@@ -63,6 +63,15 @@ extension World {
         if let problem = story.client.problem { fail(problem.0, node, problem.1) }
     }
 
+    func noteStarts(_ item: PushItem, _ places: [Destination], by node: SimulatedNode, in story: Story) {
+        for token in places where token.kind == .startToken {
+            guard let phone = story.owner(of: String(decoding: token.address, as: UTF8.self)) else { continue }
+            let start = StoryPush(to: phone.startToken, body: item.payload)
+            trace(node, "offers \(phone.user) the start \(start.label?.line ?? "without a label")")
+            phone.noteOffer(of: start)
+        }
+    }
+
     mutating func deliver(_ accepted: PushUnderWay, to story: Story) {
         let (node, address) = (nodes[accepted.node], String(decoding: accepted.destination.address, as: UTF8.self))
         let push = StoryPush(to: address, body: accepted.body, expirationSeconds: accepted.item.expirationSeconds)

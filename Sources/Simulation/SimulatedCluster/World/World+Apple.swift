@@ -43,9 +43,6 @@ extension World {
         if push.destination.kind == .startToken || push.destination.kind == .ordinaryToken {
             scheme.startsSufferedAt.append(time)
         }
-        if push.destination.kind == .startToken {
-            story?.owner(of: String(decoding: push.destination.address, as: UTF8.self))?.lostStartCount += 1
-        }
         switch sickness {
         case .swallows: break
         case .responds500: refuse(push, 500, "InternalServerError")

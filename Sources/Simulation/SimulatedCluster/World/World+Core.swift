@@ -141,6 +141,7 @@ extension World {
             notePartition(of: item, node)
             if !item.isRecall { spend(node, item, places, now) }
             noteLateOffer(item, places)
+            if let story, !item.isRecall { noteStarts(item, places, by: node, in: story) }
             if scheme.plan == .fallbacks { noteAlertOffer(item, places) }
             post(.offer(item, places), toLoopOf: node)
         case .withdraw(let tickets):
