@@ -42,11 +42,13 @@ extension Code {
     /// The instance has ended.
     public static let ended = Code(
         "CRL-P109", "ended", "This instance has ended and accepts no more events.",
-        "Drop a request that is only late. To reuse the name, publish a start or update with `begin` (`--begin`) "
-            + "instead of `instance`, and give later requests the `instance` of its ack.")
+        "Drop a request that is only late. To reuse the name, publish a start with `replace` or an update with "
+            + "`begin`, and no `instance`. Later requests omit `instance`, or give that of the ack.")
     /// Nothing is known of the key or event asked for.
     public static let unknownKey = Code(
-        "CRL-P110", "unknown-key", "The channel, activity or event was not found.", "Check the app, name and instance.")
+        "CRL-P110", "unknown-key", "The channel, activity or event was not found.",
+        "Check the app and name. An activity is forgotten `activity_keep_ms` after its end, and only its latest "
+            + "instance can be read.")
     /// The command of the header is not known.
     public static let unknownCommand = Code(
         "CRL-P111", "unknown-command", "The command is unknown.", "See the commands in Docs/Protocol/Producer.md.")
@@ -93,7 +95,7 @@ extension Code {
     public static let dismissed = Code(
         "CRL-P121", "dismissed", "The user dismissed this activity, so it is not restarted on that device.",
         "If the user wants it back, restart their card (this needs `identify_cards`), or let the app start it and "
-            + "register its update token.")
+            + "register its update token. For a new run under the same name, publish the start with `replace`.")
     /// The owner of the key's shard changes.
     public static let shardMoves = Code(
         "CRL-P122", "shard-moves",
@@ -170,6 +172,11 @@ extension Code {
         "The start has no link in the attribute that `card_attribute` names, so a tap may not open the right screen.",
         "Set that attribute to the link that the card should open.")
 
+    /// A warning: an update has replaced one that was scheduled for later.
+    public static let scheduleDropped: Code = Code(
+        "CRL-P141", "schedule-dropped", "The update has replaced a scheduled update, which will not be sent.",
+        "Publish future states in a `timeline`, which later updates leave in place.")
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -177,6 +184,6 @@ extension Code {
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
-        tooLargeForFCM, startWithoutLink,
+        tooLargeForFCM, startWithoutLink, scheduleDropped,
     ]
 }

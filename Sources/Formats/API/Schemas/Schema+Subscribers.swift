@@ -60,18 +60,19 @@ extension Schema {
             "id": .text, "not_before_ms": .integer, "topic_count": .integer, "recipient_count": .integer,
             "topics": .list(.text), "recipients": .list(recipient),
         ])
+    private static let endsAt: Schema = Schema.integer.meaning("When its scheduled end is due.")
     static let activity: Schema = .object(
         "Activity", ["app": .text, "activity": .text, "state": .text, "instance": .integer],
         optional: [
             "event": .text, "token_count": .integer, "scheduled_count": .integer, "tokens": .list(token),
-            "starts": .list(start), "scheduled": .list(scheduled), "funnel": funnel,
+            "starts": .list(start), "scheduled": .list(scheduled), "funnel": funnel, "ends_at_ms": endsAt,
         ])
     private static let listed: Schema = .object(
         "ListedActivity",
         [
             "activity": .text, "status": .text, "instance": .integer, "updated_at_ms": .integer,
             "token_count": .integer, "scheduled_count": .integer, "scheduled": .list(scheduled),
-        ])
+        ], optional: ["ends_at_ms": endsAt])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])
     static let changedCards: Schema = .object("ChangedCards", ["devices": .integer])
     static let changedStarts: Schema = .object("ChangedStarts", ["starts": .integer])

@@ -28,6 +28,8 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var scheduledCount: Int = 0
         /// The earliest 20 of them.
         public package(set) var scheduled: [ScheduledStartView] = []
+        /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
+        public package(set) var endsAtMilliseconds: Int64?
 
         package init(activity: String, instance: UInt32, status: String) {
             (self.activity, self.instance, self.status) = (activity, instance, status)
@@ -39,14 +41,17 @@ public struct ActivityList: Hashable, Sendable {
             updatedAtMilliseconds = json["updated_at_ms"]?.integer ?? 0
             (tokenCount, scheduledCount) = (json.number("token_count"), json.number("scheduled_count"))
             scheduled = (json["scheduled"]?.array ?? []).map(ScheduledStartView.init)
+            endsAtMilliseconds = json["ends_at_ms"]?.integer
         }
 
         var json: JSONValue {
-            [
+            let fields: JSONValue = [
                 "activity": .string(activity), "instance": .count(instance), "status": .string(status),
                 "updated_at_ms": .integer(updatedAtMilliseconds), "token_count": .count(tokenCount),
                 "scheduled_count": .count(scheduledCount), "scheduled": .array(scheduled.map(\.json)),
             ]
+            guard let endsAtMilliseconds, case .object(let members) = fields else { return fields }
+            return .object(members + [JSONValue.Member("ends_at_ms", .integer(endsAtMilliseconds))])
         }
 
         /// The approximate size as JSON. Escapes can at most double it.

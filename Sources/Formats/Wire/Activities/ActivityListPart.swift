@@ -4,7 +4,7 @@ package import LiveActivity
 package struct ActivityListPart: Hashable, Sendable {
     package struct Item: Hashable, Sendable {
         let shard: UInt16
-        let entry: ActivityList.Entry
+        package var entry: ActivityList.Entry
 
         package init(shard: UInt16, _ entry: ActivityList.Entry) { (self.shard, self.entry) = (shard, entry) }
 

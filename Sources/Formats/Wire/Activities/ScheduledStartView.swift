@@ -18,12 +18,12 @@ public struct ScheduledStartView: Hashable, Sendable {
     public let id: String
     /// When it is due, in milliseconds since 1970.
     public let notBeforeMilliseconds: Int64
-    /// The first five topics.
-    public let topics: [String]
+    /// The first five topics, without those that the caller may not see.
+    public private(set) var topics: [String]
     /// How many topics it has.
     public let topicCount: Int
-    /// The first five users and devices.
-    public let recipients: [Recipient]
+    /// The first five users and devices, without those that the caller may not see.
+    public private(set) var recipients: [Recipient]
     /// How many users and devices it names.
     public let recipientCount: Int
 
@@ -47,6 +47,12 @@ public struct ScheduledStartView: Hashable, Sendable {
         recipients = (json["recipients"]?.array ?? []).map {
             Recipient(user: $0.word("user"), device: $0.word("device"))
         }
+    }
+
+    /// Removes the other names. The counts still include them.
+    package mutating func keep(users isUserShown: (String) -> Bool, topics isTopicShown: (String) -> Bool) {
+        recipients.removeAll { !isUserShown($0.user) }
+        topics.removeAll { !isTopicShown($0) }
     }
 
     package var json: JSONValue {

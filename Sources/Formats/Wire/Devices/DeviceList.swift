@@ -68,14 +68,19 @@ public struct RemovedDevices: Hashable, Sendable {
     public let devices: Int
     /// How many push-to-start and ordinary tokens they lost. Update tokens are not counted.
     public let tokens: Int
+    /// Whether anything was removed, update tokens included.
+    public package(set) var changed: Bool
 
-    package init(devices: Int, tokens: Int) { (self.devices, self.tokens) = (devices, tokens) }
+    package init(devices: Int, tokens: Int) {
+        (self.devices, self.tokens, changed) = (devices, tokens, devices + tokens > 0)
+    }
 
     package init(_ json: JSONValue) {
         self.init(devices: json.number("devices"), tokens: json.number("tokens_removed"))
+        if json["changed"]?.bool == true { changed = true }
     }
 
     package var json: JSONValue {
-        ["devices": .count(devices), "tokens_removed": .count(tokens), "changed": .bool(devices + tokens > 0)]
+        ["devices": .count(devices), "tokens_removed": .count(tokens), "changed": .bool(changed)]
     }
 }

@@ -24,6 +24,8 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var scheduledCount: Int = 0
     /// The earliest 20 of them.
     public var scheduled: [ScheduledStartView] = []
+    /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
+    public var endsAtMilliseconds: Int64?
 
     /// Makes the message.
     public init(
@@ -51,6 +53,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         scheduledCount = Int(try header.count("scheduled_count"))
         scheduled = try header.trees("scheduled", entries: ProducerProtocol.activityEntriesMax)
             .map(ScheduledStartView.init)
+        endsAtMilliseconds = try header.integer("ends_at_ms", in: 0...Int64.max)
     }
 
     func write(_ header: inout HeaderWriter) {
@@ -62,6 +65,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         if let funnel { header.json("funnel", funnel.json.line) }
         header.count("scheduled_count", Int64(scheduledCount))
         if !scheduled.isEmpty { header.json("scheduled", JSONValue.array(scheduled.map(\.json)).line) }
+        if let endsAtMilliseconds { header.integer("ends_at_ms", endsAtMilliseconds) }
         if !tokens.isEmpty { header.objects("tokens", tokens) { $1.write(&$0) } }
         if !starts.isEmpty { header.objects("starts", starts) { $1.write(&$0) } }
     }

@@ -21,6 +21,8 @@ package struct ActivityResponse: Hashable, Sendable {
     package var funnel: StartFunnel?
     package var scheduled: [ScheduledStartView] = []
     package var scheduledCount: Int = 0
+    /// When its scheduled end is due, in milliseconds since 1970.
+    package var endsAt: Int64?
 
     package init(
         key: Key, event: EventKind? = nil, tokenCount: Int, tokens: [ActivityToken], starts: [ActivityStart],

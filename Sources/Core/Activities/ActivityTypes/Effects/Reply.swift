@@ -59,6 +59,8 @@ package struct Acknowledgement: Hashable, Sendable {
     package var isRepeated: Bool
     /// Whether a start has begun a new instance shortly after an end without asking for one, and so may be a late one.
     package var reopensActivity: Bool = false
+    /// Whether an update has replaced one that was not due yet.
+    package var dropsScheduledEvent: Bool = false
     /// What has become of it so far: `accepted` unless repeated.
     package var outcome: EventOutcome
 

@@ -14,6 +14,8 @@ package struct ScheduleInput: Hashable, Sendable {
     package var key: Key
     /// Nil means all scheduled starts of the activity.
     package var eventID: [UInt8]?
+    /// The caller, who must be allowed to make a start in order to move it. Empty if that is checked already.
+    package var producer: [UInt8] = []
 
     package init(origin: UInt64, _ operation: Operation, key: Key, eventID: [UInt8]? = nil) {
         (self.origin, self.operation, self.key, self.eventID) = (origin, operation, key, eventID)

@@ -31,6 +31,8 @@ package struct EventRecordFields: Hashable {
         package static let unstored: Flags = Flags(rawValue: 4)
         /// An update or end whose alert also goes to the devices without a card.
         package static let fallback: Flags = Flags(rawValue: 8)
+        /// The first event of an instance that has replaced a running one.
+        package static let replacement: Flags = Flags(rawValue: 64)
     }
 
     package var version = Version(epoch: 0, sequence: 0)
