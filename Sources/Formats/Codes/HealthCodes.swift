@@ -128,6 +128,11 @@ extension Code {
     public static let coordinatorMissing = condition(
         112, "coordinator-missing", "The cluster has no coordinator. Shards cannot move and leases expire.",
         "Start the voters. If half or more have lost their disks, run carillon cluster recover --name NAME.")
+    /// All voters may be running, and waiting does not help.
+    public static let quorumLost: Code = condition(
+        178, "quorum-lost", "Too many voters run on empty data directories, so no coordinator can be elected.",
+        "If their volumes still exist, mount them and restart these nodes. Otherwise stop all nodes and run carillon "
+            + "cluster recover --name NAME on a survivor: see 'Lost quorum' in Docs/Recovery.md.")
     /// The nodes disagree about the result of the last election.
     public static let coordinatorsDiffer = condition(
         113, "coordinators-differ", "The nodes report different coordinators.",
@@ -471,7 +476,7 @@ extension Code {
         linkMissing, nodeUnheard,
         nodeUnasked, nodeAbsent, linkSick, linkSlow, nodeStranded, historiesDiffer, voteDamaged,
         nodeLeftBehind, nodeOutdated,
-        clusterUnmade, clustersDiffer, coordinatorMissing,
+        clusterUnmade, clustersDiffer, quorumLost, coordinatorMissing,
         coordinatorsDiffer, votersMissing, voterAlone, leaseMissing, shardsUnserved, shardsStuck, shardsUnread,
         appUnserved, appMissing, eventsWithheld,
         shardsLost, copiesMissing, copiesFew, zoneShared,
