@@ -366,7 +366,7 @@ extension Code {
             + "Docs/Backup.md.", isWarning: true)
     /// The option `--restored` is meant for a single start.
     public static let restoredStart = condition(
-        145, "restored-start", "A node was started with --restored and does not send previously stored events.",
+        145, "restored-start", "A node was started with --restored and does not send events that were due before.",
         "Remove --restored before the next restart, or the events pending at that time are skipped too.",
         isWarning: true)
 

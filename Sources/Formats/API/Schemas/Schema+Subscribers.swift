@@ -67,12 +67,13 @@ extension Schema {
             "event": .text, "token_count": .integer, "scheduled_count": .integer, "tokens": .list(token),
             "starts": .list(start), "scheduled": .list(scheduled), "funnel": funnel, "ends_at_ms": endsAt,
         ])
+    private static let lostPlan: Schema = .object("LostPlan", ["kind": .text, "id": .text, "due_at_ms": .integer])
     private static let listed: Schema = .object(
         "ListedActivity",
         [
             "activity": .text, "status": .text, "instance": .integer, "updated_at_ms": .integer,
             "token_count": .integer, "scheduled_count": .integer, "scheduled": .list(scheduled),
-        ], optional: ["ends_at_ms": endsAt])
+        ], optional: ["ends_at_ms": endsAt, "lost_count": .integer, "lost": .list(lostPlan), "is_channel": .flag])
     static let activityPage: Schema = .object("ActivityPage", ["activities": .list(listed), "next": next])
     static let changedCards: Schema = .object("ChangedCards", ["devices": .integer])
     static let changedStarts: Schema = .object("ChangedStarts", ["starts": .integer])

@@ -10,6 +10,8 @@ public struct ActivityList: Hashable, Sendable {
         case live
         /// Its latest instance has ended.
         case ended
+        /// A recovery or restore has dropped something that was scheduled for it, and it was not published again.
+        case lost
     }
 
     /// The latest instance of an activity.
@@ -28,6 +30,12 @@ public struct ActivityList: Hashable, Sendable {
         public package(set) var scheduledCount: Int = 0
         /// The earliest 20 of them.
         public package(set) var scheduled: [ScheduledStartView] = []
+        /// How many scheduled starts, events and timeline entries a recovery or restore has dropped.
+        public package(set) var lostCount: Int = 0
+        /// The earliest 20 of them.
+        package var lost: [PlanView] = []
+        /// Whether the name is that of a channel. Only the status `lost` lists channels.
+        public package(set) var isChannel: Bool = false
         /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
         public package(set) var endsAtMilliseconds: Int64?
 
@@ -41,6 +49,8 @@ public struct ActivityList: Hashable, Sendable {
             updatedAtMilliseconds = json["updated_at_ms"]?.integer ?? 0
             (tokenCount, scheduledCount) = (json.number("token_count"), json.number("scheduled_count"))
             scheduled = (json["scheduled"]?.array ?? []).map(ScheduledStartView.init)
+            (lostCount, isChannel) = (json.number("lost_count"), json["is_channel"]?.bool == true)
+            lost = (json["lost"]?.array ?? []).map { PlanView($0) }
             endsAtMilliseconds = json["ends_at_ms"]?.integer
         }
 
@@ -50,12 +60,19 @@ public struct ActivityList: Hashable, Sendable {
                 "updated_at_ms": .integer(updatedAtMilliseconds), "token_count": .count(tokenCount),
                 "scheduled_count": .count(scheduledCount), "scheduled": .array(scheduled.map(\.json)),
             ]
-            guard let endsAtMilliseconds, case .object(let members) = fields else { return fields }
-            return .object(members + [JSONValue.Member("ends_at_ms", .integer(endsAtMilliseconds))])
+            var members: [JSONValue.Member] = fields.object ?? []
+            if let endsAtMilliseconds { members.append(.init("ends_at_ms", .integer(endsAtMilliseconds))) }
+            if lostCount > 0 {
+                members += [.init("lost_count", .count(lostCount)), .init("lost", .array(lost.map(\.json)))]
+            }
+            if isChannel { members.append(.init("is_channel", .bool(true))) }
+            return .object(members)
         }
 
         /// The approximate size as JSON. Escapes can at most double it.
-        package var byteCount: Int { scheduled.reduce(160 + activity.utf8.count) { $0 + $1.json.line.utf8.count } }
+        package var byteCount: Int {
+            (scheduled.map(\.json) + lost.map(\.json)).reduce(160 + activity.utf8.count) { $0 + $1.line.utf8.count }
+        }
     }
 
     /// The activities of this page, by name. The pages themselves are in no useful order.

@@ -8,7 +8,9 @@ package struct ActivityListPart: Hashable, Sendable {
 
         package init(shard: UInt16, _ entry: ActivityList.Entry) { (self.shard, self.entry) = (shard, entry) }
 
-        var place: ActivityListing.Cursor { ActivityListing.Cursor(shard: shard, name: Array(entry.activity.utf8)) }
+        var place: ActivityListing.Cursor {
+            ActivityListing.Cursor(shard: shard, name: Array(entry.activity.utf8), isChannel: entry.isChannel)
+        }
     }
 
     package var items: [Item] = []

@@ -7,7 +7,10 @@ package struct ActivityListing: Hashable, Sendable {
         package let shard: UInt16
         package let name: [UInt8]
 
-        package init(shard: UInt16, name: [UInt8] = []) { (self.shard, self.name) = (shard, name) }
+        /// A channel follows the activity of the same name.
+        package init(shard: UInt16, name: [UInt8] = [], isChannel: Bool = false) {
+            (self.shard, self.name) = (shard, isChannel ? name + [0] : name)
+        }
 
         /// Reads the shard, a dot, and the name in hexadecimal digits.
         package init?(_ text: String) {

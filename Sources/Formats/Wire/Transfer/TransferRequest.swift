@@ -67,6 +67,10 @@ package struct ImportResult: Hashable, Sendable {
     package var lines: BulkResult = BulkResult()
     /// The lines that this node has not applied. They are to be sent again, in their order.
     package var remaining: [Int] = []
+    package var plans: [ImportedPlan] = []
+
+    /// Once it has this many plans, the further lines remain, so that the response fits a document.
+    package static let plansMax: Int = 2_000
 
     package init() {}
 
@@ -74,10 +78,12 @@ package struct ImportResult: Hashable, Sendable {
         guard let json = response.devicesDocument, let lines = json["lines"], let rest = json["remaining"]?.array
         else { return nil }
         (self.lines, remaining) = (BulkResult(lines), rest.compactMap(\.integer).map { Int($0) })
+        plans = (json["plans"]?.array ?? []).map(ImportedPlan.init)
     }
 
     package func response(sequence: Int64) -> GatewayMessage {
         let rest: [JSONValue] = remaining.sorted().map { .count($0) }
-        return GatewayMessage(devices: ["lines": lines.json, "remaining": .array(rest)], sequence: sequence)
+        let json: JSONValue = ["lines": lines.json, "remaining": .array(rest), "plans": .array(plans.map(\.json))]
+        return GatewayMessage(devices: json, sequence: sequence)
     }
 }

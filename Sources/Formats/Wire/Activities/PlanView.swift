@@ -1,0 +1,53 @@
+package import LiveActivity
+
+/// Something that was acknowledged for a later time, as a recovery or an import names it.
+package struct PlanView: Hashable, Sendable {
+    package enum Kind: String, Sendable {
+        case start, update, end
+        /// An entry of a timeline.
+        case timeline
+    }
+
+    /// With this bound, an activity's entry stays small.
+    package static let listedMax: Int = 20
+
+    package let kind: Kind
+    /// The event's ID.
+    package let id: String
+    /// In milliseconds since 1970.
+    package let dueAt: Int64
+
+    package init(_ kind: Kind, id: [UInt8], dueAt: Int64) {
+        (self.kind, self.id, self.dueAt) = (kind, String(decoding: id, as: UTF8.self), dueAt)
+    }
+
+    package init(_ event: EventKind, id: [UInt8], dueAt: Int64) {
+        self.init(Kind(rawValue: event.name) ?? Kind.update, id: id, dueAt: dueAt)
+    }
+
+    package init(_ json: JSONValue) {
+        (kind, id) = (Kind(rawValue: json.word("kind")) ?? .update, json.word("id"))
+        dueAt = json["due_at_ms"]?.integer ?? 0
+    }
+
+    package var json: JSONValue { ["kind": .string(kind.rawValue), "id": .string(id), "due_at_ms": .integer(dueAt)] }
+}
+
+/// What an import has done with a plan of its file.
+package struct ImportedPlan: Hashable, Sendable {
+    /// The line in the batch, counted from 1.
+    package let line: Int
+    package let plan: PlanView
+    /// Whether it will not be sent. Otherwise the import has revived it.
+    package let isLost: Bool
+
+    package init(line: Int, _ plan: PlanView, isLost: Bool) {
+        (self.line, self.plan, self.isLost) = (line, plan, isLost)
+    }
+
+    init(_ json: JSONValue) {
+        self.init(line: json.number("line"), PlanView(json["plan"] ?? .null), isLost: json["lost"]?.bool == true)
+    }
+
+    var json: JSONValue { ["line": .count(line), "plan": plan.json, "lost": .bool(isLost)] }
+}
