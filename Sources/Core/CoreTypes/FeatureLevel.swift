@@ -58,6 +58,9 @@ extension FeatureLevel {
         case placementCommands
         /// The higher defaults of the `limits` settings.
         case raisedLimits
+        /// Starts with `replace`.
+        case replacingStarts
+        case timelines
         case tokenEnvironments
         /// Export and import.
         case transfer
@@ -71,7 +74,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
-            case .fullPhones, .guestErasure, .partitionParity, .waitTimes: .release05
+            case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }
     }

@@ -16,6 +16,7 @@ struct EventReview {
     /// The report for the activity, if the event is for a channel and an activity.
     private let second: PayloadReport?
     private let localized: LocalizedStart?
+    private let timeline: TimelineReview?
 
     /// As long as the channel IDs that APNs issues.
     private static let sampleChannelID: [UInt8] = [UInt8](repeating: UInt8(ascii: "A"), count: 24)
@@ -39,6 +40,7 @@ struct EventReview {
         }
         // Update tokens have a smaller size limit than channels, and the activity may have another schema.
         second = publish.activity.map { lint($0, as: .device) }
+        timeline = TimelineReview(publish, app: app, linters, nowMilliseconds: nowMilliseconds)
     }
 
     /// Whether the header, or else the payload, says that this is a start.
@@ -66,6 +68,13 @@ struct EventReview {
         if event == .update, layout.hasAlert, publish.hasAudience, let field = audienceField {
             return badField(field, "An update with an alert cannot have `\(field)`, because it alerts every subscriber")
         }
+        if publish.replace, event != .start {
+            return badField("replace", "Only a start can have `replace`, and this is an \(event.name)")
+        }
+        if publish.replace, publish.target.instance != nil {
+            return badField("replace", "A start with `replace` cannot have `instance`, because it begins the next one")
+        }
+        if let nack = timeline?.refusal(on: event) { return .refused(nack) }
         return isStart ? verdict(ofStart: layout) : .accepted(Inspection(event: event, layout: layout))
     }
 
@@ -106,8 +115,10 @@ struct EventReview {
     /// The event without the fields that do not apply to it.
     var routed: Publish {
         let ignoresAudience: Bool = !isStart && audienceField != nil
-        guard ignoresAudience || rewrittenPayload != nil else { return publish }
+        guard ignoresAudience || rewrittenPayload != nil || timeline != nil else { return publish }
         var event: Publish = publish
+        // An end clears the timeline anyway.
+        event.timeline = report.event == .end ? nil : timeline?.routed
         if let rewrittenPayload { event.payload = rewrittenPayload }
         if ignoresAudience { (event.user, event.device, event.fallback) = ("", "", false) }
         return event
@@ -132,12 +143,15 @@ struct EventReview {
         if isStart, let linkAttribute, !hasLink(in: linkAttribute) {
             warnings.append(WireFinding(warning: .startWithoutLink, at: "aps.attributes.\(linkAttribute)"))
         }
+        if report.hasRootTimeline { warnings.append(WireFinding(warning: .timelineInPayload, at: "timeline")) }
         var findings = report.findings
         if let second { findings += second.findings.filter { !report.findings.contains($0) } }
         for finding in findings where finding.severity == .warning && warnings.count < ProducerProtocol.findingsMax {
             warnings.append(WireFinding(finding, in: publish.payload))
         }
-        return warnings
+        guard let timeline else { return warnings }
+        warnings += timeline.warnings(after: rewrittenPayload ?? publish.payload, reachesAndroid: reachesAndroid)
+        return Array(warnings.prefix(ProducerProtocol.findingsMax))
     }
 
     private func hasLink(in attribute: String) -> Bool {
@@ -170,22 +184,32 @@ struct EventReview {
     }
 
     private func refusal(_ report: PayloadReport) -> Nack? {
+        Nack(linting: publish.payload, report, sequence: publish.sequence)
+    }
+}
+
+extension Nack {
+    /// Returns nil if the report has no error. `entry` is the index of a timeline entry.
+    init?(linting payload: [UInt8], _ report: PayloadReport, entry: Int? = nil, sequence: Int64) {
         guard let error = report.firstError else { return nil }
+        let field: String = entry.map { TimelineEntry.path($0) } ?? ""
+        let subject: String = entry == nil ? "The payload" : "The payload of \(field)"
         let place = error.path.isEmpty ? "" : " at \(error.path.fittingAHeader)"
-        return Nack(
-            error.code == .bodyTooLarge ? .tooLarge : .lintFailed, sequence: publish.sequence,
-            detail: "The payload breaks the rule \(error.code.slug)\(place)",
-            findings: report.findings.map { WireFinding($0, in: publish.payload) })
+        self.init(
+            error.code == .bodyTooLarge ? .tooLarge : .lintFailed, sequence: sequence,
+            detail: "\(subject) breaks the rule \(error.code.slug)\(place)", field: field,
+            findings: report.findings.map { WireFinding($0, in: payload, entry: entry) })
     }
 }
 
 extension WireFinding {
-    fileprivate init(_ finding: Finding, in payload: [UInt8]) {
+    init(_ finding: Finding, in payload: [UInt8], entry: Int? = nil) {
+        let path: String = entry.map { TimelineEntry.path($0, finding.path) } ?? finding.path
         let place = JSONLocation(of: finding.offset, in: payload.span)
         let text = finding.detail.isEmpty ? finding.code.meaning : finding.detail
         self.init(
             rule: finding.code.slug, severity: Severity(rawValue: finding.severity.name) ?? .error,
-            path: finding.path.fittingAHeader, text: text.fittingAHeader, line: UInt32(clamping: place.line),
+            path: path.fittingAHeader, text: text.fittingAHeader, line: UInt32(clamping: place.line),
             column: UInt32(clamping: place.column))
     }
 

@@ -7,6 +7,11 @@ package import Wire
 /// Ingest: finds the caller's session, checks rights and limits, and lints events. Each message is then refused,
 /// answered or passed to Route.
 extension Gateway {
+    private static let capabilities: [String] = [
+        "receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices",
+        Publish.timelineCapability, Publish.replaceCapability,
+    ]
+
     /// Handles a connection's message or its decoding error. `who` is called only for a `hello` or a connection without
     /// a session. It must return nil if the connection has closed, since a session opened then would never be ended.
     /// A listener in which messages wait says `since` when, in milliseconds since boot.
@@ -154,8 +159,7 @@ extension Gateway {
                     sequence: hello.sequence, node: settings.node, software: settings.software,
                     cluster: settings.cluster, producer: session.user, role: role.rawValue,
                     credit: backpressure.credit,
-                    capabilities: ["receipts", "tokens", "channels", "batch", "starts", Audience.capability, "devices"])
-            ),
+                    capabilities: Self.capabilities)),
             to: session.connection)
     }
 
@@ -279,10 +283,11 @@ extension Gateway {
 }
 
 extension ProducerMessage {
-    /// Whether it must be refused when it is late. Neither a start nor an event with a revision undoes a newer state.
+    /// Whether it must be refused when it is late. An event with a revision undoes no newer state, and a start only
+    /// if it replaces the run.
     var mayUndoLaterOne: Bool {
         guard case .publish(let publish) = self else { return dependsOnOrder }
-        return publish.revision == nil && !publish.isPushToStart
+        return publish.replace || publish.revision == nil && !publish.isPushToStart
     }
 
     /// Whether its effect depends on its order among its caller's requests.

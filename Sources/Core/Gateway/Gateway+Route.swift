@@ -99,6 +99,7 @@ extension Gateway {
         (input.keysMax, input.startsMax) = (limits.names, limits.updateTokens)
         input.channelsMax = limits.channels
         input.lifecycle = publish.lifecycle
+        (input.timeline, input.replaces) = (publish.timeline, publish.replace)
         input.wantsFallback = publish.fallback && inspection.event != .start && inspection.layout.hasAlert
         input.setTargets(of: publish, inspection)
         return input

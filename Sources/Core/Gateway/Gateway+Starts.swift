@@ -39,21 +39,30 @@ extension Gateway {
             && topics.allSatisfy { access.allowsForwarded(user: user, app: app, startsTopic: Array($0.utf8)) }
     }
 
-    /// Refuses lists, translations and lifecycle fields while the owner may be a node that would ignore them.
+    /// Refuses an event while its owner may be a node that would ignore a part of it.
     func refusal(beforeUpgrade publish: Publish, _ inspection: Inspection, _ core: NodeCore, now: Moment) -> Nack? {
-        let hasAudience: Bool = publish.audience != nil || !inspection.alerts.isEmpty
-        let lacksLifecycle: Bool = !publish.lifecycle.isEmpty && !core.featureLevel.supports(.lifecycleFields)
-        guard lacksLifecycle || hasAudience && !core.featureLevel.supports(.audiences) else { return nil }
+        guard let detail = Self.upgradeNeeded(by: publish, inspection, at: core.featureLevel) else { return nil }
         // A node that has just started does not know the cluster's version yet.
         if case .nowhere(let fault) = core.route(publish.target.name, now: now) {
             let retry: Int64? = fault.code.retryable ? Self.moveRetryMilliseconds : nil
             return Nack(fault.code, sequence: publish.sequence, detail: fault.detail, retryMilliseconds: retry)
         }
-        let subject: String =
-            publish.lifecycle.isEmpty
-            ? "A start with topics, several recipients or localized alerts" : "An event with lifecycle fields"
-        let detail: String = "\(subject) needs every node to be newer than 0.2"
         return Nack(.upgradeIncomplete, sequence: publish.sequence, detail: detail, retryMilliseconds: 1000)
+    }
+
+    private static func upgradeNeeded(by publish: Publish, _ inspection: Inspection, at level: FeatureLevel) -> String?
+    {
+        if publish.timeline != nil, !level.supports(.timelines) {
+            return "An event with `timeline` needs every node to be newer than 0.4"
+        }
+        if publish.replace, !level.supports(.replacingStarts) {
+            return "A start with `replace` needs every node to be newer than 0.4"
+        }
+        if !publish.lifecycle.isEmpty, !level.supports(.lifecycleFields) {
+            return "An event with lifecycle fields needs every node to be newer than 0.2"
+        }
+        guard publish.audience != nil || !inspection.alerts.isEmpty, !level.supports(.audiences) else { return nil }
+        return "A start with topics, several recipients or localized alerts needs every node to be newer than 0.2"
     }
 }
 

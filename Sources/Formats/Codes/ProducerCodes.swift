@@ -177,6 +177,18 @@ extension Code {
         "CRL-P141", "schedule-dropped", "The update has replaced a scheduled update, which will not be sent.",
         "Publish future states in a `timeline`, which later updates leave in place.")
 
+    /// A warning: a timeline entry is due already.
+    public static let timelineInPast: Code = Code(
+        "CRL-P150", "timeline-in-past",
+        "The entry's time has passed, so it is due at once. Of several such entries, only the last is published.",
+        "Leave out the entries whose time has passed, or check the backend's clock.")
+
+    /// A warning: the payload has a `timeline` beside `aps`.
+    public static let timelineInPayload: Code = Code(
+        "CRL-P151", "timeline-in-payload",
+        "A `timeline` inside the payload is sent to the phones as data, and schedules nothing.",
+        "To schedule it, put `timeline` beside `payload`, as in `{\"payload\":{\"aps\":…},\"timeline\":[…]}`.")
+
     /// Area P: what the producer protocol may answer.
     static let producerCodes: [Code] = [
         malformed, unsupportedVersion, unknownApp, notAllowed, unknownChannel, lintFailed, tooLarge, overloaded,
@@ -184,6 +196,6 @@ extension Code {
         helloRequired, noAnswer, refusedConnection, clientClosed, badEndpoint,
         dismissed, shardMoves, producerLimit, reusedID, noCoordinator, outOfResources, audienceIgnored,
         inputPushChannelUnknown, channelOtherEnvironment, memoryLimit, upgradeIncomplete, activityReopened,
-        tooLargeForFCM, startWithoutLink, scheduleDropped,
+        tooLargeForFCM, startWithoutLink, timelineInPast, timelineInPayload, scheduleDropped,
     ]
 }

@@ -8,7 +8,7 @@ public enum ProducerProtocol {
     public static let framesMax = 3
     /// Most publishes and registrations in one `batch`.
     public static let batchItemsMax = 128
-    /// Most frames of a `batch`, the routing identity not counted: tag, header, and at most two for each item.
+    /// Most frames of a `batch`, the routing identity not counted: enough for full batches without timelines.
     public static let batchFramesMax = 2 + 2 * batchItemsMax
     /// Most frames read from a request. The extra frame lets an overlong request be recognised and refused with its
     /// sequence number.

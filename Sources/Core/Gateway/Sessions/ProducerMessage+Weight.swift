@@ -10,7 +10,7 @@ extension ProducerMessage {
         case .channel: 500
         case .placement: 2_500
         case .activity: 10
-        case .publish(let publish): 1 + (publish.audience?.count ?? 0) / 10
+        case .publish(let publish): 1 + (publish.audience?.count ?? 0) / 10 + (publish.timeline?.count ?? 0)
         case .devices(let request) where request.listing != nil: 1_000
         case .devices(let request):
             if case .list(_, _, let limit) = request.action { 1 + limit / 10 } else { 1 + lineCount / 25 }

@@ -14,6 +14,9 @@ public struct APIRequest: Sendable {
     /// Longest body that it takes, in bytes.
     public var bodyBytesMax: Int { route.bodyBytesMax }
 
+    /// What to reserve at first for a body of unknown length, if most are far below the limit.
+    package var usualBodyBytes: Int? { route.takesEventID ? ProducerProtocol.payloadBytesMax : nil }
+
     /// Finds the route for a method and path. A failure carries the answer to send.
     public static func find(method sentMethod: String, target sentTarget: String) -> Result<APIRequest, Refused> {
         guard let target = HTTPTarget(sentTarget) else { return .failure(Refused(noRouteFor: sentMethod, sentTarget)) }
@@ -169,7 +172,7 @@ public struct APIRequest: Sendable {
             if let refusal = member.write(value, into: &json) { return .failure(Refused(refusal)) }
         }
         if let refusal = audience.write(into: &json) { return .failure(Refused(refusal)) }
-        var frames = [ProducerProtocol.tag]
+        var payloads: [[UInt8]] = []
         switch route.body {
         case .none, .lines, .source, .envelope: break
         case .payload:
@@ -183,13 +186,15 @@ public struct APIRequest: Sendable {
                     Refused(HTTPResponse(refusing: .badField, "The event ID is not UTF-8", field: "Idempotency-Key")))
             }
             json.member("id", id)
+            do throws(Refused) {
+                let isWrapped: Bool = EventBody.isWrapped(request.body)
+                payloads = isWrapped ? try EventBody.frames(of: request.body, [], into: &json) : [request.body]
+            } catch { return .failure(error) }
         case .members(let known), .records(let known):
             if let refusal = ObjectBody.copy(request.body, known, into: &json) { return .failure(Refused(refusal)) }
         }
         json.endObject()
-        frames.append(json.bytes)
-        if route.takesEventID { frames.append(request.body) }
-        return read(frames)
+        return read([ProducerProtocol.tag, json.bytes] + payloads)
     }
 
     private func eventID(_ request: HTTPRequest) -> String? {
@@ -227,17 +232,10 @@ public struct APIRequest: Sendable {
         json.member("command", "publish")
         json.member("seq", number)
         for (name, value) in members { json.member(name, value) }
-        var payload: [UInt8]?
-        let refusal = ObjectBody.copy(line, Route.lineMembers, into: &json) { name, value in
-            guard name == "payload" else { return false }
-            payload = value
-            return true
-        }
-        if let refusal { return .failure(Refused(refusal)) }
-        guard let payload else {
-            return .failure(Refused(HTTPResponse(refusing: .badField, "`payload` is required", field: "payload")))
-        }
-        json.endObject()
-        return read([ProducerProtocol.tag, json.bytes, payload])
+        do throws(Refused) {
+            let payloads: [[UInt8]] = try EventBody.frames(of: line, Route.lineMembers, into: &json)
+            json.endObject()
+            return read([ProducerProtocol.tag, json.bytes] + payloads)
+        } catch { return .failure(error) }
     }
 }

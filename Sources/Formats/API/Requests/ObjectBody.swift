@@ -6,15 +6,16 @@ enum ObjectBody {
     /// Copies the members that `takes` does not consume. Returns a refusal if the JSON is invalid, a member is not in
     /// `known`, or a required one is missing.
     static func copy(
-        _ body: [UInt8], _ known: [Member], into json: inout JSONWriter,
+        _ body: [UInt8], _ known: [Member], bytesMax: Int = 65_536, into json: inout JSONWriter,
         takes: (_ name: String, _ value: [UInt8]) -> Bool = { _, _ in false }
     ) -> HTTPResponse? {
         var members: [JSONMember] = []
         do throws(JSONFault) {
-            try JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: 1 << 16)) { members.append($0) }
+            try JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: bytesMax)) { members.append($0) }
         } catch {
             if error.reason == .tooLarge {
-                return HTTPResponse(refusing: .malformed, "The object has \(body.count) bytes; the limit is 65536")
+                return HTTPResponse(
+                    refusing: .malformed, "The object has \(body.count) bytes; the limit is \(bytesMax)")
             }
             return HTTPResponse(invalidJSON: error, in: body)
         }

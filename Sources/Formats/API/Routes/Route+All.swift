@@ -23,6 +23,7 @@ extension Route {
         .flag("no_store", "Send `apns-expiration: 0`: APNs does not store the push for an offline phone."),
         .flag("receipts", "Send receipts for this event."),
         .flag("begin", "Begin a new instance if the latest one has ended."),
+        .flag("replace", "For a start: end the name's previous run, if it is still going, and begin a new instance."),
         .text("user", 128, "For a start: the target user. In a query, repeat it for several users."),
         .text("device", 128, "For a start: the target device. In a query, repeat it with one `user`, or one for each."),
         .word("channel_storage", ["none", "newest"], "For a topic start: what its channel keeps for offline devices."),

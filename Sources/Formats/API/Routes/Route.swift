@@ -111,6 +111,7 @@ final class Route: Sendable {
     var bodyBytesMax: Int {
         switch body {
         case .none: 0
+        case .payload where takesEventID: EventBody.bytesMax
         case .payload, .source: 32_768
         case .members: 4_096
         case .records: 64 << 20

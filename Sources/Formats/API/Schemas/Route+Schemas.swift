@@ -13,7 +13,10 @@ extension Route {
         switch body {
         case .none: return []
         // Lint routes take any JSON, because their purpose is to diagnose bad payloads.
-        case .payload: return [(Self.json, takesEventID ? .payload : .anything)]
+        case .payload where !takesEventID: return [(Self.json, .anything)]
+        case .payload:
+            let text: String = #"To add a timeline, send `{"payload":…,"timeline":[…]}` with the fields of `Event`."#
+            return [(Self.json, Schema.payload.meaning(text))]
         case .members(let members): return [(Self.json, record(members))]
         case .records(let members): return [(Self.json, .either(record(members), .list(record(members))))] + Self.lines
         case .lines: return [(Self.json, Schema.batch)] + Self.lines

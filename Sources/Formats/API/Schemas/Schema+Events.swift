@@ -62,7 +62,13 @@ extension Schema {
             "stamp_s": .integer, "stored_at_ms": .integer, "event": eventKind, "outcome": outcome, "payload": payload,
         ], optional: ["channel": .text, "activity": .text, "important": .flag, "revision": .integer])
 
-    private static let event: Schema = .request(Route.lineMembers, requiring: ["payload": payload]).named("Event")
+    private static let timeline: Schema =
+        Schema.list(Schema.request(EventBody.entryMembers, requiring: ["payload": payload]).named("TimelineEntry"))
+        .with("maxItems", .count(TimelineEntry.countMax))
+        .meaning("Future updates in ascending order; the last may be an end. Replaces the previous timeline.")
+    private static let event: Schema =
+        Schema.request(Route.lineMembers, requiring: ["payload": payload], optional: ["timeline": timeline]).named(
+            "Event")
     static let batch: Schema = .request([], requiring: ["events": .list(event)]).named("Batch")
     private static let eventResult: Schema = .object(
         "EventResult", ["status": .integer], optional: ["id": .text, "ack": ack, "error": problem])

@@ -49,10 +49,13 @@ struct Schema: Sendable {
     }
 
     /// An object in which unknown fields are refused.
-    static func request(_ members: [Member], requiring more: KeyValuePairs<String, Schema> = [:]) -> Schema {
+    static func request(
+        _ members: [Member], requiring more: KeyValuePairs<String, Schema> = [:],
+        optional: KeyValuePairs<String, Schema> = [:]
+    ) -> Schema {
         let fields: [(key: String, value: Schema)] = members.map { ($0.name, Schema($0.kind).meaning($0.meaning)) }
         let required: [String] = members.filter(\.isRequired).map(\.name) + more.map(\.key)
-        return object(fields + Array(more), required: required).with("additionalProperties", false)
+        return object(fields + Array(more) + Array(optional), required: required).with("additionalProperties", false)
     }
 
     static func object(_ fields: [(key: String, value: Schema)], required: [String]) -> Schema {

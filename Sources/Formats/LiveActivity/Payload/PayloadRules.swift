@@ -20,6 +20,7 @@ struct PayloadRules {
         guard visitor.isObject else { return add(.bodyNotObject, .error, at: 0, "") }
         guard let aps = visitor.aps else { return add(.apsMissing, .error, at: 0, "aps") }
         guard aps.kind == .object else { return add(.apsMissing, .error, at: aps.range.lowerBound, "aps") }
+        report.hasRootTimeline = visitor.hasRootTimeline
         checkEvent(bytes)
         checkTimestamp(bytes)
         checkContentState()

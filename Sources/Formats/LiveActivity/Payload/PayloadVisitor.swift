@@ -15,6 +15,8 @@ struct PayloadVisitor: JSONVisitor {
     private(set) var unknown: [Range<Int>] = []
     /// Offset of a `timestamp` beside `aps`.
     private(set) var rootTimestamp: Int?
+    /// Whether there is a `timeline` beside `aps`.
+    private(set) var hasRootTimeline: Bool = false
     /// Whether `aps` or its alert has a null that `NullFields` may drop.
     private(set) var hasNull: Bool = false
 
@@ -74,6 +76,7 @@ struct PayloadVisitor: JSONVisitor {
             rootTimestamp = range.lowerBound - 1
         } else {
             root = .other
+            if JSONText.equals(bytes, range, escaped: escaped, "timeline") { hasRootTimeline = true }
         }
     }
 

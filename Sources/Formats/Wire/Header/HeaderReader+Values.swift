@@ -14,6 +14,13 @@ extension HeaderReader {
         throw fault(name, "must be start, update or end")
     }
 
+    /// Reads `priority`, if it is there.
+    mutating func priority() throws(WireFault) -> UInt8? {
+        guard let priority = try integer("priority", in: 5...10) else { return nil }
+        guard priority == 5 || priority == 10 else { throw fault("priority", "must be 5 or 10") }
+        return UInt8(priority)
+    }
+
     /// Reads one of a closed set of words that must be there.
     mutating func requireWord<Word: RawRepresentable & CaseIterable>(
         _ name: StaticString, _ type: Word.Type

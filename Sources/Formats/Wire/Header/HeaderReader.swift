@@ -52,12 +52,19 @@ struct HeaderReader {
         return nil
     }
 
+    /// Whether the member is there and not null.
+    mutating func has(_ name: StaticString) -> Bool { find(name) != nil }
+
     /// Whether there are members that nobody has asked for so far.
     var hasUnreadMembers: Bool { found.nonzeroBitCount < members.count }
 
     /// If the header sets `strict`, refuses members that were not read. Otherwise a misspelt name is silently ignored.
     mutating func finish() throws(WireFault) {
         guard hasUnreadMembers, try flag("strict") else { return }
+        try refuseUnreadMembers()
+    }
+
+    func refuseUnreadMembers() throws(WireFault) {
         guard let index = members.indices.first(where: { found & 1 << UInt64(truncatingIfNeeded: $0) == 0 }) else {
             return
         }
@@ -183,6 +190,9 @@ struct HeaderReader {
         }
         return result
     }
+
+    /// The length of a list; 0 for anything else.
+    mutating func length(of name: StaticString) -> Int { (try? elements(name, entries: .max).count) ?? 0 }
 
     private mutating func elements(_ name: StaticString, entries: Int) throws(WireFault) -> [HeaderMember] {
         guard let member = find(name) else { return [] }

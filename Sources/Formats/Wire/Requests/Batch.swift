@@ -3,7 +3,7 @@ import Codes
 /// `batch`: many publishes and registrations in one message. Each is answered by itself with its own `seq`, as if it
 /// had come alone; the batch has no answer of its own unless it cannot be read.
 ///
-/// Frames: tag, the batch's header, and for each item its header, followed by the payload where it is a `publish`.
+/// Frames: tag, the batch's header, and for each item its header, followed by the payloads where it is a `publish`.
 public struct Batch: Hashable, Sendable {
     /// One request of a batch, or why it cannot be read.
     public typealias Item = Result<ProducerMessage, WireFault>
@@ -22,6 +22,11 @@ public struct Batch: Hashable, Sendable {
     init(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) {
         sequence = try header.requireSequence()
         let count = Int(try header.require("items", in: 1...Int64(ProducerProtocol.batchItemsMax)))
+        // The listener cuts off the frames of a longer message.
+        guard frames.count <= ProducerProtocol.batchFramesMax else {
+            throw WireFault(
+                .malformed, "a batch may have \(ProducerProtocol.batchFramesMax) frames", sequence: sequence)
+        }
         items = []
         var next = 2
         while items.count < count {
@@ -48,7 +53,7 @@ public struct Batch: Hashable, Sendable {
                 .badField, "a batch may contain only publish, register and unregister", field: "command",
                 sequence: sequence)
         }
-        let end = next + (hasPayload ? 2 : 1)
+        let end = next + (hasPayload ? 2 + header.length(of: "timeline") : 1)
         guard end <= frames.count else {
             throw WireFault(.malformed, "the last publish has no payload frame", sequence: sequence)
         }

@@ -125,13 +125,16 @@ extension ProducerMessage {
 
     private static func publish(_ header: inout HeaderReader, _ frames: [[UInt8]]) throws(WireFault) -> Publish {
         var message = try Publish(&header)
-        guard frames.count == 3 else {
+        guard frames.count >= 3 else {
             throw WireFault(.malformed, "publish has no payload frame", sequence: message.sequence)
         }
         guard frames[2].count <= ProducerProtocol.payloadBytesMax else {
             throw WireFault(.tooLarge, "the payload has \(frames[2].count) bytes", sequence: message.sequence)
         }
         message.payload = frames[2]
+        if frames.count > 3 || message.timeline != nil {
+            try TimelineEntry.fill(&message.timeline, from: frames[3...], sequence: message.sequence)
+        }
         if message.event == nil, message.isPushToStart {
             // An empty `device` is refused, because it would widen the start to all devices of the user.
             (message.user, message.device) = (try header.subject("user"), try header.subject("device"))
@@ -144,7 +147,8 @@ extension ProducerMessage {
         let tag = ProducerProtocol.tag
         switch self {
         case .hello(let message): return [tag, message.header()]
-        case .publish(let message): return [tag, message.header(), message.payload]
+        case .publish(let message) where message.timeline == nil: return [tag, message.header(), message.payload]
+        case .publish(let message): return [tag, message.header()] + message.payloadFrames
         case .batch(let message): return [tag, message.header()] + message.itemFrames
         case .get(let message): return [tag, message.header()]
         case .activity(let message): return [tag, message.header()]

@@ -40,10 +40,14 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
     public var conflate: Bool
     /// Sends `apns-expiration: 0`: APNs tries once and does not store the push for a phone that is offline.
     public var noStore: Bool
+    /// For a `start`: ends the name's previous run, if it is still going, and begins the next instance.
+    public var replace: Bool = false
     /// Overrides the app's lifecycle settings for this event.
     public var lifecycle: LifecycleOptions = LifecycleOptions()
     /// The APNs payload.
     public var payload: [UInt8]
+    /// Replaces the key's future events. An empty list clears them, and nil leaves them.
+    public var timeline: [TimelineEntry]?
 
     /// Makes the message; `CarillonProducer` sets the number itself.
     public init(
@@ -81,10 +85,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         id = try header.requireEventID()
         event = try header.eventKind("event")
         important = try header.flag("important")
-        priority = try header.integer("priority", in: 5...10).map { UInt8($0) }
-        guard priority == nil || priority == 5 || priority == 10 else {
-            throw header.fault("priority", "must be 5 or 10")
-        }
+        priority = try header.priority()
         revision = try header.integer("revision", in: Int64.min...Int64.max)
         notBeforeMilliseconds = try header.integer("not_before_ms", in: 0...Int64.max)
         expiresAtMilliseconds = try header.integer("expires_at_ms", in: 0...Int64.max)
@@ -105,6 +106,8 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         fallback = try header.flag("fallback")
         lifecycle = try LifecycleOptions(&header)
         audience = try Audience.read(&header)
+        replace = try header.flag("replace")
+        timeline = try TimelineEntry.read(&header)
         // `user` beside `devices` looks like a filter, but would start all devices of that user.
         if let audience, audience.count > audience.topics.count, !user.isEmpty || !device.isEmpty {
             throw header.fault(user.isEmpty ? "device" : "user", "cannot be combined with `users` or `devices`")
@@ -141,5 +144,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         header.flag("fallback", fallback)
         lifecycle.write(&header)
         audience?.write(&header)
+        header.flag("replace", replace)
+        if let timeline { header.objects("timeline", timeline) { $1.write(&$0) } }
     }
 }

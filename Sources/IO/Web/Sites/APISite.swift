@@ -139,11 +139,13 @@ final class APISite: HTTPHandler {
         if case .bytes(let announced) = exchange.bodyLength { size = min(announced, size) }
         // An upload of unknown size is charged as it arrives: most are far below the limit.
         if call.takesRecords, exchange.bodyLength == .untold || size == call.bodyBytesMax { size = 0 }
+        let usual: Int? = exchange.bodyLength == .untold ? call.usualBodyBytes : nil
+        size = usual ?? size
         if let refusal = charge(owner.name, requests: 1, bytes: size) { return .refuse(refusal) }
         let work = APICall(call, owner, bytes: size)
         exchange.isCharged = true
         exchange.note = work
-        if call.takesRecords {
+        if call.takesRecords || usual != nil {
             exchange.reserve = { [unowned self] in reserve($0, for: work) }
         }
         return .read(bytesMax: call.bodyBytesMax)

@@ -47,10 +47,14 @@ package struct PublishInput: Hashable, Sendable {
     package var isUnstored: Bool = false
     /// For an update or end: its alert also goes to the devices without a card.
     package var wantsFallback: Bool = false
+    /// For a start without `instance`: it ends the previous run and begins the next instance.
+    package var replaces: Bool = false
     /// The event's overrides of its app's lifecycle settings.
     package var lifecycle: LifecycleOptions = LifecycleOptions()
     /// Set by `LifecyclePolicy`.
     package var storedLifecycle: StoredLifecycle?
+    /// Replaces the key's timeline; nil leaves it. The gateway has checked the entries, and an end has none.
+    package var timeline: [TimelineEntry]?
     /// For a partition: when its activity accepted the event, in milliseconds since 1970.
     package var acceptedAtMilliseconds: Int64?
     /// Most keys that the producer may have begun here.

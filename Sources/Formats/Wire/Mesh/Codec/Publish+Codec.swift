@@ -36,10 +36,18 @@ extension Publish {
         guard coder.meshMinor >= 2 else { return }
         coder.field(&conflate)
         var flags: UInt8 = (noStore ? 1 : 0) | (lifecycle.isEmpty ? 0 : 2)
+        flags |= (replace ? 4 : 0) | (timeline == nil ? 0 : 8)
         coder.field(&flags)
-        coder.require(flags < 4)
+        let flagsEnd: UInt8 = coder.meshMinor >= 5 ? 16 : 4
+        coder.require(flags < flagsEnd)
         noStore = flags & 1 != 0
         if flags & 2 != 0 { lifecycle.code(&coder) }
+        replace = flags & 4 != 0
+        if flags & 8 != 0 {
+            var entries: [TimelineEntry] = timeline ?? []
+            coder.timeline(&entries)
+            timeline = entries
+        }
         guard inspection.event == .start else { return }
         coder.optional(&audience, blank: Audience()) { $0.code(&$1) }
         let blank = LocalizedStart.Alert(language: "", json: [])

@@ -1,0 +1,94 @@
+package import Codes
+internal import LiveActivity
+package import Wire
+
+/// Converts the `payload` and `timeline` of an HTTP event into a header field and frames of the producer protocol.
+package enum EventBody {
+    /// Room for an event and a full timeline, also when they are indented.
+    package static let bytesMax: Int = 262_144
+
+    /// The fields of an entry besides `payload`.
+    static let entryMembers: [Member] =
+        [
+            Member.time("at_ms", "When the entry is due, in milliseconds since 1970.").required,
+            .integer("priority", 5...10, "`apns-priority`, 5 or 10. Default: 10."),
+        ]
+        + Route.eventMembers.filter {
+            ["fallback", "stale_after_s", "dismiss_after_s", "end_after_idle_s"].contains($0.name)
+        }
+
+    /// Whether the body of a single event is `{"payload":…,"timeline":…}` instead of the payload, which has `aps`.
+    static func isWrapped(_ body: [UInt8]) -> Bool {
+        if body.starts(with: #"{"aps""#.utf8) { return false }
+        var (hasAps, hasWrapperField): (Bool, Bool) = (false, false)
+        try? JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: bytesMax)) { member in
+            if member.isNamed("aps", in: body.span) { hasAps = true }
+            if member.isNamed("payload", in: body.span) || member.isNamed("timeline", in: body.span) {
+                hasWrapperField = true
+            }
+        }
+        return hasWrapperField && !hasAps
+    }
+
+    /// Copies the `known` fields and the timeline into the header, and returns the payload frames, byte for byte.
+    static func frames(of event: [UInt8], _ known: [Member], into json: inout JSONWriter) throws(APIRequest.Refused)
+        -> [[UInt8]]
+    {
+        var (payload, timeline): ([UInt8]?, [UInt8]?) = (nil, nil)
+        let refusal = ObjectBody.copy(event, known, bytesMax: bytesMax, into: &json) { name, value in
+            if name == "payload" { payload = value }
+            if name == "timeline" { timeline = value }
+            return name == "payload" || name == "timeline"
+        }
+        if let refusal { throw APIRequest.Refused(refusal) }
+        do throws(Fault) {
+            guard let payload else { throw Fault(.badField, "is required", at: "payload") }
+            guard let timeline, !timeline.elementsEqual("null".utf8) else { return [payload] }
+            guard timeline.first == UInt8(ascii: "["), let entries = try? BatchBody.events(in: timeline) else {
+                throw Fault(.badField, "must be an array", at: "timeline")
+            }
+            return [payload] + (try frames(ofEntries: entries.map { Array($0) }, into: &json))
+        } catch {
+            let text: String = "`\(error.place)` \(error.detail)"
+            throw APIRequest.Refused(HTTPResponse(refusing: error.code, text, field: error.place))
+        }
+    }
+
+    /// Reads entries in the form that HTTP requests have, with the same checks.
+    package static func timeline(of entries: [[UInt8]]) throws(Fault) -> [TimelineEntry] {
+        var json = JSONWriter()
+        json.beginObject()
+        let payloads: [[UInt8]] = try frames(ofEntries: entries, into: &json)
+        json.endObject()
+        return try TimelineEntry.read(header: json.bytes, payloads: payloads[...]).mapError(\.fault).get()
+    }
+
+    private static func frames(ofEntries entries: [[UInt8]], into json: inout JSONWriter) throws(Fault) -> [[UInt8]] {
+        guard entries.count <= TimelineEntry.countMax else {
+            throw Fault(.badField, "must have at most \(TimelineEntry.countMax) entries", at: "timeline")
+        }
+        var frames: [[UInt8]] = []
+        json.name("timeline")
+        json.beginArray()
+        for (index, entry) in entries.enumerated() { frames.append(try frame(of: entry, index, into: &json)) }
+        json.endArray()
+        return frames
+    }
+
+    private static func frame(of entry: [UInt8], _ index: Int, into json: inout JSONWriter) throws(Fault) -> [UInt8] {
+        guard var fields = RawObject(entry, limits: JSONLimits(bytesMax: bytesMax)) else {
+            throw Fault(.badField, "must be an object", at: TimelineEntry.path(index))
+        }
+        let payload: [UInt8]? = fields["payload"]
+        fields["payload"] = nil
+        let known: [String] = entryMembers.map(\.name)
+        if let name = fields.names.first(where: { !known.contains($0) }) {
+            let guess: String = Suggestion.phrase(for: name, among: known + ["payload"])
+            let path: String = TimelineEntry.path(index, String(name.prefix(64)))
+            throw Fault(.badField, "is not a field of an entry\(guess)", at: path)
+        }
+        guard let payload else { throw Fault(.badField, "is required", at: TimelineEntry.path(index, "payload")) }
+        json.raw(fields.bytes)
+        return payload
+    }
+}

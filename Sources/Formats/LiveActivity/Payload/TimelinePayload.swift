@@ -1,0 +1,116 @@
+import Codes
+
+/// The push of a timeline entry that is due. An entry without a state takes the newest one, byte for byte.
+package struct TimelinePayload: Hashable, Sendable {
+    /// What an entry's payload does.
+    package struct Summary: Hashable, Sendable {
+        package let event: EventKind
+        package let hasAlert: Bool
+        package let hasState: Bool
+
+        package init(_ entry: [UInt8]) {
+            let scanned: ScannedPayload? = ScannedPayload(entry)
+            event = scanned?.event ?? .update
+            hasAlert = scanned?.layout.hasAlert ?? false
+            hasState = scanned?.has(.contentState) ?? false
+        }
+    }
+
+    package let bytes: [UInt8]
+    package let layout: PayloadLayout
+    package let event: EventKind
+    /// Whether the alert was left out because it does not fit beside the newest state.
+    package let droppedAlert: Bool
+
+    /// Returns nil if `entry` is not a payload, or is an update for which there is no state.
+    ///
+    /// `newest` is the payload of the key's newest event. `defaultDateSeconds` becomes the stale date of an update or
+    /// the dismissal date of an end, unless the entry has one. A push that is too large loses that date first, and then
+    /// its alert.
+    package init?(
+        entry: [UInt8], newest: [UInt8]?, kind: RequestKind, keepsAlert: Bool = true, defaultDateSeconds: Int64? = nil
+    ) {
+        guard let own = ScannedPayload(entry) else { return nil }
+        let source: ScannedPayload? = own.has(.contentState) ? nil : newest.flatMap { ScannedPayload($0) }
+        let state: [UInt8] = source?.field(.contentState) ?? []
+        guard own.has(.contentState) || !state.isEmpty || own.event == .end else { return nil }
+        // iOS resets the relevance score of an update that has none.
+        let inherited: [UInt8] = own.has(.relevanceScore) ? state : state + (source?.field(.relevanceScore) ?? [])
+        let dateKey: ApsKey = own.event == .end ? .dismissalDate : .staleDate
+        var date: [UInt8] = []
+        if let defaultDateSeconds, !own.has(dateKey) { date = Array(",\"\(dateKey.name)\":\(defaultDateSeconds)".utf8) }
+
+        func fitting(_ base: ScannedPayload?, _ fields: [UInt8]) -> (bytes: [UInt8], layout: PayloadLayout)? {
+            base?.adding(fields + date, within: kind) ?? base?.adding(fields, within: kind)
+        }
+        // The rest of the entry can be too much as well. An end then does without the state, and an update keeps only it.
+        func lastResort() -> (bytes: [UInt8], layout: PayloadLayout)? {
+            if own.event == .end { return fitting(own.withoutAlert, []) }
+            return state.isEmpty ? nil : fitting(ScannedPayload(Array(#"{"aps":{"event":"update"}}"#.utf8)), state)
+        }
+        let whole = keepsAlert ? fitting(own, inherited) : nil
+        guard let push = whole ?? fitting(own.withoutAlert, inherited) ?? lastResort() else { return nil }
+        (bytes, layout, event) = (push.bytes, push.layout, own.event)
+        droppedAlert = keepsAlert && own.layout.hasAlert && !push.layout.hasAlert
+    }
+}
+
+/// A payload with the positions of the fields of `aps`.
+private struct ScannedPayload {
+    /// Any time with ten digits gives the same size.
+    private static let sampleSeconds: Int64 = 1_800_000_000
+
+    let layout: PayloadLayout
+    private let bytes: [UInt8]
+    private let visitor: PayloadVisitor
+    /// The offset of the brace that closes `aps`.
+    private let apsEnd: Int
+
+    init?(_ bytes: [UInt8]) {
+        var rules = PayloadRules(
+            inspector: PayloadInspector(), kind: .device, nowSeconds: Self.sampleSeconds, payloadBytes: bytes.count)
+        do { try JSONScanner.scan(bytes.span, visitor: &rules.visitor) } catch { return nil }
+        guard let aps = rules.visitor.aps, aps.kind == .object, rules.visitor[.event].kind?.isString == true,
+            let layout = rules.layout(aps.range, bytes.span)
+        else { return nil }
+        (self.bytes, self.layout, visitor, apsEnd) = (bytes, layout, rules.visitor, aps.range.upperBound - 1)
+    }
+
+    var event: EventKind {
+        let member: ApsMember = visitor[.event]
+        return JSONText.equals(bytes.span, member.value, escaped: member.kind == .escapedString, "end") ? .end : .update
+    }
+
+    var withoutAlert: ScannedPayload? {
+        guard layout.hasAlert else { return self }
+        var quiet: [UInt8] = bytes
+        quiet.removeSubrange(Int(layout.alertOffset)..<Int(layout.alertOffset) + Int(layout.alertLength))
+        return ScannedPayload(quiet)
+    }
+
+    func has(_ key: ApsKey) -> Bool { visitor[key].isPresent }
+
+    /// A comma and the field, or nothing.
+    func field(_ key: ApsKey) -> [UInt8] {
+        has(key) ? Array(",\"\(key.name)\":".utf8) + bytes[visitor[key].spelled] : []
+    }
+
+    /// Returns nil if the push would be too large. The fields go last in `aps`, so the layout stays valid.
+    func adding(_ fields: [UInt8], within kind: RequestKind) -> (bytes: [UInt8], layout: PayloadLayout)? {
+        let size: Int = layout.renderedBytes(
+            payloadBytes: bytes.count + fields.count, stampSeconds: Self.sampleSeconds, quiet: false)
+        guard size <= kind.payloadBytesMax else { return nil }
+        var result: [UInt8] = bytes
+        result.insert(contentsOf: fields, at: apsEnd)
+        return (result, layout)
+    }
+}
+
+extension PayloadLinter {
+    /// Lints a timeline entry, which may omit its state. Its dates are compared with the time when it is due.
+    package func lint(entry: [UInt8], as kind: RequestKind, dueMilliseconds: Int64) -> PayloadReport {
+        var report: PayloadReport = lint(entry.span, as: kind, nowMilliseconds: dueMilliseconds)
+        report.findings.removeAll { $0.code == .contentStateMissing || $0.code == .contentStateMissingOnEnd }
+        return report
+    }
+}
