@@ -50,6 +50,8 @@ extension FeatureLevel {
         /// Erasing the names that a user's phones had as guests.
         case guestErasure
         case lifecycleFields
+        /// An immediate end after a scheduled one, in a split activity. An older partition would ignore it.
+        case overtakingEnds
         /// Splitting a large audience into partitions.
         case partitions
         /// Searching all parts of a split activity for a token, and telling new partitions of ended users.
@@ -61,6 +63,8 @@ extension FeatureLevel {
         /// Starts with `replace`.
         case replacingStarts
         case timelines
+        /// Asking every node whether a sign-out finds update tokens there.
+        case signOutSearch
         case tokenEnvironments
         /// Export and import.
         case transfer
@@ -74,6 +78,7 @@ extension FeatureLevel {
                 .placementCommands, .raisedLimits, .tokenEnvironments, .transfer:
                 .release03
             case .android, .cardControl, .partitions: .release04
+            case .overtakingEnds, .signOutSearch: .release05
             case .fullPhones, .guestErasure, .partitionParity, .replacingStarts, .timelines, .waitTimes: .release05
             }
         }
