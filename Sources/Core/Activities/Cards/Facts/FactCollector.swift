@@ -33,11 +33,11 @@ final class FactCollector {
     }
 
     /// Asks the rules. The hourly limit is costly to count, so that is done only for a device that would be started.
-    func decision(on facts: CardFacts, producer: UInt32? = nil) -> CardDecision {
+    func decision(on facts: CardFacts) -> CardDecision {
         let decision: CardDecision = facts.rules.decide()
         let mayNeedStart: Bool = if case .start = decision.action { true } else { facts.seen.isFull }
         guard mayNeedStart, let request = facts.request, !facts.isCounted,
-            limits.isLimited(facts.name, producer ?? StartTime.number(of: request.storedEvent.record.producer))
+            limits.isLimited(facts.name, request.producer)
         else { return decision }
         var rules: CardRules = facts.rules
         rules.wanted.isLimited = true

@@ -57,12 +57,12 @@ final class StartLimits {
     }
 
     /// `former` is the card of the device's previous start for this activity.
-    func count(_ device: DeviceName, _ producer: UInt32, for request: StartRequest, after former: Card? = nil) {
+    func count(_ device: DeviceName, for request: StartRequest, after former: Card? = nil) {
         if request.hasTopics { topicStarts.add(request, on: device) }
         guard let time = timeForHistory(request, after: former) else { return }
         let shard = request.keyState.shard
         dropOldTimes(device)
-        history.add(StartTime(shard: shard, milliseconds: time, producer: producer), of: device, now: now)
+        history.add(StartTime(shard: shard, milliseconds: time, producer: request.producer), of: device, now: now)
         writeTimes(shard, device)
     }
 

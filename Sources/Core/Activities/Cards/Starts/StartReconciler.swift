@@ -148,10 +148,7 @@ final class StartReconciler {
             return conditions.isAbandoned(request.plan) ? 3_600_000 : 10_000
         }
         if awaitsChannel(for: due.map(\.facts.name), of: request) { return 200 }
-        let producer: UInt32 = StartTime.number(of: request.storedEvent.record.producer)
-        let choices: [StartChoice] = due.compactMap {
-            selector.begin($0.decision, $0.facts, at: $0.place, producer: producer)
-        }
+        let choices: [StartChoice] = due.compactMap { selector.begin($0.decision, $0.facts, at: $0.place) }
         if !choices.isEmpty { sender.send(choices, of: request, counts: false) }
         return nil
     }

@@ -2,6 +2,7 @@ import CarillonActivityTypes
 import CarillonDelivery
 import CarillonKeys
 import CarillonPrimitives
+import CarillonRows
 import LiveActivity
 
 /// One published start. Its *first pass* goes through its audience once and decides its receipt. After that it stays
@@ -31,6 +32,8 @@ final class StartRequest {
     private(set) var targets: StartTargets
     /// Whether the payload says how the activity gets its updates.
     let choosesSubscription: Bool
+    /// `StartTime.number` of its producer, by which the hourly limit counts.
+    let producer: UInt32
     var channelsMax: Int = .max
     /// When this owner read it from its row, in milliseconds since 1970.
     var loadedAt: Int64?
@@ -55,6 +58,7 @@ final class StartRequest {
         self.options = options
         self.targets = targets ?? StartTargets(options)
         choosesSubscription = options.followsChannel || StartPayload.choosesSubscription(Array(event.record.payload))
+        producer = StartTime.number(of: event.record.producer)
     }
 
     var keyState: KeyState { plan.keyState }

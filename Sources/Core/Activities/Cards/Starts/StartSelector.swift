@@ -8,23 +8,15 @@ import CarillonRows
 import Wire
 
 /// Carries out the decisions about the devices of an audience that have no card.
-final class StartSelector {
-    private let context: OwnerContext
-    private let registry: DeviceRegistry
-    private let records: StartRecords
-    private let collector: FactCollector
-    private let editor: CardEditor
-    private let index: AudienceIndex
-    private let limits: StartLimits
-    private let fallbacks: FallbackSender
-
-    init(
-        context: OwnerContext, registry: DeviceRegistry, records: StartRecords, collector: FactCollector,
-        editor: CardEditor, index: AudienceIndex, limits: StartLimits, fallbacks: FallbackSender
-    ) {
-        (self.context, self.registry, self.records, self.collector) = (context, registry, records, collector)
-        (self.editor, self.index, self.limits, self.fallbacks) = (editor, index, limits, fallbacks)
-    }
+struct StartSelector {
+    let context: OwnerContext
+    let registry: DeviceRegistry
+    let records: StartRecords
+    let collector: FactCollector
+    let editor: CardEditor
+    let index: AudienceIndex
+    let limits: StartLimits
+    let fallbacks: FallbackSender
 
     /// Whether a start for a running activity could reach a device that earlier starts do not.
     func addsAnybody(_ targets: StartTargets, attributesType: [UInt8], to keyState: KeyState) -> Bool {
@@ -66,9 +58,9 @@ final class StartSelector {
 
     /// How many of the first devices `choose` can decide on with about this much effort; at least one.
     func prepare(_ devices: [DeviceName], for request: StartRequest, effortMax: Int) -> Int {
-        let (producer, effort) = (StartTime.number(of: request.storedEvent.record.producer), Effort(in: registry.table))
+        let effort = Effort(in: registry.table)
         let last: Int? = devices.firstIndex { device in
-            limits.prepare(for: device, producer)
+            limits.prepare(for: device, request.producer)
             return effort.spent >= effortMax
         }
         return last.map { $0 + 1 } ?? devices.count
@@ -87,13 +79,12 @@ final class StartSelector {
 
     /// Returns the devices to start, whose records are then `sending`.
     func choose(among devices: [DeviceName], for request: StartRequest, isFirstPass: Bool) -> [StartChoice] {
-        let (plan, publisher) = (request.plan, request.storedEvent.record.producer)
-        let producer: UInt32 = StartTime.number(of: publisher)
+        let plan: StartPlan = request.plan
         var common: Wanted = collector.wanted(by: request, in: plan)
         (common.isFirstPass, common.mayTryToken) = (isFirstPass, registry.mayTryDevices(plan.ledger.app))
         // Starts that waited were accepted below the limit, so it is checked again.
         let most = request.storedEvent.startsMax ?? context.settings.startsPerProducerMax
-        let isAtLimit = limits.hasReached(most, producer: publisher, plan.keyState)
+        let isAtLimit = limits.hasReached(most, producer: request.storedEvent.record.producer, plan.keyState)
         let fresh: CardRecord = CardRecord(marks: request.hasTopics ? .ofTopic : [])
         let limitedBefore: UInt64 = context.outbox.counters.startsLimited
         var chosen: [StartChoice] = []
@@ -107,13 +98,12 @@ final class StartSelector {
                 // The inherited record stands for the former names.
                 facts.rules.seen.hadFallbackBefore = false
             }
-            let decision: CardDecision =
-                facts.sent.phase.isVacant ? collector.decision(on: facts, producer: producer) : .wait(.shown)
+            let decision: CardDecision = facts.sent.phase.isVacant ? collector.decision(on: facts) : .wait(.shown)
             if case .wait(let time) = decision.action {
                 if let time, let known { records.schedule.check(known, in: plan, at: time) }
                 request.skip(facts.sent)
             } else if known != nil || request.hasTopics || !isAtLimit && limits.hasRoom(in: plan) {
-                if let choice = apply(decision, facts, at: known, of: request, producer) { chosen.append(choice) }
+                if let choice = apply(decision, facts, at: known, of: request) { chosen.append(choice) }
             } else {
                 if decision.action != .adopt { context.outbox.counters.startsDropped += 1 }
                 request.skip(CardRecord(decision.action == .adopt ? .showing(.token) : .failed(.limited)))
@@ -126,14 +116,14 @@ final class StartSelector {
     }
 
     /// Counts a start that the rules have decided on. A first one sets the record to `sending`.
-    func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, producer: UInt32) -> StartChoice? {
+    func begin(_ decision: CardDecision, _ facts: CardFacts, at known: Int?) -> StartChoice? {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
             let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
             let token = device.token, token.isOfOtherProject || registry.mayUse(token, ifRefused: true),
             let place = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
-        if !facts.isCounted { limits.count(facts.name, producer, for: request, after: facts.sent.card) }
+        if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(
@@ -141,12 +131,12 @@ final class StartSelector {
             generation: min(highest, .max - 2) + 1, isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
     }
 
-    private func apply(
-        _ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest, _ producer: UInt32
-    ) -> StartChoice? {
+    private func apply(_ decision: CardDecision, _ facts: CardFacts, at known: Int?, of request: StartRequest)
+        -> StartChoice?
+    {
         let plan: StartPlan = request.plan
         switch decision.action {
-        case .start: return begin(decision, facts, at: known, producer: producer)
+        case .start: return begin(decision, facts, at: known)
         case .adopt:
             record(.adopted(ownCard(facts, for: request)), facts, at: known, in: plan)
             request.skip(CardRecord(.showing(.token)))
@@ -158,11 +148,11 @@ final class StartSelector {
                 records.schedule.check(place, in: plan, at: context.now.wallMilliseconds + 1_000)
             }
             // A fallback alerts like a start, so the hourly limit applies to it.
-            guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, producer),
+            guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, request.producer),
                 fallbacks.add(place, of: request)
             else { break }
             // A card that waits for room is counted when it is started.
-            if failure != .phoneFull { limits.count(facts.name, producer, for: request) }
+            if failure != .phoneFull { limits.count(facts.name, for: request) }
         case .wait, .record, .subscribe: break
         }
         return nil
