@@ -14,8 +14,8 @@ extension CardLayer {
 
     /// The activities whose audience includes the device, whether it has a record or not.
     package func activities(including device: DeviceName) -> [KeyState] {
-        (audiences.plans(including: device) + index.plans(awaitedBy: device, in: registry.table)).map(\.keyState).filter
-        { registry.table.isServed(device, by: $0) }
+        let plans: [StartPlan] = audiences.plans(including: device) + audiences.plans(awaitedBy: device)
+        return plans.map(\.keyState).filter { registry.table.isServed(device, by: $0) }
     }
 
     package func topics(of keyState: KeyState) -> Set<[UInt8]> { records[keyState]?.topics ?? [] }
@@ -63,7 +63,10 @@ extension CardLayer {
         let shard = context.shards[keyState.shard]
         if shard.isPaused { return .move }
         if keyState.lacksChannel { return .channel }
-        if let delay = queries.delay(of: keyState) { return delay }
+        if let start = records[keyState]?.anchor, start.storedEvent === keyState.newest {
+            if case .timer(let delay) = start.wait { return delay }
+            if case .budget = start.wait { return .budget(.app) }
+        }
         guard keyState.waiting == nil else {
             // Admit does not know the reason of this wait.
             if events.scheduler.holds.isWithheld(keyState) { return .rights }

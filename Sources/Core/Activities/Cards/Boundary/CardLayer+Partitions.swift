@@ -35,9 +35,7 @@ extension CardLayer {
 
     /// Nil if the event is no start that the instance keeps.
     package func result(ofStart event: EventReference, in keyState: KeyState) -> EventResult? {
-        guard let request = request(event, in: keyState) else { return nil }
-        let isDeferred: Bool = !request.outcome.isFinal && request.storedEvent.isDeferred
-        return EventResult(.active, isDeferred ? .deferred : request.outcome, request.storedEvent.tally)
+        request(event, in: keyState).map { EventResult(.active, $0.reportedOutcome, $0.storedEvent.tally) }
     }
 
     /// Replaces the final outcome of a start by that of all parts together.

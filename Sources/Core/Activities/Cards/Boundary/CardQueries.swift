@@ -4,6 +4,7 @@ import CarillonDevices
 package import CarillonEvents
 package import CarillonKeys
 package import CarillonPrimitives
+import Wire
 
 /// What higher layers may read of cards.
 package struct CardQueries {
@@ -80,16 +81,11 @@ package struct CardQueries {
 
     /// Nil if no start has this event ID.
     package func status(of eventID: [UInt8], instance: UInt32?, in keyState: KeyState) -> StatusResponse? {
-        records[keyState]?.status(of: eventID, instance: instance)
-    }
-
-    /// What the newest event waits for, if it is a start that waits.
-    package func delay(of keyState: KeyState) -> Delay? {
-        guard let start = records[keyState]?.anchor, start.storedEvent === keyState.newest else { return nil }
-        switch start.wait {
-        case .timer(let delay): return delay
-        case .budget: return .budget(.app)
-        case .idle, .turn: return nil
-        }
+        guard let plan = records[keyState], instance ?? plan.instance == plan.instance,
+            let request = plan.requests[EventID.mark(of: eventID)]
+        else { return nil }
+        return StatusResponse(
+            eventID: eventID, key: keyState.instanceKey, sequence: request.storedEvent.sequence,
+            outcome: request.reportedOutcome, tally: request.storedEvent.tally)
     }
 }

@@ -39,14 +39,8 @@ final class AudienceIndex {
         return profile.topics.flatMap { requests(topic: $0, app: name.app) }
     }
 
-    /// The plans whose first pass has the device still ahead of it.
-    func plans(awaitedBy name: DeviceName, in table: DeviceTable) -> [StartPlan] {
-        var (plans, seen): ([StartPlan], Set<ObjectIdentifier>) = ([], [])
-        for request in requests(naming: name) + requests(followedBy: name, in: table) where !request.outcome.isFinal {
-            let plan: StartPlan = request.plan
-            if plan.ledger.place(of: name) == nil, seen.insert(ObjectIdentifier(plan)).inserted { plans.append(plan) }
-        }
-        return plans
+    func requests(including name: DeviceName, in table: DeviceTable) -> [StartRequest] {
+        requests(naming: name) + requests(followedBy: name, in: table)
     }
 
     /// How many followers the app's due topic starts have not reached. A device counts once for each topic.

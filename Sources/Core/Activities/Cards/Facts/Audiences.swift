@@ -55,7 +55,13 @@ final class Audiences {
     }
 
     func plans(including name: DeviceName) -> [StartPlan] {
-        Self.plans(of: index.requests(naming: name) + index.requests(followedBy: name, in: registry.table))
+        Self.plans(of: index.requests(including: name, in: registry.table))
+    }
+
+    /// The plans whose first pass has the device still ahead of it.
+    func plans(awaitedBy name: DeviceName) -> [StartPlan] {
+        let passing: [StartRequest] = open.requests(including: name, in: registry.table).filter { !$0.outcome.isFinal }
+        return Self.plans(of: passing).filter { $0.ledger.place(of: name) == nil }
     }
 
     func plans(of topics: [[UInt8]], app: UInt16) -> [StartPlan] {

@@ -241,7 +241,7 @@ final class FactCollector {
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
         // A guest's card may be about to pass to this user, unless it has passed to another.
-        let guest: Int? = plan.ledger.place(of: DeviceName(app: name.app, user: [], device: name.device))
+        let guest: Int? = plan.ledger.place(of: name.asGuest)
         return plan.ledger.place(of: name) == nil
             && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
             && audiences.request(including: name, card: nil, in: plan) == nil

@@ -20,7 +20,6 @@ final class RecentTopicStarts {
         var requests: [Reference]
     }
 
-    private static let hourMilliseconds: Int64 = 3_600_000
     /// Searching so many topics each time is cheaper than keeping the result.
     private static let fewTopicsMax: Int = 32
     private static let droppedPerTurn: Int = 2_000
@@ -80,11 +79,9 @@ final class RecentTopicStarts {
             return entry.requests.compactMap(\.request)
         }
         let found: [StartRequest] = search(device)
-        if entries.updateValue(
-            Entry(openCount: context.shards.openCount, requests: found.map(Reference.init)), forKey: key)
-            == nil
-        {
-            expiries.append((key, context.now.bootMilliseconds + Self.hourMilliseconds))
+        let entry = Entry(openCount: context.shards.openCount, requests: found.map(Reference.init))
+        if entries.updateValue(entry, forKey: key) == nil {
+            expiries.append((key, context.now.bootMilliseconds + StartHistory.hour))
         }
         return found
     }
@@ -105,7 +102,7 @@ final class RecentTopicStarts {
         if status.state != .sending, let card = request.plan.ledger.card(at: place), card.generation > 0 {
             (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))
         }
-        let isRecent: Bool = context.now.isWithin(Self.hourMilliseconds, ofStored: status.since)
+        let isRecent: Bool = context.now.isWithin(StartHistory.hour, ofStored: status.since)
         return status.marks.contains(.ofTopic) && isRecent ? status : nil
     }
 }

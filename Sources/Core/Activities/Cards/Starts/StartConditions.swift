@@ -82,14 +82,13 @@ final class StartConditions {
 
     /// Whether the first pass would fail only because this node has not heard of a token yet.
     private func awaitsDevices(_ request: StartRequest) -> Bool {
-        let (record, app) = (request.storedEvent.record, request.keyState.account.app)
         if hasStaleRegistry(request) { return true }
         let waited = now.wallMilliseconds - request.dueAt
         guard waited < Self.registryMilliseconds, !request.outcome.isFinal else { return false }
         guard context.knowsDevices else { return true }
         let mayLag = waited >= 0 && context.devicesKnownUntil <= request.dueAt
         guard request.isSingle else { return mayLag && waited < Self.catchUpMilliseconds }
-        return mayLag && registry.findsNoToken(record, app)
+        return mayLag && !startTokens(of: request).contains { $0.fault == nil || registry.isWorthATrial($0) }
     }
 
     /// Whether trials have yet to show if APNs accepts refused tokens again.
@@ -98,7 +97,14 @@ final class StartConditions {
         return registry.awaitsScouts(app) && request.isSingle && !request.outcome.isFinal
             && request.storedEvent.tally.offered == 0
             && now.wallMilliseconds - request.dueAt < StartTrials.waitMilliseconds
-            && registry.hasRefusedDevice(request.storedEvent.record, app)
+            && startTokens(of: request).contains { $0.fault != nil && registry.isWorthATrial($0) }
+    }
+
+    /// The tokens of the one user or device that the request names.
+    private func startTokens(of request: StartRequest) -> [DeviceToken] {
+        registry.table.devices(of: request.options, app: request.keyState.account.app).compactMap {
+            registry.table.startToken(of: $0, for: request.options.attributesType)
+        }
     }
 
     /// Begins or continues the hold of a start whose producer may no longer start all of its audience. Returns when

@@ -89,15 +89,6 @@ final class StartPlan {
         }
     }
 
-    /// The response to `status`; nil if no request has this event ID.
-    func status(of eventID: [UInt8], instance asked: UInt32?) -> StatusResponse? {
-        guard asked ?? instance == instance, let request = requests[EventID.mark(of: eventID)] else { return nil }
-        let isDeferred = !request.outcome.isFinal && request.storedEvent.isDeferred
-        return StatusResponse(
-            eventID: eventID, key: keyState.instanceKey, sequence: request.storedEvent.sequence,
-            outcome: isDeferred ? .deferred : request.outcome, tally: request.storedEvent.tally)
-    }
-
     /// Whether a start adds to this instance although its end is scheduled. A start for the same single user begins
     /// the next instance instead.
     func isJoined(by event: PublishInput, now: Moment) -> Bool {

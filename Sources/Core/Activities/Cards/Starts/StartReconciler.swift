@@ -129,7 +129,7 @@ final class StartReconciler {
         var left: Int = Self.pairsPerTurn
         while left > effort.spent * Effort.topicsPerDevice, let device = changed.removeFirst() {
             left -= 1
-            for request in index.requests(naming: device) + index.requests(followedBy: device, in: registry.table) {
+            for request in index.requests(including: device, in: registry.table) {
                 admit(device, to: request)
                 left -= 1
             }

@@ -74,6 +74,9 @@ final class StartRequest {
     /// Whether it was cancelled or replaced before its time. It is kept only so that a retry does not bring it back.
     var isCancelled: Bool { outcome == .superseded && storedEvent.isCancelled }
 
+    /// The outcome as producers see it.
+    var reportedOutcome: EventOutcome { !outcome.isFinal && storedEvent.isDeferred ? .deferred : outcome }
+
     /// Whether devices other than latecomers are left.
     var isInPass: Bool { walks[.apns].isInPass || walks[.fcm].isInPass }
 

@@ -17,7 +17,7 @@ struct StartWindow {
     var room: Int { size - used >= min(Self.chunkMax, size / 4) ? min(Self.chunkMax, size - used) : 0 }
 
     /// The parts of a split activity share the limit.
-    mutating func fit(audience count: Int, parts: Int = 1) {
+    mutating func fit(audience count: Int, parts: Int) {
         sizeMax = max(2_048, min(16_384, count * 19 / 1_000)) / parts
     }
 
