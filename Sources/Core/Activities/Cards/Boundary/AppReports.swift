@@ -1,5 +1,4 @@
 package import CarillonActivityTypes
-import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys

@@ -1,6 +1,4 @@
 package import CarillonActivityTypes
-import CarillonDevices
-import CarillonEvents
 package import CarillonKeys
 import CarillonPrimitives
 

@@ -3,7 +3,6 @@ import CarillonCoreTypes
 import CarillonDevices
 import CarillonEvents
 package import CarillonKeys
-import CarillonPrimitives
 import CarillonRows
 import Codes
 import Wire

@@ -1,5 +1,3 @@
-import Wire
-
 /// What the phones' routine lists have said about one activity, in eight bytes for each record. It is not stored.
 struct RoutineLists {
     struct Entry: Equatable {

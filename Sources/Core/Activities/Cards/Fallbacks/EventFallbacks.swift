@@ -6,7 +6,6 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import LiveActivity
-import Wire
 
 /// Finds the devices without a card for updates and ends that have `fallback`, a bounded number in each turn.
 ///

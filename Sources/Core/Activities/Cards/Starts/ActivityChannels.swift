@@ -5,7 +5,6 @@ import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
-import LiveActivity
 import Wire
 
 /// The channels that Carillon creates for topic starts: one for each instance, and a second without alerts once a

@@ -3,7 +3,6 @@ import CarillonDelivery
 import CarillonDevices
 import CarillonKeys
 import CarillonPrimitives
-import Wire
 
 /// The desired state of one activity instance: who should be started (`requests`), and who has been (`ledger`).
 final class StartPlan {

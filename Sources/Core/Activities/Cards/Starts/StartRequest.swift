@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import CarillonDelivery
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows

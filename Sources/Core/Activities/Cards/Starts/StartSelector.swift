@@ -5,7 +5,6 @@ import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
-import Wire
 
 /// Carries out the decisions about the devices of an audience that have no card.
 struct StartSelector {

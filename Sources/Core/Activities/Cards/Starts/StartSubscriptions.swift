@@ -1,12 +1,10 @@
 import CarillonActivityTypes
-import CarillonCoreTypes
 import CarillonDelivery
 import CarillonDevices
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
-import Wire
 
 /// Subscribes the devices that have no update tokens: on Android, an accepted start takes the place of the app's
 /// registration. The subscriber is an ordinary token from then on.

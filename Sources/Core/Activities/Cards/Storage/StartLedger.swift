@@ -1,6 +1,5 @@
 import CarillonActivityTypes
 import CarillonPrimitives
-import Wire
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.
 ///

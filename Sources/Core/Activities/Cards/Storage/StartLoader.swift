@@ -5,7 +5,6 @@ import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 import Codes
-import Wire
 
 /// Rebuilds start plans from a shard's rows. A start that was being sent becomes `unknown` and is not repeated. Every
 /// request then goes through its audience again, and finds the devices that have no record.

@@ -1,7 +1,6 @@
 import CarillonActivityTypes
 import CarillonCoreTypes
 import CarillonKeys
-import LiveActivity
 import Wire
 
 /// The key of a row of kind `startPlan`.

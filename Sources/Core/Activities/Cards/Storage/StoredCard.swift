@@ -1,6 +1,4 @@
 import CarillonActivityTypes
-import CarillonKeys
-import CarillonPrimitives
 import Wire
 
 /// A card as rows and exports have it. They keep a producer's end in the card, and not in the state.

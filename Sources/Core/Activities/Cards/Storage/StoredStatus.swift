@@ -1,5 +1,4 @@
 import CarillonActivityTypes
-import Wire
 
 /// A record without its card, in the released states that rows, exports and the API have.
 struct StoredStatus: Hashable {
