@@ -34,6 +34,8 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     case erasure = 16
     /// A split activity's layout, a part's progress, or a change that partitions lack. Row key: `SplitRowKey`.
     case split = 17
+    /// A key's pending timeline entries, and what became of the earlier ones. Row key: `Key.nameBytes`.
+    case timeline = 18
 
     // Rows of the node itself, not of a shard.
 

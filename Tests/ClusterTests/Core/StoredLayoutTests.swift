@@ -68,6 +68,7 @@ import Wire
         return switch kind {
         case .record, .beside: EventRecord.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .intent: SmallRows.decodeIntent(value) != nil
+        case .timeline: StoredTimeline(stored: value[...])?.pending.count == 1
         case .settlement: SmallRows.decodeSettlement(value) != nil
         case .token:
             TokenRow(RowContent(kind: kind.rawValue, key: key, value: value)) != nil

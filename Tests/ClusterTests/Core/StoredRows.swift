@@ -145,7 +145,7 @@ enum StoredRows {
             ),
             ("device-profile", .deviceProfile, profile.key, profile.value),
             ("sign-out", .signOut, signOut.key, signOut.value), ("erasure", .erasure, signOut.key, signOut.value),
-            ("tombstone", .record, name + [0], nil),
+            ("timeline", .timeline, name, timeline.stored), ("tombstone", .record, name + [0], nil),
         ]
         var table = ShardTable()
         table.watermark = ShardVersion(epoch: 3, count: 9)
@@ -210,6 +210,15 @@ enum StoredRows {
             ("start-states", .startPlan, key(.states), StartPageRows.encodeStates(0..<2, of: ledger)),
             ("activity-channel", .activityChannel, channel, binding.bytes),
         ]
+    }
+
+    private static var timeline: StoredTimeline {
+        var (timeline, past) = (StoredTimeline(), StoredTimeline.Past())
+        (past.at, past.handledAt, past.hasAlert, past.result) = (6, 7, true, .alertLate)
+        (timeline.eventID, timeline.producer, timeline.acceptedAt, timeline.past) = ([2, 3], [4], 5, [past])
+        let options = LifecycleOptions(staleAfterSeconds: 9)
+        timeline.pending = [TimelineEntry(atMilliseconds: 8, payload: [123, 125], fallback: true, lifecycle: options)]
+        return timeline
     }
 
     private static var recent: RecentEvents {

@@ -10,6 +10,7 @@ package final class EventLayer {
     package let writer: KeyWriter
     package let tokens: UpdateTokens
     package let idleEnds: IdleEnds = IdleEnds()
+    package let timelines: Timelines
     package let mutes: MuteFilter
     package let envelopes: CardEnvelopes = CardEnvelopes()
     package let reminders: StateReminders
@@ -29,6 +30,7 @@ package final class EventLayer {
     package init(context: OwnerContext, registry: DeviceRegistry, admission: AdmissionSettings) {
         keys = KeyStore(context: context)
         writer = keys.writer
+        timelines = Timelines(context: context, timers: idleEnds)
         tokens = UpdateTokens(context: context, registry: registry)
         mutes = MuteFilter(registry: registry)
         signOutEnds = SignOutEnds(context: context, envelopes: envelopes)
@@ -52,7 +54,7 @@ package final class EventLayer {
             context: context, keys: keys, tokens: tokens, settler: settler, rejections: rejections)
         recovery = KeyRecovery(
             context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, idleEnds: idleEnds,
-            repeats: repeats)
+            timelines: timelines, repeats: repeats)
     }
 
     /// A node may begin anew within its process, and names, their tokens and their starts hold each other.

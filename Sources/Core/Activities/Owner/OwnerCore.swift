@@ -193,7 +193,7 @@ package final class OwnerCore {
         if !context.buffer.storeIsFailing { eraser.step(now: now.bootMilliseconds) }
         fullPhones.takeTurn()
         cards.followRegistry()
-        if releaser.mayRelease { publisher.endIdleInstances() }
+        if releaser.mayRelease { publisher.publishDue() }
         releaser.releaseDue()
         if releaser.mayRelease { events.settler.settleExpired() }
         retention.forgetUnused()

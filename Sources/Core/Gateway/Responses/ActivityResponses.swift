@@ -19,6 +19,7 @@ extension ActivityReport {
             starts: response.starts.map { StartView($0) })
         funnel = response.funnel.map { FunnelView($0) }
         (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
+        timeline = response.timeline
     }
 }
 

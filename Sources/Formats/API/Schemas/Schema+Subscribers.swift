@@ -61,11 +61,20 @@ extension Schema {
             "topics": .list(.text), "recipients": .list(recipient),
         ])
     private static let endsAt: Schema = Schema.integer.meaning("When its scheduled end is due.")
+    private static let timelineResult: Schema = .object(
+        "TimelineResult",
+        [
+            "id": .text, "at_ms": .integer, "event": .text, "alert": .flag,
+            "result": .text.meaning("`pending`, `published`, or what was left out. Later releases may add values."),
+        ], optional: ["handled_at_ms": .integer])
+    private static let timelineReport: Schema = .object(
+        "TimelineReport", ["id": .text, "entries": .list(timelineResult)])
     static let activity: Schema = .object(
         "Activity", ["app": .text, "activity": .text, "state": .text, "instance": .integer],
         optional: [
             "event": .text, "token_count": .integer, "scheduled_count": .integer, "tokens": .list(token),
             "starts": .list(start), "scheduled": .list(scheduled), "funnel": funnel, "ends_at_ms": endsAt,
+            "timeline": timelineReport,
         ])
     private static let lostPlan: Schema = .object("LostPlan", ["kind": .text, "id": .text, "due_at_ms": .integer])
     private static let listed: Schema = .object(

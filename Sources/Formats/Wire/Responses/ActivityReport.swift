@@ -24,6 +24,8 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
     public var scheduledCount: Int = 0
     /// The earliest 20 of them.
     public var scheduled: [ScheduledStartView] = []
+    /// Nil if the instance has no timeline.
+    public var timeline: TimelineView?
     /// When its scheduled end is due, in milliseconds since 1970; nil if it has none.
     public var endsAtMilliseconds: Int64?
 
@@ -53,6 +55,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         scheduledCount = Int(try header.count("scheduled_count"))
         scheduled = try header.trees("scheduled", entries: ProducerProtocol.activityEntriesMax)
             .map(ScheduledStartView.init)
+        timeline = try header.tree("timeline").map { TimelineView($0) }
         endsAtMilliseconds = try header.integer("ends_at_ms", in: 0...Int64.max)
     }
 
@@ -66,6 +69,7 @@ public struct ActivityReport: Hashable, Sendable, HeaderCoded {
         header.count("scheduled_count", Int64(scheduledCount))
         if !scheduled.isEmpty { header.json("scheduled", JSONValue.array(scheduled.map(\.json)).line) }
         if let endsAtMilliseconds { header.integer("ends_at_ms", endsAtMilliseconds) }
+        if let timeline { header.json("timeline", timeline.json.line) }
         if !tokens.isEmpty { header.objects("tokens", tokens) { $1.write(&$0) } }
         if !starts.isEmpty { header.objects("starts", starts) { $1.write(&$0) } }
     }

@@ -12,6 +12,7 @@ extension TransferRecord {
         package var previous: Event?
         /// Oldest first. It need not list the two events above.
         package var recent: [RecentEvent] = []
+        package var timeline: StoredTimeline?
 
         package init() {}
 
@@ -19,7 +20,8 @@ extension TransferRecord {
             coder.key(&key, nil)
             coder.object("newest", &newest)
             coder.optional("previous", &previous)
-            coder.objects("recent", &recent, atMost: 16)
+            coder.objects("recent", &recent, atMost: 16 + TimelineEntry.countMax)
+            coder.optional("timeline", &timeline)
         }
     }
 
@@ -87,6 +89,8 @@ extension TransferRecord {
         package var version: UInt64 = 1
         package var outcome: String = "unknown"
         package var reason: String = ""
+        /// Whether it was an entry of a timeline.
+        package var isEntry: Bool = false
 
         package init() {}
 
@@ -101,6 +105,7 @@ extension TransferRecord {
             coder.integer("version", &version, versions)
             coder.text("outcome", &outcome, 1...32)
             coder.text("reason", &reason)
+            coder.flag("entry", &isEntry)
         }
     }
 

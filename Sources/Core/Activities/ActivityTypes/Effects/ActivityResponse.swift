@@ -21,6 +21,7 @@ package struct ActivityResponse: Hashable, Sendable {
     package var funnel: StartFunnel?
     package var scheduled: [ScheduledStartView] = []
     package var scheduledCount: Int = 0
+    package var timeline: TimelineView?
     /// When its scheduled end is due, in milliseconds since 1970.
     package var endsAt: Int64?
 

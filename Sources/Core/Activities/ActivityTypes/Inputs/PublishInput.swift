@@ -49,6 +49,8 @@ package struct PublishInput: Hashable, Sendable {
     package var wantsFallback: Bool = false
     /// For a start without `instance`: it ends the previous run and begins the next instance.
     package var replaces: Bool = false
+    /// Whether the owner has made it from a due timeline entry.
+    package var isEntry: Bool = false
     /// The event's overrides of its app's lifecycle settings.
     package var lifecycle: LifecycleOptions = LifecycleOptions()
     /// Set by `LifecyclePolicy`.

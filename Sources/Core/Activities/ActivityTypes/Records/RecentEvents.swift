@@ -1,7 +1,8 @@
 package import LiveActivity
-import Wire
+package import Wire
 
-/// The last 16 events of a name with their versions and outcomes.
+/// The last 16 events of a name with their versions and outcomes. Timeline entries are listed among them, but counted
+/// apart, so that they displace no ID that a producer may repeat.
 ///
 /// Only a 64-bit hash of each event ID is kept: the list is replicated with every record, and sixteen full IDs would be
 /// half of a record's size. Two of 16 IDs collide about once in 10^17 events; the later event would then be treated as
@@ -11,6 +12,8 @@ import Wire
 package struct RecentEvents: Equatable, Sendable {
     /// How many events are remembered for each name.
     package static let countMax = 16
+    /// The same with the timeline entries.
+    package static let storedMax = countMax + TimelineEntry.countMax
     /// Longest reason kept, in bytes.
     package static let reasonBytesMax = 64
 
@@ -24,6 +27,7 @@ package struct RecentEvents: Equatable, Sendable {
         package var content: UInt16
         /// Where the reason of a failed event lies in the stored list.
         var reason = 0..<0
+        package var isEntry: Bool = false
 
         package init(
             mark: UInt64, sequence: UInt64, instance: UInt32, code: UInt8, content: UInt16, reason: Range<Int> = 0..<0
@@ -106,6 +110,13 @@ package struct RecentEvents: Equatable, Sendable {
         return UInt16(truncatingIfNeeded: hash >> 48)
     }
 
+    /// The same for the timeline that an event carries.
+    package static func content(of timeline: [TimelineEntry]) -> UInt16 {
+        var entries: [TimelineEntry] = timeline
+        let bytes: [UInt8] = Coder.encode { $0.timeline(&entries) }
+        return UInt16(truncatingIfNeeded: bytes.withUnsafeBytes { mix(0x9E37_79B9_7F4A_7C15, $0[...]) } >> 48)
+    }
+
     /// Hashes eight bytes at a time, because this runs for every event.
     static func mix(_ seed: UInt64, _ bytes: Slice<UnsafeRawBufferPointer>) -> UInt64 {
         var hash = seed ^ UInt64(bytes.count)
@@ -180,12 +191,20 @@ package struct RecentEvents: Equatable, Sendable {
     }
 
     /// Remembers a new event and forgets the oldest above 16.
-    package mutating func append(id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32) {
-        let item = Item(
+    package mutating func append(
+        id: [UInt8], content: UInt16 = 0, sequence: UInt64, instance: UInt32, isEntry: Bool = false
+    ) {
+        var item = Item(
             mark: EventID.mark(of: id), sequence: sequence, instance: instance, code: EventOutcome.accepted.code,
             content: content)
-        if let list = withEven({ $0.appending(item) }) { return self = Self(list) }
-        store(items.suffix(Self.countMax - 1) + [item], reasons: stored)
+        if !isEntry, let list = withEven({ $0.appending(item) }) { return self = Self(list) }
+        item.isEntry = isEntry
+        var kept: [Item] = items + [item]
+        while kept.count(where: { !$0.isEntry }) > Self.countMax { kept.removeFirst() }
+        while kept.count(where: \.isEntry) > TimelineEntry.countMax, let oldest = kept.firstIndex(where: \.isEntry) {
+            kept.remove(at: oldest)
+        }
+        store(kept, reasons: stored)
     }
 
     /// Records the outcome of the event whose newest version is `sequence`; false when it is no longer remembered.

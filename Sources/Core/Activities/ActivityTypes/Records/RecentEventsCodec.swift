@@ -9,6 +9,8 @@ import Wire
 extension RecentEvents {
     private static let hasReason: UInt8 = 0x80
     private static let hasInstance: UInt8 = 0x40
+    /// A timeline entry always has its instance too, so that a list with one is not even.
+    private static let isEntry: UInt8 = 0x20
 
     private struct Head {
         var count = 0
@@ -16,7 +18,7 @@ extension RecentEvents {
         var instance: UInt32 = 0
 
         @inline(__always) mutating func code(_ coder: inout Coder) {
-            count = coder.coded(count: count, limit: countMax, smallest: 12, prefix: .oneByte)
+            count = coder.coded(count: count, limit: storedMax, smallest: 12, prefix: .oneByte)
             guard count > 0 else { return }
             coder.field(&sequence)
             coder.field(&instance)
@@ -61,8 +63,10 @@ extension RecentEvents {
         coder.field(&item.content)
         var flags =
             item.code | (item.reason.isEmpty ? 0 : hasReason) | (item.instance == head.instance ? 0 : hasInstance)
+        if item.isEntry { flags |= isEntry | hasInstance }
         coder.field(&flags)
-        item.code = flags & ~(hasReason | hasInstance)
+        (item.code, item.isEntry) = (flags & ~(hasReason | hasInstance | isEntry), flags & isEntry != 0)
+        coder.require(!item.isEntry || flags & hasInstance != 0)
         var distance = head.sequence - item.sequence
         coder.scaled(&distance)
         coder.require(distance <= head.sequence)

@@ -94,6 +94,9 @@ package struct ScheduleEditor {
             throw Fault(.badField, detail, at: "not_before_ms")
         }
         if let fault = endFault(of: request.keyState, startingAt: time) { throw fault }
+        if let end = request.keyState.timeline?.endMilliseconds, end <= time {
+            throw Fault(.badField, "is not before the end in the activity's timeline (\(end))", at: "not_before_ms")
+        }
     }
 
     private func endFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
@@ -147,14 +150,21 @@ package struct ScheduleEditor {
         return endFault(of: former.keyState, startingAt: start.notBeforeMilliseconds ?? now)
     }
 
-    /// Cancels the start that an accepted one replaces. Returns whether the new one also replaces the activity's
-    /// state, which it does if nobody else has or awaits that.
+    /// Cancels the start that an accepted one replaces. Returns `replacesState`.
     package func makeWay(for start: PublishInput, in keyState: KeyState) -> Bool {
-        if let former = request(replacedBy: start, keyState) { cancel(former) }
-        guard let plan = records[keyState], plan.anchor?.isCancelled == true, count(of: keyState) == 0,
-            let state = keyState.newest, !state.isEnd, state.isDue(now: context.now), keyState.standing == nil
+        defer { request(replacedBy: start, keyState).map(cancel) }
+        return replacesState(start, in: keyState)
+    }
+
+    /// Whether a start for the running instance replaces its state, which it does if nobody else has or awaits that.
+    package func replacesState(_ start: PublishInput, in keyState: KeyState) -> Bool {
+        let former: StartRequest? = request(replacedBy: start, keyState)
+        func isGone(_ request: StartRequest) -> Bool { request.isCancelled || request === former }
+        guard let plan = records[keyState], plan.anchor.map(isGone) == true,
+            count(of: keyState) == (former == nil ? 0 : 1), let state = keyState.newest, !state.isEnd,
+            state.isDue(now: context.now) || state === former?.storedEvent, keyState.standing == nil
         else { return false }
         return (state.isStart || keyState.tokenCount == 0) && start.revision ?? .max >= state.record.revision ?? .min
-            && !plan.mayHaveCards && plan.requests.all.allSatisfy(\.value.isCancelled)
+            && !plan.mayHaveCards && plan.requests.all.allSatisfy { isGone($0.value) }
     }
 }

@@ -141,6 +141,7 @@ final class StartConditions {
         guard let newest = plan.keyState.newest?.record else { return true }
         let last: Int64 = max(newest.dueAtMilliseconds, plan.lastScheduledAt)
         return now.wallMilliseconds - last > Self.idleMillisecondsMax && timetable.count(of: plan.keyState) == 0
+            && !plan.keyState.hasPendingEntry
     }
 
     /// Asks for the channel without alerts, and returns whether it is worth waiting for.

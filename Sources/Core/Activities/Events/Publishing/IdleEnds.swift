@@ -5,7 +5,8 @@ package import CarillonPrimitives
 import LiveActivity
 import Wire
 
-/// The timers of `end_after_idle_s`. A key's newest record stores the time, so every owner can set the timer.
+/// One timer for each key, for its next timeline entry or else its `end_after_idle_s`. Rows store both times, so every
+/// owner can set the timer.
 package final class IdleEnds {
     /// How long a loaded key waits at most for events that producers could not publish while it had no owner.
     private static let graceMilliseconds: Int64 = 60_000
@@ -20,7 +21,7 @@ package final class IdleEnds {
     }
 
     package func watch(_ keyState: KeyState, notBefore earliest: Int64 = .min) {
-        guard let time = keyState.idleEndMilliseconds.map({ max($0, earliest) }), time < times[keyState] ?? .max else {
+        guard let time = keyState.timerMilliseconds.map({ max($0, earliest) }), time < times[keyState] ?? .max else {
             return
         }
         times.updateValue(time, forKey: keyState)
@@ -29,6 +30,7 @@ package final class IdleEnds {
     }
 
     package func watch(loaded keyState: KeyState, now: Moment) {
+        guard !keyState.hasPendingEntry else { return watch(keyState) }
         guard let end = keyState.idleEndMilliseconds, let since = keyState.newest?.record.acceptedAtMilliseconds else {
             return
         }
@@ -37,13 +39,13 @@ package final class IdleEnds {
 
     func remove(_ keyState: KeyState) { times.removeValue(forKey: keyState) }
 
-    /// Checks up to `count` timers, and returns the keys that are to be ended.
+    /// Checks up to `count` timers, and returns the keys whose time has come.
     package func takeDue(now: Moment, atMost count: Int) -> [KeyState] {
         var due: [KeyState] = []
         for _ in 0..<count {
             guard let time = line.first?.milliseconds, let keyState = line.takeDue(now.wallMilliseconds) else { break }
             guard times.removeValue(forKey: keyState, if: { $0 == time }) != nil else { continue }
-            if keyState.idleEndMilliseconds ?? .max <= now.wallMilliseconds {
+            if keyState.timerMilliseconds ?? .max <= now.wallMilliseconds {
                 due.append(keyState)
             } else {
                 watch(keyState)

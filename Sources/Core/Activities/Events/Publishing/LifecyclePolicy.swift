@@ -12,10 +12,13 @@ package struct LifecyclePolicy {
     let defaults: LifecycleOptions
     /// In milliseconds since 1970.
     let now: Int64
+    /// When the timeline entry after the event is due. No news is expected until then, so the state is not stale.
+    let nextEntry: Int64?
 
-    package init(defaults: LifecycleOptions, now: Int64) {
+    package init(defaults: LifecycleOptions, now: Int64, nextEntry: Int64? = nil) {
         self.defaults = defaults
         self.now = now
+        self.nextEntry = nextEntry
     }
 
     /// Returns the event as it is to be stored, or refuses it if its date makes it too large.
@@ -36,10 +39,11 @@ package struct LifecyclePolicy {
         var result: PublishInput = event
         result.storedLifecycle = stored
         let field: StaticString = event.event == .end ? "dismissal-date" : "stale-date"
+        let quietSeconds: Int64 = max(0, ((nextEntry ?? 0) + 999) / 1000 - dueSeconds)
         let date: Int64? =
             event.event == .end
             ? DismissalPayload.date(after: stored.dismissAfterSeconds, nowSeconds: dueSeconds)
-            : time(after: own.staleAfterSeconds ?? defaults.staleAfterSeconds)
+            : time(after: own.staleAfterSeconds ?? defaults.staleAfterSeconds).map { $0 + quietSeconds }
         guard let date, let dated = DefaultDate.adding(field, seconds: date, to: event.payload) else {
             return .success(result)
         }

@@ -5,6 +5,7 @@ package import CarillonKeys
 import CarillonPrimitives
 package import CarillonRows
 import LiveActivity
+import Wire
 
 /// Decides what a key sends again after its rows were loaded.
 package final class KeyRecovery {
@@ -18,11 +19,12 @@ package final class KeyRecovery {
     private let scheduler: SendScheduler
     private let handoff: EventHandoff
     private let idleEnds: IdleEnds
+    private let timelines: Timelines
     private let repeats: PriorityRepeats
 
     init(
         context: OwnerContext, keys: KeyStore, monitor: DeliveryMonitor, scheduler: SendScheduler,
-        handoff: EventHandoff, idleEnds: IdleEnds, repeats: PriorityRepeats
+        handoff: EventHandoff, idleEnds: IdleEnds, timelines: Timelines, repeats: PriorityRepeats
     ) {
         self.context = context
         self.keys = keys
@@ -30,12 +32,13 @@ package final class KeyRecovery {
         self.scheduler = scheduler
         self.handoff = handoff
         self.idleEnds = idleEnds
+        self.timelines = timelines
         self.repeats = repeats
     }
 
     private var now: Moment { context.now }
 
-    /// Adds the outcomes, intents and older records to their keys.
+    /// Adds the outcomes, intents, older records and timelines to their keys.
     package func apply(_ rows: StagedRows) {
         for (shard, rowKey, outcomes) in rows.settlements {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
@@ -49,6 +52,7 @@ package final class KeyRecovery {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
             keyState.restoreProtected(record)
         }
+        for (shard, row) in rows.timelines { keys.keyState(stored: row.key, in: shard)?.restore(timeline: row) }
     }
 
     /// Decides what a loaded key's subscribers lack. The usual rules do the rest.

@@ -9,6 +9,7 @@ package struct StagedRows: Sendable {
     var besides: [(shard: UInt16, key: [UInt8], record: EventRecord)] = []
     var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
+    var timelines: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
     package var unalerted: [UInt16: [Destination: UnalertedRow]] = [:]
@@ -32,6 +33,9 @@ package struct StagedRows: Sendable {
         case .settlement:
             guard let outcomes = SmallRows.decodeSettlement(value) else { return false }
             settlements.append((shard, key, outcomes))
+        case .timeline:
+            guard StoredTimeline(stored: value[...]) != nil else { return false }
+            timelines.append((shard, stored))
         case .token:
             guard let row = TokenRow(stored), let place = TokenRow.destination(key: key, apps: apps)
             else { return false }

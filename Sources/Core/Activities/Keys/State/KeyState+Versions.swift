@@ -16,7 +16,9 @@ extension KeyState {
         newest = stored
         unsettled.append(stored)
         let content = event.storedLifecycle?.payloadHash ?? RecentEvents.content(of: event.payload, event.layout)
-        recent.append(id: event.eventID, content: content, sequence: stored.sequence, instance: instance)
+        recent.append(
+            id: event.eventID, content: content ^ event.timelineHash, sequence: stored.sequence, instance: instance,
+            isEntry: event.isEntry)
         if wasOwed { takeOwed(nil, now: now) }
         return stored
     }

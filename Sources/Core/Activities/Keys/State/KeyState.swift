@@ -16,9 +16,10 @@ package final class KeyState {
     /// Rarely used fields, allocated on demand to keep a key small.
     private final class Rare {
         var formerRepeatsUntil = Int64.min
-        var dismissedCount = 0
         var deletion = ChannelDeletion()
+        var dismissedCount: Int32 = 0
         var share: AudienceShare?
+        var timelineRow: [UInt8]?
     }
 
     /// App, kind and name. They lie in the newest record's row, once there is one.
@@ -141,7 +142,7 @@ package final class KeyState {
         (newest, protected, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may hold a vacated key for hours, and it must not hold its last payload.
         stem.unshare()
-        recent = RecentEvents()
+        (recent, timelineRow) = (RecentEvents(), nil)
         unsentSinceMilliseconds = nil
     }
 
@@ -155,8 +156,14 @@ package final class KeyState {
 
     /// How many of the subscribers in `owed` have left.
     var dismissedCount: Int {
-        get { rare?.dismissedCount ?? 0 }
-        set { (newValue == 0 ? rare : madeRare())?.dismissedCount = newValue }
+        get { Int(rare?.dismissedCount ?? 0) }
+        set { (newValue == 0 ? rare : madeRare())?.dismissedCount = Int32(clamping: newValue) }
+    }
+
+    /// The key and value of the timeline's row, which the shard's table shares.
+    var timelineRow: [UInt8]? {
+        get { rare?.timelineRow }
+        set { (newValue == nil ? rare : madeRare())?.timelineRow = newValue }
     }
 
     package internal(set) var deletion: ChannelDeletion {

@@ -76,6 +76,9 @@ package final class SplitActivities {
         do throws(Fault) {
             let count: Int = try inspector.cards.schedules.apply(
                 input, margin: feed == nil ? 0 : Self.marginMilliseconds)
+            if count > 0, let keyState = keys.states[input.key], inspector.cards.isCancelled(keyState) {
+                inspector.events.timelines.clear(keyState)
+            }
             let reply: Reply = .cards(.changed(devices: count))
             guard let feed else { return context.buffer.respondAfterWrites(shard, input.origin, reply) }
             if count > 0 { feed.append(ActivityChange(input)) }

@@ -26,8 +26,7 @@ final class Deduplication {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
         guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
-        // Events that were migrated from 0.1 have no payload hash.
-        guard known.content == 0 || known.content == RecentEvents.content(of: event.payload, event.layout) else {
+        guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
             return .failure(Fault(.reusedID))
         }
         if let start, let targets = event.targets ?? event.audience.map(StartTargets.init),
@@ -40,5 +39,18 @@ final class Deduplication {
             Acknowledgement(
                 eventID: event.eventID, version: Version(epoch: epoch, sequence: known.sequence),
                 instance: known.instance, replicaCount: replicaCount, isRepeated: true, outcome: known.outcome))
+    }
+
+    /// The recent events' hashes cover the timeline. A start's own record outlasts them, and covers only its payload.
+    private func hasSameContent(
+        _ event: PublishInput, as known: RecentEvents.Entry, isOfStart: Bool, _ keyState: KeyState
+    ) -> Bool {
+        // Events that were migrated from 0.1 have no payload hash.
+        guard known.content != 0 else { return true }
+        let payloadHash: UInt16 = RecentEvents.content(of: event.payload, event.layout)
+        guard isOfStart else { return known.content == payloadHash ^ event.timelineHash }
+        guard event.timeline != nil, let recent = keyState.recent.find(id: event.eventID, instance: known.instance)
+        else { return known.content == payloadHash }
+        return recent.content == payloadHash ^ event.timelineHash
     }
 }

@@ -15,12 +15,14 @@ final class PublishCheck {
     private let keys: KeyStore
     private let cards: CardLayer
     private let splits: SplitActivities
+    private let timelines: TimelineCheck
 
     init(context: OwnerContext, keys: KeyStore, cards: CardLayer, splits: SplitActivities) {
         self.splits = splits
         self.context = context
         self.keys = keys
         self.cards = cards
+        timelines = TimelineCheck(context: context, cards: cards)
     }
 
     private var now: Moment { context.now }
@@ -28,6 +30,7 @@ final class PublishCheck {
     /// Checks an event, and returns it with its lifecycle settings applied, and its instance.
     func admit(_ event: PublishInput, _ key: Key, _ keyState: KeyState?) -> Result<(PublishInput, UInt32), Fault> {
         check(event, key, keyState).flatMap { instance in
+            if let fault = timelines.fault(of: event, keyState, instance: instance) { return .failure(fault) }
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             var event: PublishInput = event
             // An added start cannot cancel the automatic end, so a scheduled one needs a time to postpone it by.
@@ -41,7 +44,9 @@ final class PublishCheck {
                 guard !event.lifecycle.isEmpty else { return .success((event, instance)) }
                 return .failure(Fault(.upgradeIncomplete, "lifecycle fields need all nodes to be upgraded"))
             }
-            let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds)
+            let policy = LifecyclePolicy(
+                defaults: defaults ?? LifecycleOptions(), now: now.wallMilliseconds,
+                nextEntry: timelines.nextEntry(after: event, keyState, instance: instance))
             return policy.apply(to: event).flatMap { dated in
                 // The limits on a start must also hold with its date.
                 if dated.event == .start, let fault = cards.limitFault(for: dated, keyState) { return .failure(fault) }
@@ -83,6 +88,13 @@ final class PublishCheck {
         }
         if event.event == .start, let fault = cards.limitFault(for: event, keyState) { return .failure(fault) }
         return instance(for: event, keyState)
+    }
+
+    /// Whether the key can take its due timeline entry now. The limits that refuse producers do not apply.
+    func takesEntry(_ keyState: KeyState) -> Bool {
+        context.shards.releases(keyState.shard) && !context.buffer.isStuck(keyState.shard)
+            && (!keyState.isChannel || keys.hasChannel(keyState.key))
+            && (keyState.share == nil || splits.refusal(toChange: keyState) == nil)
     }
 
     /// The instance that an event is for, or why it is refused.

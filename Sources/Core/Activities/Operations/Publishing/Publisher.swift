@@ -9,9 +9,11 @@ import Codes
 import LiveActivity
 import Wire
 
-/// Serves requests to publish, and publishes the automatic ends.
+/// Serves requests to publish, and publishes timeline entries and automatic ends.
 package final class Publisher {
-    private static let idleEndsPerTurn: Int = 256
+    /// Half as many as a turn reads requests, so that producers are served while many timers are due.
+    private static let timersPerTurn: Int = 512
+    private static let retryMilliseconds: Int64 = 1_000
     /// How often an idle end is checked again while it waits for a scheduled start.
     private static let idlePauseMilliseconds: Int64 = 3_600_000
     /// For how long after an end a start may well be a late one of the instance that has ended.
@@ -142,21 +144,33 @@ package final class Publisher {
             first.shard, and: second.shard, .reply(origin: channel.origin, reply))
     }
 
-    /// Ends the instances whose `end_after_idle_s` has passed. One that takes no event now is retried after a second.
-    package func endIdleInstances() {
-        for keyState in events.idleEnds.takeDue(now: now, atMost: Self.idleEndsPerTurn) {
-            guard !cards.hasScheduledStart(keyState) else {
-                events.idleEnds.watch(keyState, notBefore: now.wallMilliseconds + Self.idlePauseMilliseconds)
-                continue
-            }
-            guard context.shards.releases(keyState.shard), let end = keyState.makeIdleEnd(now: now),
-                case .success(let instance) = checks.check(end, end.key, keyState)
-            else {
-                events.idleEnds.watch(keyState, notBefore: now.wallMilliseconds + 1_000)
-                continue
-            }
-            _ = accept(end, keyState, instance: instance)
+    /// Publishes the timeline entries and automatic ends that are due. A key that takes no event now is retried.
+    package func publishDue() {
+        for keyState in events.idleEnds.takeDue(now: now, atMost: Self.timersPerTurn) {
+            let pause: Int64 = keyState.hasPendingEntry ? publishEntry(of: keyState) : endIdle(keyState)
+            events.idleEnds.watch(keyState, notBefore: now.wallMilliseconds + pause)
         }
+    }
+
+    /// Returns the least time until the key's timer runs out again, in milliseconds.
+    private func publishEntry(of keyState: KeyState) -> Int64 {
+        guard checks.takesEntry(keyState), !events.timelines.awaitsRights(keyState) else {
+            return Self.retryMilliseconds
+        }
+        if let event = events.timelines.takeDue(of: keyState) {
+            _ = accept(event, keyState, instance: keyState.instance)
+        }
+        return 0
+    }
+
+    /// The same for an instance whose `end_after_idle_s` has passed.
+    private func endIdle(_ keyState: KeyState) -> Int64 {
+        guard !cards.hasScheduledStart(keyState) else { return Self.idlePauseMilliseconds }
+        guard context.shards.releases(keyState.shard), let end = keyState.makeIdleEnd(now: now),
+            case .success(let instance) = checks.check(end, end.key, keyState)
+        else { return Self.retryMilliseconds }
+        _ = accept(end, keyState, instance: instance)
+        return 0
     }
 
     /// A start that only adds devices does not become the newest record, so it postpones that record's automatic end.
@@ -221,6 +235,7 @@ package final class Publisher {
         if isNext || keyState.newest == nil { retention.forgetStarts(keyState, before: instance) }
         if keyState.newest?.isPushToStart == true { cards.preserveStart(of: keyState) }
         cards.noteCreator(keyState, event.producer)
+        defer { events.timelines.follow(event, in: keyState, beginsInstance: isNext) }
         return events.recorder.replaceState(with: event, keyState, instance: instance)
     }
 }

@@ -80,7 +80,7 @@ package final class Retention {
             aging.removeFirst()
             let keyState = first.item
             guard keyState.isUsed else { continue }
-            if cards.isRenewing(keyState) || cards.hasScheduledStart(keyState) {
+            if cards.isRenewing(keyState) || cards.hasScheduledStart(keyState) || keyState.hasPendingEntry {
                 keyState.noteUse(now: now, notBefore: nil)
             }
             if keyState.share != nil {
@@ -100,7 +100,7 @@ package final class Retention {
     func isUnused(_ keyState: KeyState) -> Bool {
         keepMilliseconds(keyState).map { keyState.lifetime.idleMilliseconds(now: now) >= $0 } == true
             && keyState.waiting == nil && !mayAwaitReplicas(keyState) && !cards.isRenewing(keyState)
-            && !cards.hasScheduledStart(keyState) && !mayBeShownOnAndroid(keyState)
+            && !cards.hasScheduledStart(keyState) && !keyState.hasPendingEntry && !mayBeShownOnAndroid(keyState)
     }
 
     /// Whether an Android card may still wait for the end. Such a card is never renewed, and stays for two days after
@@ -152,6 +152,7 @@ package final class Retention {
         for kind in [StoredKind.record, .beside, .intent, .settlement] {
             context.buffer.writeKeyRow(keyState, kind, nil)
         }
+        events.timelines.set(nil, of: keyState)
         events.keys.unlist(keyState)
         var rest = Remains(of: keyState)
         rest.tokens = .all

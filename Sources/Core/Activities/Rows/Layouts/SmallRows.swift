@@ -58,7 +58,7 @@ package enum SmallRows {
 
     private static func codeHead(count: Int, _ coder: inout Coder) -> Int {
         coder.version(layoutVersion)
-        return coder.coded(count: count, limit: RecentEvents.countMax, smallest: 11, prefix: .oneByte)
+        return coder.coded(count: count, limit: RecentEvents.storedMax, smallest: 11, prefix: .oneByte)
     }
 
     private struct StoredOutcome {

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 package import CarillonCoreTypes
+import Wire
 
 extension StoredKind {
     /// The highest version of this kind's layout. The codecs of higher layers take theirs from here.
@@ -16,6 +17,7 @@ extension StoredKind {
         case .startTimes: 2
         case .startPlan: 1
         case .activityChannel, .split: 1
+        case .timeline: StoredTimeline.layoutVersion
         case .channel, .node, .charter, .consensus, .logEntry, .logSnapshot, .shardState: .max
         }
     }

@@ -77,8 +77,10 @@ extension TransferRecord {
             (recent.idHash, recent.payloadHash) = (item.mark, item.content)
             (recent.instance, recent.version) = (item.instance, item.sequence)
             (recent.outcome, recent.reason) = (entry.outcome.name, entry.outcome.reason)
+            recent.isEntry = item.isEntry
             return recent
         }
+        record.timeline = keyState.timeline
         self = .state(record)
     }
 }

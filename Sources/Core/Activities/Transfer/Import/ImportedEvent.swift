@@ -63,7 +63,10 @@ extension RecentEvents {
     /// `events` are added if the list lacks them, and their outcomes override the list's.
     init(_ list: [TransferRecord.RecentEvent], with events: [ImportedEvent]) throws(Fault) {
         let items: [Item] = list.map {
-            Item(mark: $0.idHash, sequence: $0.version, instance: $0.instance, code: 0, content: $0.payloadHash)
+            var item: Item = Item(
+                mark: $0.idHash, sequence: $0.version, instance: $0.instance, code: 0, content: $0.payloadHash)
+            item.isEntry = $0.isEntry
+            return item
         }
         let bytes: [UInt8] = Self.encode(items, reasons: UnsafeRawBufferPointer(start: nil, count: 0))
         self.init(checked: bytes.indices, of: bytes)

@@ -85,6 +85,7 @@ struct RecordImporter {
     private func add(_ state: TransferRecord.State) throws(Fault) -> Bool {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
+        try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
         guard try find(state.key)?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
         let keyState: KeyState = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
@@ -92,6 +93,7 @@ struct RecordImporter {
         keyState.restore(imported: EventRecord(newest.fields), recent: recent)
         cards.noteCreator(keyState, state.newest.producer)
         events.writer.touchRecord(keyState)
+        events.timelines.set(state.timeline, of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))
             events.writer.writeProtected(keyState)

@@ -1,4 +1,5 @@
 package import CarillonPrimitives
+package import Wire
 
 /// What can explain an activity's cards apart from the outcome of its events.
 package struct KeyDiagnosis: Sendable {
@@ -12,6 +13,7 @@ package struct KeyDiagnosis: Sendable {
     package var hasLostChannel: Bool = false
     /// In milliseconds since 1970.
     package var staleAt: Int64?
+    package var timeline: TimelineView?
     /// Its events of priority 10 in its current hour, and `priority_10_per_hour` if that is set.
     package var priorityUse: (count: Int, limit: Int?) = (0, nil)
     /// The one provider that all its devices are known to use; nil if they may use both.

@@ -221,7 +221,7 @@ package final class KeyInspector {
             isPartial: events.monitor.misses[keyState]?.isPartial ?? false, deferral: keyState.deferral ?? "",
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
-        row.isCancelled = cards.isCancelled(keyState)
+        (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
             if state == .channel { row.onChannelCount += count }
@@ -246,12 +246,14 @@ package final class KeyInspector {
 
     /// The tokens and starts of a key's newest instance.
     func activity(_ keyState: KeyState) -> ActivityResponse {
-        ActivityResponse(
+        var response: ActivityResponse = ActivityResponse(
             key: keyState.instanceKey, event: keyState.newest?.record.event,
             tokenCount: keyState.tokenCount,
             tokens: Array(views(keyState).prefix(ActivityResponse.entriesMax)),
             starts: cards.queries.starts(of: keyState).suffix(ActivityResponse.entriesMax).filter(\.name.isNamed),
             funnel: cards.queries.funnel(of: keyState))
+        response.timeline = keyState.timeline?.view
+        return response
     }
 
     /// Whether the key's latest event is a start whose `input-push-channel` gets no broadcasts from this cluster.
@@ -293,7 +295,7 @@ package final class KeyInspector {
             if state == .refused { found.startRefusals[reason, default: 0] += count }
             if state == .tokenless { found.typeMismatch = found.typeMismatch ?? starts.typeMismatch(in: keyState) }
         }
-        found.provider = onlyProvider(of: keyState)
+        (found.provider, found.timeline) = (onlyProvider(of: keyState), keyState.timeline?.view)
         return found
     }
 

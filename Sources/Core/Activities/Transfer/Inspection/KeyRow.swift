@@ -32,6 +32,8 @@ package struct KeyRow: Hashable, Sendable {
     package var refusedCount: Int = 0
     /// When its first start is due, if that is still to come; in milliseconds since 1970.
     package var startsAt: Int64?
+    /// When its next timeline entry is due, in milliseconds since 1970.
+    package var nextEntryAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
 }

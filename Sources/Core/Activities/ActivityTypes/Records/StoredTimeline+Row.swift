@@ -1,0 +1,52 @@
+import CarillonPrimitives
+package import Wire
+
+/// The stored form of a timeline. It begins with the time of the next entry, so that timers need not decode it.
+extension StoredTimeline {
+    package static let layoutVersion: UInt8 = 1
+
+    /// Reads a row's value. Any bytes give a timeline or nil.
+    package init?(stored value: ArraySlice<UInt8>) {
+        var timeline: StoredTimeline = StoredTimeline()
+        guard Coder.decode(part: value, { timeline.code(row: &$0) }) else { return nil }
+        self = timeline
+    }
+
+    package var stored: [UInt8] {
+        var timeline: StoredTimeline = self
+        return Coder.encode { timeline.code(row: &$0) }
+    }
+
+    /// When the first pending entry of a well-formed value is due.
+    package static func nextEntryMilliseconds(inStored value: ArraySlice<UInt8>) -> Int64? {
+        var next: Int64?
+        value.withUnsafeBytes { bytes in
+            var coder: Coder = Coder(reading: bytes)
+            codeHead(&next, &coder)
+        }
+        return next
+    }
+
+    private static func codeHead(_ next: inout Int64?, _ coder: inout Coder) {
+        coder.version(layoutVersion)
+        coder.optional(&next, blank: 0) { $1.time(&$0) }
+    }
+
+    private mutating func code(row coder: inout Coder) {
+        var next: Int64? = pending.first?.atMilliseconds
+        Self.codeHead(&next, &coder)
+        coder.bytes(&eventID, limit: EventRecordFields.nameBytesMax, prefix: .oneByte)
+        coder.bytes(&producer, limit: EventRecordFields.nameBytesMax, prefix: .oneByte)
+        coder.time(&acceptedAt)
+        coder.list(&past, limit: TimelineEntry.countMax, smallest: 19, prefix: .oneByte, blank: Past()) {
+            $1.time(&$0.at)
+            $1.time(&$0.handledAt)
+            $1.field(&$0.isEnd)
+            $1.field(&$0.hasAlert)
+            $1.choice(&$0.result)
+        }
+        coder.timeline(&pending)
+        coder.require(next == pending.first?.atMilliseconds && past.count + pending.count <= TimelineEntry.countMax)
+        coder.require(pending.allSatisfy { $0.atMilliseconds == Moment.bounded(milliseconds: $0.atMilliseconds) })
+    }
+}

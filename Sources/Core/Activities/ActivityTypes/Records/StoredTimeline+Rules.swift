@@ -1,0 +1,94 @@
+package import LiveActivity
+package import Wire
+
+/// What becomes of a timeline's entries when they are due (Docs/Decisions/0024). Times are in milliseconds since 1970.
+extension StoredTimeline {
+    /// An entry that is to be published.
+    package struct Due {
+        package let eventID: [UInt8]
+        package let entry: TimelineEntry
+        package let payload: TimelinePayload
+    }
+
+    /// "10 minutes left" misleads if it sounds much later. A failover takes seconds, so it costs no alert.
+    private static let alertLateMilliseconds: Int64 = 120_000
+
+    /// When the entry that ends the instance is due, if one is pending.
+    package var endMilliseconds: Int64? { pending.last.flatMap { $0.summary.event == .end ? $0.atMilliseconds : nil } }
+
+    package var view: TimelineView {
+        func id(_ index: Int) -> String { String(decoding: entryID(index), as: UTF8.self) }
+        let handled: [TimelineView.Entry] = past.enumerated().map { index, entry in
+            TimelineView.Entry(
+                id: id(index), atMilliseconds: entry.at, event: (entry.isEnd ? EventKind.end : .update).name,
+                hasAlert: entry.hasAlert, result: entry.result.name, handledAtMilliseconds: entry.handledAt)
+        }
+        let coming: [TimelineView.Entry] = pending.enumerated().map { index, entry in
+            let summary: TimelinePayload.Summary = entry.summary
+            return TimelineView.Entry(
+                id: id(past.count + index), atMilliseconds: entry.atMilliseconds, event: summary.event.name,
+                hasAlert: summary.hasAlert)
+        }
+        return TimelineView(id: String(decoding: eventID, as: UTF8.self), entries: handled + coming)
+    }
+
+    /// An entry's event ID: the carrying event's, or its hash if that leaves no room, and the entry's number.
+    package func entryID(_ index: Int) -> [UInt8] {
+        let fits: Bool = eventID.count + "~\(TimelineEntry.countMax)".utf8.count <= EventID.bytesMax
+        return (fits ? eventID : Array(String(EventID.mark(of: eventID), radix: 16).utf8)) + "~\(index + 1)".utf8
+    }
+
+    /// Gives the first pending entry its result.
+    package mutating func pass(_ result: Result, now: Int64) {
+        let entry: TimelineEntry = pending.removeFirst()
+        let summary: TimelinePayload.Summary = entry.summary
+        var handled: Past = Past()
+        (handled.at, handled.handledAt, handled.result) = (entry.atMilliseconds, now, result)
+        (handled.isEnd, handled.hasAlert) = (summary.event == .end, summary.hasAlert)
+        past.append(handled)
+    }
+
+    package mutating func passAll(dueBy time: Int64, _ result: Result, now: Int64) {
+        while let first = pending.first, first.atMilliseconds <= time { pass(result, now: now) }
+    }
+
+    /// Gives every due entry its result, and returns the last one if it is to be published. `newest` is the key's
+    /// newest record, or nil if its state may not be sent.
+    package mutating func takeDue(now: Int64, newest: EventRecord?, kind: RequestKind) -> Due? {
+        let due: ArraySlice<TimelineEntry> = pending.prefix { $0.atMilliseconds <= now }
+        guard let entry = due.last else { return nil }
+        for _ in due.dropLast() { pass(.skipped, now: now) }
+        // An update that came while an entry was overdue is the newer state.
+        let updatedAt: Int64 = newest.map(\.acceptedAtMilliseconds).flatMap { $0 > acceptedAt ? $0 : nil } ?? .min
+        let summary: TimelinePayload.Summary = entry.summary
+        let isOvertaken: Bool = summary.event != .end && entry.atMilliseconds < updatedAt
+        let isAlertLate: Bool = summary.hasAlert && now - entry.atMilliseconds > Self.alertLateMilliseconds
+        guard !isOvertaken || summary.hasAlert && !isAlertLate else {
+            pass(.skipped, now: now)
+            return nil
+        }
+        let skipped: TimelineEntry? = due.dropLast().last { $0.atMilliseconds >= updatedAt && $0.summary.hasState }
+        guard
+            let payload = TimelinePayload(
+                entry: isOvertaken ? Self.removingState(from: entry.payload) : entry.payload,
+                newest: skipped?.payload ?? newest.map { Array($0.payload) }, kind: kind, keepsAlert: !isAlertLate)
+        else {
+            pass(.noState, now: now)
+            return nil
+        }
+        defer { pass(isAlertLate ? .alertLate : payload.droppedAlert ? .alertTooLarge : .published, now: now) }
+        return Due(eventID: entryID(past.count), entry: entry, payload: payload)
+    }
+
+    private static func removingState(from payload: [UInt8]) -> [UInt8] {
+        guard var root = RawObject(payload), var aps = RawObject(root["aps"] ?? []) else { return payload }
+        for name in ["content-state", "stale-date", "relevance-score"] { aps[name] = nil }
+        root["aps"] = aps.bytes
+        return root.bytes
+    }
+}
+
+extension PublishInput {
+    /// Tells a retry from an event with the same ID and payload but another timeline. It is 0 without one.
+    package var timelineHash: UInt16 { timeline.map { RecentEvents.content(of: $0) } ?? 0 }
+}

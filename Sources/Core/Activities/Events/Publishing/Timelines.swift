@@ -1,0 +1,86 @@
+package import CarillonActivityTypes
+import CarillonDelivery
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import LiveActivity
+package import Wire
+
+/// Stores the keys' timelines, and turns due entries into events.
+///
+/// A timeline's row is written in the same batch as the event that carried it or came from it. So no owner finds one
+/// without the other, and an entry is published at most once.
+package final class Timelines {
+    private let context: OwnerContext
+    private let timers: IdleEnds
+
+    init(context: OwnerContext, timers: IdleEnds) { (self.context, self.timers) = (context, timers) }
+
+    private var now: Int64 { context.now.wallMilliseconds }
+
+    package func set(_ timeline: StoredTimeline?, of keyState: KeyState) {
+        guard let row = keyState.setTimeline(timeline) else { return }
+        context.buffer.write(keyState.shard, row)
+        if keyState.hasPendingEntry { timers.watch(keyState) }
+    }
+
+    /// Removes the timeline, after which the instance can become idle.
+    package func clear(_ keyState: KeyState) {
+        guard keyState.timelineBytes > 0 else { return }
+        set(nil, of: keyState)
+        timers.watch(keyState)
+    }
+
+    /// Replaces, clears or keeps the timeline for an event that has become the newest record.
+    package func follow(_ event: PublishInput, in keyState: KeyState, beginsInstance: Bool) {
+        guard !event.isEntry, event.timeline != nil || event.event != .update || beginsInstance else { return }
+        guard let entries = event.timeline, !entries.isEmpty, event.event != .end else { return clear(keyState) }
+        var timeline: StoredTimeline = StoredTimeline()
+        (timeline.eventID, timeline.producer) = (event.eventID, event.producer)
+        (timeline.acceptedAt, timeline.pending) = (now, entries)
+        set(timeline, of: keyState)
+    }
+
+    /// Whether a due entry waits, as a scheduled event does, for this node to learn of its producer's rights.
+    package func awaitsRights(_ keyState: KeyState) -> Bool {
+        guard context.rights != nil, let due = keyState.nextEntryMilliseconds,
+            now - due < KeyHolds.withheldMilliseconds, let timeline = keyState.timeline
+        else { return false }
+        return !context.mayPublish(keyState, timeline.producer)
+    }
+
+    /// Takes the due entries off the timeline. The caller must accept the event in this turn.
+    package func takeDue(of keyState: KeyState) -> PublishInput? {
+        guard var timeline = keyState.timeline else { return nil }
+        defer { set(timeline, of: keyState) }
+        guard !keyState.hasEnded else {
+            timeline.passAll(dueBy: .max, .skipped, now: now)
+            return nil
+        }
+        guard context.mayPublish(keyState, timeline.producer) else {
+            timeline.passAll(dueBy: now - KeyHolds.withheldMilliseconds, .notAllowed, now: now)
+            return nil
+        }
+        let newest: EventRecord? = keyState.newest.flatMap { $0.isRetired ? nil : $0.record }
+        guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
+        else { return nil }
+        var event: PublishInput = PublishInput(
+            origin: 0, producer: timeline.producer, app: keyState.account.app, key: keyState.key, eventID: due.eventID,
+            event: due.payload.event, priority: due.entry.priority, payload: due.payload.bytes,
+            layout: due.payload.layout, wantsReceipts: false)
+        (event.isEntry, event.lifecycle) = (true, due.entry.lifecycle)
+        event.wantsFallback = due.entry.fallback && due.payload.layout.hasAlert
+        return applyingLifecycle(to: event, nextEntry: timeline.pending.first?.atMilliseconds)
+    }
+
+    /// Nobody could be told of a refusal, so a default date that does not fit is left out.
+    private func applyingLifecycle(to event: PublishInput, nextEntry: Int64?) -> PublishInput {
+        let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
+        guard defaults != nil || !event.lifecycle.isEmpty else { return event }
+        let policy = LifecyclePolicy(defaults: defaults ?? LifecycleOptions(), now: now, nextEntry: nextEntry)
+        if case .success(let dated) = policy.apply(to: event) { return dated }
+        var undated: PublishInput = event
+        (undated.lifecycle.staleAfterSeconds, undated.lifecycle.dismissAfterSeconds) = (0, -1)
+        return (try? policy.apply(to: undated).get()) ?? event
+    }
+}

@@ -1,0 +1,36 @@
+import CarillonActivityTypes
+import CarillonCoreTypes
+package import Wire
+
+/// A key's timeline. The key keeps only the row, and decodes it when an entry is due.
+extension KeyState {
+    private var timelineValue: ArraySlice<UInt8>? { timelineRow?.dropFirst(stem.bytes.count) }
+
+    package var timeline: StoredTimeline? { timelineValue.flatMap { StoredTimeline(stored: $0) } }
+
+    /// The stored size of the timeline; 0 without one.
+    package var timelineBytes: Int { timelineValue?.count ?? 0 }
+
+    /// When the next entry is due, in milliseconds since 1970.
+    package var nextEntryMilliseconds: Int64? {
+        timelineValue.flatMap { StoredTimeline.nextEntryMilliseconds(inStored: $0) }
+    }
+
+    package var hasPendingEntry: Bool { nextEntryMilliseconds != nil }
+
+    /// When the owner publishes an event of its own. An instance is not idle while it has a pending entry.
+    package var timerMilliseconds: Int64? { nextEntryMilliseconds ?? idleEndMilliseconds }
+
+    /// Returns the row that is to be written; nil if the key neither had nor gets a timeline.
+    package func setTimeline(_ timeline: StoredTimeline?) -> RowContent? {
+        guard timeline != nil || timelineRow != nil else { return nil }
+        let row: RowContent = row(.timeline, timeline?.stored)
+        timelineRow = timeline == nil ? nil : row.bytes
+        return row
+    }
+
+    /// Loads a row that is known to be well-formed.
+    package func restore(timeline row: RowContent) {
+        if newest != nil { timelineRow = row.bytes }
+    }
+}
