@@ -54,6 +54,12 @@ struct PinnedStory {
             phone 0 follows red; phone 0 reinstalls the app as alice with the same tokens
             """),
         PinnedStory(
+            "the end of a user's cards covers a phone that was signed out", on: ["iOS 18, iOS 17", "Android, iOS 17"],
+            """
+            \(aliceFollows); phone 1 signs in as alice; a1 starts for user alice; phone 0 signs out
+            a1 is ended for alice; phone 0 signs in as alice
+            """),
+        PinnedStory(
             "a start from before the sign-in follows a newer one",
             "a1 starts for user alice; after 16 min, a2 starts for user alice; phone 0 signs in as alice"),
         PinnedStory(

@@ -147,5 +147,23 @@ import Wire
         }
         signedOut("nor without one", .wait(.signedOut)) { $0.wanted.startToken = nil }
         signedOut("with a later one", quiet) { $0.wanted.startToken?.registeredAt = now - hour }
+
+        let later = decisions(
+            signedOut.usual.with { $0.since = now }.with { $0.wanted.startToken?.registeredAt = now - 1 })
+        later("not if only its update token has changed hands", .wait(.signedOut))
+        later("unless the phone reports again", quiet) { $0.list([:], ago: 0) }
+        later("after a sign-out that was recorded late", quiet) { $0.wanted.hasSignedOut = true }
+    }
+
+    @Test func aUsersEndCoversADeviceThatWasSignedOut() {
+        let row = Table(usual: .started.with { $0.wanted.isUserRevoked = true }) { $0.isRevoked }
+        row("a card that was restarted since", false)
+        row("signed out", true) { $0.apply(.signedOut) }
+        row("and then restarted", false) { for event in [CardEvent.signedOut, .restarted] { $0.apply(event) } }
+        row("waiting for room", false) { $0.apply(.dropped) }
+        row("signed out while it waited", true) {
+            $0.apply(.dropped)
+            $0.wanted.hasSignedOut = true
+        }
     }
 }

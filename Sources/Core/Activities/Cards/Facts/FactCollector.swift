@@ -102,6 +102,9 @@ final class FactCollector {
             wanted.mayTryToken = registry.isWorthATrial(token)
         }
         wanted.isUserRevoked = !plan.ledger.revokedUsers.isEmpty && plan.ledger.revokedUsers[name.user] != nil
+        if sent.phase.isVacant, let card = sent.card {
+            wanted.hasSignedOut = registry.hasEndedCards(of: name, since: card.sentAt - Self.lagMilliseconds)
+        }
         if device?.hasCardFields == true, let profile = table.profileWithoutTopics(of: name) {
             wanted.isMuted = isMuted(name, in: plan)
             seen = read(profile, for: plan)

@@ -36,9 +36,11 @@ extension CardRules {
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
 
-    /// A new owner's registry may lag, and still have the token from before the sign-out.
+    /// A new owner's registry may lag, and still have the token from before the sign-out. A card whose update token has
+    /// passed to another user leaves the device registered, and is still on the phone.
     private var hasSignedInAgain: Bool {
-        wanted.startToken.map { $0.registeredAt >= sent.card?.sentAt ?? 0 } ?? false
+        guard let time = wanted.startToken?.registeredAt, time >= sent.card?.sentAt ?? 0 else { return false }
+        return sent.card == nil || wanted.hasSignedOut || max(time, seen.reportedAt) >= sent.since
     }
 
     /// After `late_start_ms`, a named user's device is started only if its app lists its cards.

@@ -36,10 +36,12 @@ struct CardRules {
         return decision
     }
 
-    /// A producer's end for a user also covers that user's devices without a card of their own.
+    /// A producer's end for a user also covers that user's later devices, and those that return after a sign-out.
     var revocation: CardPhase.Revocation? {
         if case .revoked(let scope) = sent.phase { return scope }
-        return wanted.isUserRevoked && sent.card == nil ? .user : nil
+        guard wanted.isUserRevoked else { return nil }
+        let wasAway: Bool = (sent.phase == .signedOut || wanted.hasSignedOut) && sent.card?.fate != .restarted
+        return sent.card == nil || wasAway ? .user : nil
     }
 
     var isRevoked: Bool { revocation != nil }

@@ -54,6 +54,8 @@ struct Wanted {
     var choosesChannel: Bool = false
     /// Whether a producer has ended the cards of the device's user.
     var isUserRevoked: Bool = false
+    /// Whether the device has signed out since its latest start. It is looked up only for a phone without a card.
+    var hasSignedOut: Bool = false
     var isMuted: Bool = false
     var activitiesEnabled: Bool?
     var startToken: StartToken?
