@@ -78,6 +78,12 @@ struct PinnedStory {
             after 12 min, a1 updates with an alert and fallback; phone 0 is signed out by the backend
             """),
         PinnedStory(
+            "a merged account's card returns after the kit has removed it", on: bothSizes,
+            """
+            \(aliceFollows); a1 starts for user alice; a1 starts for user bruno
+            phone 0 is given to bruno by the backend; phone 0 opens the app
+            """),
+        PinnedStory(
             "a merged account's card that moves to another part gets no fallback", on: ["iOS 18, split at 1"],
             """
             phone 0 taps Allow; phone 0 signs in as alice; a4 starts for user alice

@@ -63,6 +63,7 @@ import Wire
         empty("unless it is as old as the start", .unknown) { $0.card.sentAt = now - minute }
         empty("or cut short", .unknown) { $0.seen.isComplete = false }
         empty("or the app has started the card", .unknown) { $0.card.generation = 0 }
+        empty("an adopted token needs its card", .missing) { ($0.card.generation, $0.seen.tokenSince) = (0, 0) }
         empty("or a token may have overtaken it", .unknown) { $0.seen.tokenSince = now - 70 * second + 1 }
         empty("an older token shows nothing", .missing) { $0.seen.tokenSince = now - 70 * second }
         empty("nor a predecessor's", .missing) { ($0.seen.tokenSince, $0.card.attempts) = (now, 1) }

@@ -48,7 +48,8 @@ enum Sighting: Equatable {
         let hasNewerToken: Bool =
             !card.isReplacing && !seen.phone.subscribesAtStart
             && seen.tokenSince ?? .min > seen.reportedAt - transitMilliseconds
-        let shouldBeListed: Bool = card.generation > 0 && seen.reportedAt > card.sentAt && seen.isComplete
+        let isExpected: Bool = card.generation > 0 || seen.hasToken && !card.isRetired
+        let shouldBeListed: Bool = isExpected && seen.reportedAt > card.sentAt && seen.isComplete
         return shouldBeListed && !hasNewerToken ? .missing : .unknown
     }
 }
