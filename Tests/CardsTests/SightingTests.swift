@@ -57,6 +57,14 @@ import Wire
         }
     }
 
+    @Test func aRenewedCardThatHasVanished() {
+        let renewed = Table(usual: row.usual.with { $0.list([1: .vanished, 2: .running], ago: 0) }) {
+            Sighting($0.sent, $0.seen, lead: 450 * minute)
+        }
+        renewed("has reached its time limit", .running) { $0.card.sentAt = now - 20 * minute }
+        renewed("was swiped before that", .closed(.dismissed, generation: 1)) { $0.card.sentAt = now - 19 * minute }
+    }
+
     @Test func aListWithoutTheCard() {
         let empty = Table(usual: row.usual.with { $0.list([:]) }, ask: row.ask)
         empty("shows that it is missing", .missing)

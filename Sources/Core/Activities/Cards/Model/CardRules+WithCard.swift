@@ -16,7 +16,7 @@ extension CardRules {
     private static let memoryMilliseconds: Int64 = 24 * 3_600_000
 
     func decideWithCard() -> CardDecision {
-        let sighting: Sighting = Sighting(sent, seen)
+        let sighting: Sighting = Sighting(sent, seen, lead: renews ? wanted.policy?.renewAfterMilliseconds : nil)
         return correction(for: sighting) ?? upkeep(for: sighting)
     }
 

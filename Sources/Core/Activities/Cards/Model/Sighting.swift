@@ -20,11 +20,15 @@ enum Sighting: Equatable {
     /// A list may have been made this long before it came, and so before a token that has overtaken it.
     private static let transitMilliseconds: Int64 = 10_000
 
-    init(_ sent: CardRecord, _ seen: Seen) { self = sent.card.map { Self.read($0, sent, seen) } ?? .unknown }
+    /// `lead` is how much older than the latest start its predecessor is taken to be.
+    init(_ sent: CardRecord, _ seen: Seen, lead: Int64? = nil) {
+        self = sent.card.map { Self.read($0, sent, seen, lead) } ?? .unknown
+    }
 
-    private static func read(_ card: Card, _ sent: CardRecord, _ seen: Seen) -> Sighting {
+    private static func read(_ card: Card, _ sent: CardRecord, _ seen: Seen, _ lead: Int64?) -> Sighting {
         let noticedAt: Int64 = sent.phase == .closed(.ended) ? min(sent.since, seen.reportedAt) : seen.reportedAt
-        let isOld: Bool = noticedAt >= card.sentAt + seen.lifetime - lifetimeMarginMilliseconds
+        let timeLeft: Int64 = card.sentAt + seen.lifetime - lifetimeMarginMilliseconds - noticedAt
+        let (isOld, isPredecessorOld): (Bool, Bool) = (timeLeft <= 0, timeLeft <= lead ?? .min)
         // Generation 0 is a card that the app has started itself.
         let current: [ReportedCard] = seen.cards.filter {
             $0.generation >= card.generation || $0.generation == 0 && !card.isReplacing
@@ -35,7 +39,7 @@ enum Sighting: Equatable {
         }
         for entry in stopped {
             let isLatest: Bool = entry.generation == card.generation
-            if entry.status == .dismissed || entry.status == .vanished && !(isLatest && isOld) {
+            if entry.status == .dismissed || entry.status == .vanished && !(isLatest ? isOld : isPredecessorOld) {
                 return .closed(.dismissed, generation: entry.generation)
             }
             if entry.status == .closed || entry.status == .ended && isLatest && !isOld {
