@@ -143,6 +143,16 @@ import Wire
         row("a fresh one still has it repeated", repeated) { $0.now -= 59 * minute }
     }
 
+    @Test func aNewOwnerKnowsThatACardWithoutATokenWasListed() {
+        let row = decisions(.started.with { ($0.card.confirmed, $0.seen.mayLackLaterList) = (1, true) })
+        row("so its alerts fall back", .wait(.noUpdateToken))
+        row("and an older list repeats nothing", .wait(.noUpdateToken)) { $0.list([:]) }
+        row("but a new one does", repeated) {
+            $0.list([:])
+            $0.seen.mayLackLaterList = false
+        }
+    }
+
     @Test func aCardIsReplaced() {
         decisions(.showing)("after a restart", replaced) { $0.apply(.restarted) }
         let muted = CardRules.onChannel.with { ($0.wanted.choosesChannel, $0.wanted.isMuted) = (true, true) }
@@ -192,6 +202,10 @@ import Wire
         row("not for a closed start", .wait(.awaitingPhone)) { $0.wanted.isClosed = true }
         row("unless it was subscribed", repeated) { ($0.wanted.isClosed, $0.phase) = (true, .showing(.token)) }
         row("is subscribed for an update", CardDecision(.subscribe, .tokenLost)) { $0.wanted.hasUpdate = true }
+        row("and once it is listed", CardDecision(.subscribe, .tokenLost)) {
+            ($0.phase, $0.wanted.isLimited) = (.showing(.token), true)
+            $0.list([1: .running])
+        }
         row("and after an unfollow", CardDecision(.subscribe, .tokenLost)) { $0.wanted.audience = .left }
 
         let ended = decisions(android.with { $0.wanted.stage = .ended })

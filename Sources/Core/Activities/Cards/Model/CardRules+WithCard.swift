@@ -90,7 +90,9 @@ extension CardRules {
     /// Replaces a card that is lost, old or on the wrong channel.
     private func upkeep(for sighting: Sighting) -> CardDecision {
         if hasActivitiesOff { return .wait(.activitiesOff) }
-        if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left { return CardDecision(.subscribe, .tokenLost) }
+        if lacksSubscriber, wanted.hasUpdate || wanted.audience == .left || sighting == .running {
+            return CardDecision(.subscribe, .tokenLost)
+        }
         guard wanted.audience.isMember else { return .wait(wanted.audience.reason) }
         let present: CardReason = condition(sighting)
         guard let policy = wanted.policy, let card = sent.card, card.generation < .max - 1 else {
@@ -123,6 +125,7 @@ extension CardRules {
         let hasHadCard: Bool = card.generation > UInt16(card.repeats) + 1
         let wouldRemember: Bool = seen.reportedAt < card.sentAt + Self.memoryMilliseconds
         guard !wanted.isClosed || hasHadCard, renews || wouldRemember else { return nil }
+        if seen.mayLackLaterList, wasListedWithoutToken { return nil }
         let isQuick: Bool = card.repeats < Self.quickRepeatsMax || obstacle == .phoneFull
         let pause: Int64 = isQuick ? Self.arrivalMilliseconds : Self.repeatPauseMilliseconds
         let earliest: Int64 = max((seen.missingSince ?? seen.reportedAt) + Self.graceMilliseconds, card.sentAt + pause)
@@ -172,7 +175,13 @@ extension CardRules {
         case .showing(.channel): return seen.listsCards && sighting == .unknown ? .awaitingPhone : .shown
         case .showing(.token): return sighting == .running ? .noUpdateToken : .tokenLost
         case .sent(.overdue): return .noUpdateToken
-        default: return sighting == .running ? .noUpdateToken : .awaitingPhone
+        default: return sighting == .running || wasListedWithoutToken ? .noUpdateToken : .awaitingPhone
         }
+    }
+
+    /// The record remembers this of a list that only a former owner has heard.
+    private var wasListedWithoutToken: Bool {
+        guard sent.phase.isSent, !seen.hasToken, let card = sent.card else { return false }
+        return !card.isOnChannel && card.generation > 0 && card.confirmed == card.generation
     }
 }
