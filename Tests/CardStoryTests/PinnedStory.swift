@@ -106,6 +106,18 @@ struct PinnedStory {
             phone 0 unfollows red and ends its cards
             """),
         PinnedStory(
+            "a restart lifts the swipe of a phone that follows afterwards",
+            """
+            \(aliceFollows); a1 starts for topic red; phone 0 unfollows red; phone 0 swipes a1 away
+            phone 0 restarts a1; phone 0 follows red
+            """),
+        PinnedStory(
+            "a start for an unmuted topic unmutes the card", on: ["iOS 18"],
+            """
+            \(aliceFollows); phone 0 follows blue; a1 starts for topic red; phone 0 mutes red
+            a1 starts for topic blue; a1 updates with an alert
+            """),
+        PinnedStory(
             "a muted card is replaced once", on: ["iOS 18"],
             "\(aliceFollows); a1 starts for topic red; phone 0 mutes red; a1 updates with an alert"),
     ]

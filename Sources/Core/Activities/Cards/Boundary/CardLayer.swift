@@ -41,7 +41,8 @@ package final class CardLayer {
         let tokens: UpdateTokens = events.tokens
         records = StartRecords(context: context)
         limits = StartLimits(context: context, records: records, index: index, registry: registry)
-        audiences = Audiences(open: index, context: context, registry: registry, events: events)
+        audiences = Audiences(
+            open: index, context: context, registry: registry, events: events, schedule: records.schedule)
         let collector = FactCollector(
             context: context, registry: registry, tokens: tokens, audiences: audiences, limits: limits)
         let editor = CardEditor(context: context, registry: registry, events: events, records: records)

@@ -12,9 +12,13 @@ final class Audiences {
     private let context: OwnerContext
     private let registry: DeviceRegistry
     private let events: EventLayer
+    private let schedule: CardSchedule
 
-    init(open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, events: EventLayer) {
+    init(
+        open: AudienceIndex, context: OwnerContext, registry: DeviceRegistry, events: EventLayer, schedule: CardSchedule
+    ) {
         (self.open, self.context, self.registry, self.events) = (open, context, registry, events)
+        self.schedule = schedule
     }
 
     var isEmpty: Bool { index.isEmpty }
@@ -28,6 +32,10 @@ final class Audiences {
         }
         request.isWatched = true
         index.add(request)
+        // Another topic can mute or unmute a card on a channel.
+        if registry.table.hasMutes, !plan.topics.isSuperset(of: request.targets.topics) {
+            schedule.checkAll(of: plan, at: context.now.wallMilliseconds)
+        }
         plan.topics.formUnion(request.targets.topics)
         events.mutes.setTopics(plan.topics, of: plan.keyState)
         guard context.settings.androidApps.contains(plan.ledger.app) else { return }
