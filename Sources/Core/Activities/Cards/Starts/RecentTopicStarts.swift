@@ -100,6 +100,8 @@ final class RecentTopicStarts {
         var status: StoredStatus = request.plan.ledger.status(at: place)
         // Repeats and renewals change only the card.
         if status.state != .sending, let card = request.plan.ledger.card(at: place), card.generation > 0 {
+            // A start for the user has its own row.
+            if request.plan.requests[card.request]?.hasTopics == false { return nil }
             (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))
         }
         let isRecent: Bool = context.now.isWithin(StartHistory.hour, ofStored: status.since)

@@ -59,25 +59,29 @@ final class StartLimits {
     /// `former` is the card of the device's previous start for this activity.
     func count(_ device: DeviceName, for request: StartRequest, after former: Card? = nil) {
         if request.hasTopics { topicStarts.add(request, on: device) }
-        guard let time = timeForHistory(request, after: former) else { return }
         let shard = request.keyState.shard
-        dropOldTimes(device)
-        history.add(StartTime(shard: shard, milliseconds: time, producer: request.producer), of: device, now: now)
-        writeTimes(shard, device)
+        for time in timesForHistory(request, after: former) {
+            dropOldTimes(device)
+            history.add(StartTime(shard: shard, milliseconds: time, producer: request.producer), of: device, now: now)
+            writeTimes(shard, device)
+        }
     }
 
     /// Takes back the count of a start that was not sent after all.
     func uncount(_ device: DeviceName, for request: StartRequest, after former: Card?) {
         let shard = request.keyState.shard
-        guard timeForHistory(request, after: former) != nil else { return }
-        if history.removeLast(of: device, in: shard) { writeTimes(shard, device) }
+        for _ in timesForHistory(request, after: former) where history.removeLast(of: device, in: shard) {
+            writeTimes(shard, device)
+        }
     }
 
-    /// A topic start overwrites the time of the previous one in the ledger, which is kept if it still counts.
-    private func timeForHistory(_ request: StartRequest, after former: Card?) -> Int64? {
-        guard request.hasTopics else { return now.wallMilliseconds }
-        guard let former, former.generation > 0 else { return nil }
-        return now.isWithin(StartHistory.hour, ofStored: former.sentAt) ? former.sentAt : nil
+    /// A start overwrites the time of the previous topic start in the ledger, which is kept if it still counts.
+    private func timesForHistory(_ request: StartRequest, after former: Card?) -> [Int64] {
+        let own: [Int64] = request.hasTopics ? [] : [now.wallMilliseconds]
+        guard let former, former.generation > 0, (request.plan.requests[former.request] ?? request).hasTopics else {
+            return own
+        }
+        return now.isWithin(StartHistory.hour, ofStored: former.sentAt) ? [former.sentAt] + own : own
     }
 
     func load(_ times: [StartTime], of device: DeviceName) {
