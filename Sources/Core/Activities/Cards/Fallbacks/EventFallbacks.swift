@@ -160,6 +160,6 @@ final class EventFallbacks {
         guard let token = registry.table.token(of: device, .ordinaryToken, []) else { return nil }
         // Only an end's walk comes by a device without a record, and has found it in a cancelled start's audience.
         let facts: CardFacts = collector.facts(of: device, in: pass.plan, stranger: .cancelled)
-        return collector.decision(on: facts).getsFallback ? token : nil
+        return collector.decision(on: facts).getsFallback && !collector.hasMovedOn(facts, from: pass.plan) ? token : nil
     }
 }
