@@ -140,6 +140,12 @@ struct PinnedStory {
             "\(aliceFollows); a1 starts for topic red;"
                 + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),
         PinnedStory(
+            "an idle phone that joins late gets the newest state on each card", on: ["iOS 17, phones are idle"],
+            """
+            a1 starts for user alice; a2 starts for user alice; a1 updates; a2 updates; phone 0 taps Allow
+            phone 0 signs in as alice; after 10 min, nothing happens
+            """),
+        PinnedStory(
             "an idle phone gets the newest state on each card", on: ["iOS 17, phones are idle"],
             """
             \(aliceFollows); a1 starts for topic red; a2 starts for user alice; a3 starts for user alice

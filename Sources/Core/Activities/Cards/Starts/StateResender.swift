@@ -43,8 +43,12 @@ final class StateResender {
         while left > 0, let (time, list) = waiting.first, time <= context.now.bootMilliseconds {
             waiting.removeFirst()
             left -= 1 + list.cards.count
-            for card in list.cards {
-                guard let token = needsState(card, list) else { continue }
+            for card in list.cards where card.isCurrent {
+                guard let token = token(of: card, on: list.device) else { continue }
+                guard mayHaveMissed(token, card, list) else {
+                    events.repeats.noteListed(token)
+                    continue
+                }
                 // As a late subscriber, it gets the state without its alert.
                 let row: TokenRow = token.row
                 events.tokens.remove(token.destination)
@@ -53,11 +57,6 @@ final class StateResender {
                 events.settler.welcome(new)
             }
         }
-    }
-
-    private func needsState(_ card: ReportedCard, _ list: CardList) -> TokenEntry? {
-        guard card.isCurrent, let token = token(of: card, on: list.device) else { return nil }
-        return mayHaveMissed(token, card, list) ? token : nil
     }
 
     private func token(of card: ReportedCard, on device: DeviceName) -> TokenEntry? {

@@ -1,7 +1,7 @@
 import CarillonActivityTypes
 import CarillonDelivery
 import CarillonDevices
-import CarillonKeys
+package import CarillonKeys
 import CarillonPrimitives
 import CarillonRows
 
@@ -46,6 +46,11 @@ package final class PriorityRepeats {
             offered.updateValue(event.born, forKey: keyState) == nil
         else { return }
         scheduleCheck(of: keyState)
+    }
+
+    /// A phone may list its cards only after their tokens have had the state.
+    package func noteListed(_ token: TokenEntry) {
+        if let state = token.keyState.current { noteOffer(of: state, token.keyState, to: [token]) }
     }
 
     private func scheduleCheck(of keyState: KeyState) {
