@@ -14,6 +14,8 @@
     private var unobserved: [Int: Int64] = [:]
     /// The cards whose tokens the backend has registered for the user in the phone's last step.
     private var mergedCards: [Handset.Card] = []
+    /// Whether starts still go to the former user of a merged account, until the app runs.
+    private var hasFormerName = false
 
     init(_ timeline: Timeline, _ story: Story, _ handset: Handset, _ backend: StoryBackend) {
         (self.timeline, self.handset, self.backend) = (timeline, handset, backend)
@@ -65,7 +67,8 @@
         for (match, startedAt) in unobserved where timeline.now > startedAt + Handset.lifetime - 10 * Time.minute {
             excuseUnobserved(match)
         }
-        unobserved = [:]
+        if hasFormerName { inspector.starts.forget() }
+        (unobserved, hasFormerName) = ([:], false)
     }
 
     func perform(_ action: PhoneAction) async {
@@ -153,6 +156,7 @@
         inspector.disturb(isChoice: true)
         handset.remove(card)
         person.swipe(match.number)
+        if let token = card.token { inspector.noteSwipe(of: match, token: token) }
         if !isClear || app.hasNewSession { person.leaveOpen(match.number) }
         unobserved[match.number] = card.startedAt
         // A card that the app has never seen looks like a start that never arrived.
@@ -243,7 +247,7 @@
                 "activities/\(backend.matches[card.run - 1].name)/tokens",
                 #"{\#(owner),"token":"\#(card.token ?? "")",\#(label)}"#)
         }
-        mergedCards = tokenCards
+        (mergedCards, hasFormerName) = (tokenCards, hasFormerName || !isGuest)
         guard isGuest else { return }
         let type = #""attributes_type":"StoryAttributes""#
         backend.post("devices/tokens", #"{\#(owner),"kind":"start","token":"\#(handset.startToken)",\#(type)}"#)

@@ -11,6 +11,8 @@
     private var held: [Int: ShownCard.Link] = [:]
     /// When the phone made the last report that has had time to take effect.
     private var settledReportAt: Int64 = 0
+    /// The matches of the cards that were swiped away, by update token.
+    private var swiped: [String: Int] = [:]
 
     init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, nodeCount: Int) {
         (self.timeline, self.screen, self.person) = (timeline, screen, person)
@@ -34,6 +36,8 @@
         alerts.release(match)
         starts.allowOne(of: match)
     }
+
+    func noteSwipe(of match: Match, token: String) { swiped[token] = match.number }
 
     /// Call it before the person signs in.
     func noteSignIn(_ user: String) {
@@ -72,6 +76,12 @@
     func noteHandoff() { reasons.ownerChangedAt = timeline.now }
 
     func checkAccepted(_ push: Push, among matches: [Match]) {
+        // An unreported swipe looks like the end with which a full phone's card makes room for its successor.
+        if push.content.event == "end", starts.wasListedFull, person.knownSince == nil,
+            let match = swiped[push.address]
+        {
+            referee.grant(.unobserved, for: match, until: .at(.max))
+        }
         alerts.checkAccepted(push)
         starts.checkAccepted(push, among: matches)
     }

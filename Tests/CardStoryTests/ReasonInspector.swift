@@ -46,7 +46,10 @@
         switch card.link {
         case .token: return ["shown"] + others
         case .channel:
-            return ["shown"] + others + (card.seenAt == nil ? ["awaiting-phone", "renewing", "replacing"] : [])
+            let unseen = ["awaiting-phone", "renewing", "replacing"]
+            guard let seenAt = card.seenAt else { return ["shown"] + others + unseen }
+            // The app's background time may have run out before its list.
+            return ["shown"] + others + (seenAt > starts.listedAt ? ["awaiting-phone"] : [])
         case .missing: return ["no-update-token", "renewing", "replacing"] + others
         }
     }
