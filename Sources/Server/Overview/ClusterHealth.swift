@@ -58,6 +58,7 @@ public struct ClusterHealth: Sendable {
         leaveOutConsequences(silent)
         checkShards(responses, silent)
         leaveOutWaits()
+        checkQuorum(responses)
         checkNextLoss(responses)
     }
 
@@ -238,11 +239,20 @@ public struct ClusterHealth: Sendable {
     /// Leaves out the troubles whose advice is to wait or to look at a clock, where neither can help.
     private mutating func leaveOutWaits() {
         let codes = conditions.map(\.code)
-        if codes.contains(.coordinatorMissing) { conditions.removeAll { $0.code == .leaseMissing } }
+        if codes.contains(.coordinatorMissing) {
+            conditions.removeAll { $0.code == .leaseMissing || $0.code == .copiesMissing }
+        }
         guard codes.contains(.coordinatorMissing) || codes.contains(.shardsStuck) || codes.contains(.shardsLost) else {
             return
         }
         conditions.removeAll { $0.code == .shardsUnserved }
+    }
+
+    /// Reports a lost quorum instead of the conditions whose advice is to start nodes or to wait.
+    private mutating func checkQuorum(_ responses: [NodeResponse]) {
+        guard let lost = LostQuorum.condition(responses) else { return }
+        let results: [Code] = [.coordinatorMissing, .clusterUnmade, .leaseMissing, .shardsUnserved, .copiesMissing]
+        conditions = [lost] + conditions.filter { !results.contains($0.code) }
     }
 
     /// The node names in the health condition's `about`, such as "n1 and n2".

@@ -38,17 +38,33 @@ struct ClusterText {
     }
 
     /// The headline, what is wrong and what to do, and who may be stopped.
-    var summary: [String] {
+    var summary: [String] { summary(toStop: []) }
+
+    /// The summary for an operator who wants to stop these nodes. It calls no node safe while they must wait.
+    func summary(toStop nodes: [String]) -> [String] {
         let lines = [headline] + Self.lines(health.conditions)
-        return responses.count > 1 && !isSingle ? lines + [health.stops.text] : lines
+        let mustWait: Bool = !nodes.isEmpty && !obstacles(toStop: nodes).isEmpty
+        return responses.count > 1 && !isSingle && !mustWait ? lines + [health.stops.text] : lines
     }
+
+    /// Whether `--may-stop` passes.
+    func mayStop(_ name: String) -> Bool {
+        obstacles(toStop: [name]).isEmpty && (health.stops.safe + health.rebalance.spare).contains(name)
+    }
+
+    /// Whether `--may-stop-zone` passes for a zone that the operator expects to consist of `nodes`.
+    func mayStop(zone: String, of nodes: [String]) -> Bool {
+        obstacles(toStop: nodes).isEmpty && health.stops.safeZones[zone] == Set(nodes)
+    }
+
+    private func obstacles(toStop nodes: [String]) -> [Code] { health.obstacles(toStop: nodes, among: responses) }
 
     /// Whether the cluster consists of one node.
     var isSingle: Bool { documents.contains { $0["cluster"]?["is_single"]?.bool == true } }
 
     /// Why `--may-stop-zone` refuses, and what to do.
-    func refusal(toStopZone zone: String) -> String {
-        guard !isSingle, health.isHealthy else { return refusal(toStop: "zone \(zone)") }
+    func refusal(toStopZone zone: String, of nodes: [String]) -> String {
+        if let refusal = commonRefusal(toStop: nodes, called: "Zone \(zone)") { return refusal }
         guard let why = health.stops.notSafeZones[zone] else {
             return
                 "Cannot determine whether zone \(zone) is safe to stop. Check carillon members for nodes with an older "
@@ -65,15 +81,19 @@ struct ClusterText {
 
     /// Why `--may-stop` refuses a node, and what to do.
     func refusal(toStop name: String) -> String {
+        if let refusal = commonRefusal(toStop: [name], called: name) { return refusal }
+        let why: SafeStops.Why = health.stops.notSafe.first { $0.node == name }?.why ?? .unknown
+        return "\(name) is not safe to stop: \(why.text). Stopping a node requires three voters and three replicas."
+    }
+
+    private func commonRefusal(toStop nodes: [String], called name: String) -> String? {
         guard !isSingle else {
             return
                 "\(name) is the only node, so stopping it interrupts service. If that is acceptable, stop it without "
                 + "this check: acknowledged events are on its disk."
         }
-        guard health.isHealthy, let why = health.stops.notSafe.first(where: { $0.node == name })?.why else {
-            return "\(name) is not safe to stop while the cluster is unhealthy. Fix the reported problems first."
-        }
-        return "\(name) is not safe to stop: \(why.text). Stopping a node requires three voters and three replicas."
+        let slugs: String = obstacles(toStop: nodes).map(\.slug).joined(separator: ", ")
+        return slugs.isEmpty ? nil : "\(name) is not safe to stop until these health conditions clear: \(slugs)."
     }
 
     /// What is wrong and what to do, warnings last. Health conditions of one kind stand together and share their

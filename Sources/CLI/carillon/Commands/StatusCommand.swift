@@ -21,11 +21,14 @@ enum StatusCommand {
             Exits with status 0 if the cluster is healthy (even with warnings), 5 if it is unhealthy, or 69 if no node \
             responds. The same applies when --exit-when-healthy times out. With --node or --endpoint, shows that \
             node's problems, and exits with status 5 if it is unhealthy, starting or stopping.
+
+            --may-stop and --may-stop-zone pass despite conditions that affect neither replicas nor votes, such as \
+            memory-full, but do not stop a node that delivers while another cannot.
             """,
         options: [
             .flag("watch", "Show changes until Ctrl-C. With -o json, print one object per line."),
             .flag("exit-when-healthy", "Wait until the cluster is healthy."),
-            .text("may-stop", "NAME", "Wait until the cluster is healthy and that node is safe to stop."),
+            .text("may-stop", "NAME", "Wait until that node is safe to stop."),
             .text("may-stop-zone", "ZONE", "Wait until all nodes of that zone are safe to stop together."),
             .duration("within", "Timeout for --exit-when-healthy, --may-stop and --may-stop-zone.").fallback("60s"),
         ] + Program.askingOptions,
@@ -172,10 +175,7 @@ private final class StatusWatch {
             // The first sign of trouble is shown without waiting for a second opinion.
             let responses = looks > 0 ? circle.ask(.status) : circle.askStatus()
             let text = ClusterText(responses)
-            let safe: [String] = text.health.stops.safe + text.health.rebalance.spare
-            let isWell =
-                text.health.isHealthy && toStop.map(safe.contains) ?? true
-                && zone.map { text.health.stops.safeZones[$0] == Set(inZone) } ?? true
+            let isWell: Bool = isAwaited(text)
             looks = isWell && !text.health.rebalance.isSwitching ? looks + 1 : 0
             // No waiting makes the only node safe to stop.
             let givesUp = toStop ?? zone != nil && text.isSingle || Clock.bootMilliseconds() >= deadline
@@ -184,12 +184,18 @@ private final class StatusWatch {
             if isOver {
                 _ = try responses.documents()
                 if let toStop, !isWell { console.say(Printable.text(text.refusal(toStop: toStop))) }
-                if let zone, !isWell { console.say(Printable.text(text.refusal(toStopZone: zone))) }
+                if let zone, !isWell { console.say(Printable.text(text.refusal(toStopZone: zone, of: inZone))) }
                 if zone != nil, isWell { console.say("Safe to stop together: \(inZone.joined(separator: ", ")).") }
                 return isWell ? .success : .unhealthy
             }
             Waiting.pause(milliseconds: Self.pauseMilliseconds)
         }
+    }
+
+    private func isAwaited(_ text: ClusterText) -> Bool {
+        if let toStop { return text.mayStop(toStop) }
+        if let zone { return text.mayStop(zone: zone, of: inZone) }
+        return text.health.isHealthy
     }
 
     /// On a terminal the picture is drawn anew, elsewhere only changes are printed.
@@ -200,7 +206,7 @@ private final class StatusWatch {
             let picture = text.text(wide: console.format == .wide, painter: console.painter)
             screen.draw(picture.split(separator: "\n", omittingEmptySubsequences: false).map(String.init))
         } else {
-            let picture = text.summary.joined(separator: "\n")
+            let picture = text.summary(toStop: toStop.map { [$0] } ?? inZone).joined(separator: "\n")
             guard picture != shown else { return }
             shown = picture
             console.write(Printable.lines(picture) + "\n")

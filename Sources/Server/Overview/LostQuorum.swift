@@ -1,0 +1,45 @@
+import Codes
+import LiveActivity
+
+/// Finds out whether so many voters have lost their data that no election can succeed. A node that starts with an empty
+/// data directory has a new ID, so it has a voter's name but not its vote.
+enum LostQuorum {
+    /// Names the empty voters and the survivors. Nil if there is a coordinator, or if one may yet be elected.
+    static func condition(_ responses: [NodeResponse]) -> HealthCondition? {
+        let nodes: [Node] = responses.compactMap(Node.init)
+        guard nodes.allSatisfy({ $0.cluster["coordinator"]?.string == nil }),
+            let newest = nodes.max(by: { $0.progress < $1.progress }), newest.hasLog
+        else { return nil }
+        let voters: [String] = newest.cluster["voters"]?.array?.compactMap(\.string) ?? []
+        let empty: [String] = nodes.filter { voters.contains($0.name) && !newest.acceptsVote(of: $0) }.map(\.name)
+        guard !empty.isEmpty, voters.count - empty.count <= voters.count / 2 else { return nil }
+        let survivors: [String] = nodes.filter { $0.hasLog && !empty.contains($0.name) }.map(\.name)
+        let text: String =
+            "the quorum is lost: \(empty.joined(separator: ", ")) started with an empty data directory"
+            + (survivors.isEmpty ? "" : "; the cluster's data survives on \(survivors.joined(separator: ", "))")
+        return HealthCondition(.quorumLost, about: empty.joined(separator: " and "), text)
+    }
+
+    private struct Node {
+        let name: String
+        let cluster: JSONValue
+        private let members: [JSONValue]
+
+        init?(_ response: NodeResponse) {
+            guard let document = response.document, let cluster = document["cluster"] else { return nil }
+            (name, self.cluster, members) = (response.name, cluster, document["members"]?.array ?? [])
+        }
+
+        var progress: (term: Int64, index: Int64) {
+            (cluster["term"]?.integer ?? 0, cluster["state_index"]?.integer ?? 0)
+        }
+
+        var hasLog: Bool { progress.term > 0 }
+
+        /// A node that this one has not met is taken for the voter of its name if it has a log.
+        func acceptsVote(of other: Node) -> Bool {
+            let id: String? = other.cluster["node"]?["id"]?.string
+            return members.first { $0["id"]?.string == id }?["is_voter"]?.bool ?? other.hasLog
+        }
+    }
+}
