@@ -46,4 +46,13 @@ import Testing
         let allowed = (0..<3_000).compactMap { _ in pace.takeCommand(of: "a", through: "", wasAllowed: true, now: 0) }
         #expect(forbidden.count == AuditPace.commandsPerMinute && allowed.count == 3_000)
     }
+
+    @Test func retriesShareALineAndHideNoOtherFailure() {
+        var pace = AuditPace()
+        let lines = (0..<300).compactMap { pace.takeRetry("export * backup shard-moves", now: Int64($0) * 100) }
+        #expect(lines == [0])
+        #expect(pace.takeRetry("export * backup shard-moves", now: 60_001) == 299)
+        let others = (0..<2 * AuditPace.accountsMax).compactMap { pace.takeRetry("forget \($0)", now: 60_001) }
+        #expect(others.count == 2 * AuditPace.accountsMax)
+    }
 }

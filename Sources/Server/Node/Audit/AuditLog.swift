@@ -67,13 +67,21 @@ final class AuditLog: Sendable {
 
     /// Logs the result of a command that changes something, or of any command refused because of the caller's role.
     func command(_ command: AuditedCommand, refusal: String?) {
+        let now: Int64 = Clock.bootMilliseconds()
+        var repeats: Int = 0
+        if let refusal, Code.named(refusal)?.retryable == true {
+            let attempt: String = command.attempt(result: refusal)
+            guard let count = pace.withLock({ $0.takeRetry(attempt, now: now) }) else { return }
+            repeats = count
+        }
         let leftOut = pace.withLock {
             $0.takeCommand(
                 of: command.who.user, through: command.who.through, wasAllowed: refusal != Code.notAllowed.slug,
-                now: Clock.bootMilliseconds())
+                now: now)
         }
         guard let leftOut else { return }
-        log.log(refusal == nil ? .notice : .warning, "command", fields(command.fields(result: refusal), leftOut))
+        let line: LogFields = fields(command.fields(result: refusal), leftOut + repeats)
+        log.log(refusal == nil ? .notice : .warning, "command", line)
     }
 
     /// Logs a reload that SIGHUP asked for. It has no certificate, and so no caller's name.

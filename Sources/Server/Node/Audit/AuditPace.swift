@@ -13,6 +13,8 @@ struct AuditPace {
         case stranger
         /// A node that forwards commands. It could invent callers' names, so it must not use up their allowance.
         case node
+        /// A command that its client repeats until it succeeds.
+        case retry
     }
 
     private struct Account {
@@ -36,8 +38,7 @@ struct AuditPace {
 
     /// Returns nil if the line must be suppressed, otherwise the number of lines suppressed before it.
     mutating func take(_ source: String, _ kind: Kind = .named, perMinute: Int, now: Int64) -> Int? {
-        let isTold = accounts[kind]?[source] != nil || accounts[kind]?.count ?? 0 < Self.accountsMax
-        let source = isTold ? source : ""
+        let source = isTracked(source, kind) ? source : ""
         var account =
             accounts[kind]?[source]
             ?? Account(limit: RateLimit(perMinute, inMilliseconds: 60_000, burst: perMinute), usedAt: now)
@@ -56,6 +57,16 @@ struct AuditPace {
     mutating func takeCommand(of user: String, through node: String, wasAllowed: Bool, now: Int64) -> Int? {
         guard node.isEmpty else { return take("command \(node)", .node, perMinute: Self.commandsPerMinute, now: now) }
         return wasAllowed && !user.isEmpty ? 0 : take("command \(user)", perMinute: Self.commandsPerMinute, now: now)
+    }
+
+    /// Like `take`, for a command that failed in a way that clients retry many times a second. `attempt` is everything
+    /// that its line says, so a suppressed line would only have repeated one of the last minute.
+    mutating func takeRetry(_ attempt: String, now: Int64) -> Int? {
+        isTracked(attempt, .retry) ? take(attempt, .retry, perMinute: 1, now: now) : 0
+    }
+
+    private func isTracked(_ source: String, _ kind: Kind) -> Bool {
+        accounts[kind]?[source] != nil || accounts[kind]?.count ?? 0 < Self.accountsMax
     }
 
     /// Like `take`, for a refused connection. Each mistake gets one line per address and minute: clients retry many

@@ -8,17 +8,25 @@ extension AuditedCommand {
         let (what, about) = request.whatAndAbout
         return who.fields + ["what": .string(what), "about": .string(about), "result": .result(result)]
     }
+
+    /// The same as one text, which the attempts of a retried command have in common.
+    func attempt(result: String) -> String {
+        let (what, about) = request.whatAndAbout
+        return [what, about, who.user, who.shortKey, who.address, who.through, result].filter { !$0.isEmpty }
+            .joined(separator: " ")
+    }
 }
 
 extension Who {
     /// The caller's identity and address. Only the first characters of the key are logged.
     var fields: LogFields {
-        let key = String(credential.dropFirst(user.utf8.count + 1).prefix(8))
-        return [
-            "who": .string(user), "key": .string(key), "role": .string(role), "from": .string(address),
+        [
+            "who": .string(user), "key": .string(shortKey), "role": .string(role), "from": .string(address),
             "through": .string(through),
         ]
     }
+
+    fileprivate var shortKey: String { String(credential.dropFirst(user.utf8.count + 1).prefix(8)) }
 }
 
 extension ProducerMessage {
