@@ -125,8 +125,8 @@ struct ClusterView {
 
     func write(_ core: NodeCore, _ conditions: [HealthCondition], _ peers: MeshPeers, _ json: inout JSONWriter) {
         let channels = core.state.channelCount
-        // 48 bits of the random identity, because Prometheus stores doubles.
-        let fingerprint: UInt64 = core.cluster.map { $0.low >> 16 } ?? 0
+        // 40 bits of the random identity, because readers of the status document clamp larger numbers.
+        let fingerprint: UInt64 = core.cluster.map { $0.low >> 24 } ?? 0
         let metrics = (
             fingerprint: fingerprint, term: core.term, stateIndex: core.stateIndex, channels: channels,
             conditions: conditions
