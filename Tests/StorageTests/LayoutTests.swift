@@ -47,4 +47,18 @@ import Testing
         store.stop()
         #expect(Store.obstacle(directory: scratch.data, settings: settings(4...4))?.code == .storageNewer)
     }
+
+    @Test func aRaisedLayoutIsKeptAndShutsOutTheProgramBefore() throws {
+        let scratch = try killed(layout: 5)
+        var raisable = settings(4...5)
+        raisable.newestLayout = 6
+        for wanted in [6, 5] {
+            let store = try Store.open(directory: scratch.data, settings: raisable)
+            #expect(try store.contents() == [Name(1, Array("key".utf8)): Array("value".utf8)])
+            store.start { _, _ in }
+            store.raiseLayout(to: wanted)
+            store.stop()
+            #expect(Store.obstacle(directory: scratch.data, settings: settings(4...5))?.code == .storageNewer)
+        }
+    }
 }

@@ -10,8 +10,8 @@ extension Code {
     /// Written by a newer Carillon.
     public static let storageNewer = Code(
         "CRL-S102", "storage-newer", "The database was written by a newer version of Carillon.",
-        "Run that version or a later one; no data was changed. In a cluster, you can instead start this one "
-            + "node with an empty data directory.", exit: .config)
+        "Run that version or a later one; no data was changed. To go back, see 'Rolling back' in Docs/Upgrading.md.",
+        exit: .config)
     /// Written by a Carillon whose files this one does not read.
     public static let storageTooOld = Code(
         "CRL-S111", "storage-too-old", "The database was written by Carillon 0.1 and must be migrated.",

@@ -49,8 +49,9 @@ enum Schema {
     }
 
     private static func check(_ found: Int64, _ settings: StoreSettings, at path: String) throws(Fault) {
-        guard found <= settings.layout, found >= 0 else {
-            throw Fault(.storageNewer, "format version \(found); the newest supported is \(settings.layout)", at: path)
+        let newest: Int = max(settings.layout, settings.newestLayout)
+        guard found <= newest, found >= 0 else {
+            throw Fault(.storageNewer, "format version \(found); the newest supported is \(newest)", at: path)
         }
         guard found >= settings.oldestLayout else {
             let note: String = found > 1 ? ", and data of a development build cannot be migrated" : ""
@@ -59,11 +60,11 @@ enum Schema {
         }
     }
 
-    /// Makes the tables of an empty file and gives the file the layout of the settings, in one transaction. Writes
+    /// Makes the tables of an empty file and raises the file to the layout of the settings, in one transaction. Writes
     /// nothing when it refuses the file.
     static func prepare(_ database: Database, _ settings: StoreSettings) throws(Fault) {
         let found = try layout(of: database, settings)
-        guard found != Int64(settings.layout) else { return }
+        guard found ?? 0 < Int64(settings.layout) else { return }
         try database.transaction { () throws(Fault) in
             if found == nil { try database.execute(tables) }
             try database.execute(gaps)

@@ -16,6 +16,7 @@ public final class Store: Sendable {
     /// Whether `submit` has refused a batch and has taken no retry since.
     private let isBehind = Lock(false)
     private let wantsRewrite: Lock<Bool> = Lock(false)
+    private let wantedLayout: Lock<Int> = Lock(0)
 
     /// The interval between checks of the free space and of whether the database file is still in place.
     private static let lookMilliseconds: Int32 = 3_000
@@ -113,6 +114,12 @@ public final class Store: Sendable {
     /// Has the file rewritten in the background, so that no byte of what was deleted or replaced so far stays in it.
     package func rewrite() { wantsRewrite.withLock { $0 = true } }
 
+    /// Has the file's layout raised before later batches are written, to at most the settings' `newestLayout`.
+    package func raiseLayout(to layout: Int) {
+        wantedLayout.withLock { $0 = layout }
+        thread.wakeup.signal()
+    }
+
     /// Writes and reports what waits, closes the file and lets go of the directory. From any thread but the store's;
     /// a second call does nothing.
     public func stop() {
@@ -153,6 +160,7 @@ public final class Store: Sendable {
             // Read before taking: the mailbox is closed before the phase changes, so what was posted is taken.
             let stopping = phase.withLock { $0 != .running }
             mailbox.take(into: &batches)
+            writer.raiseLayout(to: wantedLayout.withLock { $0 })
             if !batches.isEmpty {
                 writer.commit(batches)
             } else if stopping {

@@ -4,7 +4,7 @@ import Codes
 /// The database of a directory, open and locked. Owned by one thread at a time: the opener, the loader, the writer.
 final class StoreFile {
     private let directory: String
-    private let settings: StoreSettings
+    private var settings: StoreSettings
     private var database: Database
     private var freshCopy: FreshCopy?
     /// The places of the database file and its write-ahead log.
@@ -39,6 +39,7 @@ final class StoreFile {
         let batches = try BatchLog(database, sliceBytes: settings.sliceBytes)
         try loss.check(database, newest: batches.newest)
         self.batches = batches
+        self.settings.layout = Int(try database.integer("PRAGMA user_version"))
         places = (try FilePlace(path), try FilePlace(path + "-wal"))
         if let early { note = early } else { note = try CommitNote(directory: directory, newest: batches.newest) }
     }
@@ -53,6 +54,16 @@ final class StoreFile {
         // Some builds of SQLite fill every page that is freed with zeros, which would write each batch twice.
         try database.execute("PRAGMA secure_delete = FAST")
         try Schema.prepare(database, settings)
+    }
+
+    /// Gives the file, and every rewrite of it, at least this layout.
+    func raiseLayout(to layout: Int) throws(Fault) {
+        guard layout > settings.layout else { return }
+        try checkPlaces()
+        var raised: StoreSettings = settings
+        raised.layout = layout
+        try Schema.prepare(database, raised)
+        settings = raised
     }
 
     var isRewriting: Bool { freshCopy != nil }

@@ -19,8 +19,10 @@ public struct StoreSettings: Sendable, Hashable {
     /// Most pages (8 KiB) of the database file; nil: as many as the disk takes.
     public var databasePagesMax: Int?
     /// The version of the row format, which only grows. The store does not interpret rows: it refuses a file with a
-    /// higher version without touching it, and raises a lower version to this one.
+    /// version above this and `newestLayout` without touching it, and raises a lower version to this one.
     public var layout: Int
+    /// The highest version that the caller reads, if that is above `layout`. `Store.raiseLayout` leads there.
+    public var newestLayout: Int = 1
     /// The lowest version that the caller reads. A file with a lower one is refused without being touched.
     public var oldestLayout = 1
     /// The kinds for which a corrupt value makes `load` fail. Other values are returned unchecked: they have their own

@@ -51,6 +51,11 @@ struct StoreWriter {
         metrics.withLock { $0.isInPlace = isInPlace }
     }
 
+    /// The caller repeats this, so a failure needs no report: commits report a disk that takes no writes.
+    func raiseLayout(to layout: Int) {
+        if lost == nil { try? file.raiseLayout(to: layout) }
+    }
+
     /// Commits the batches in one transaction, reports the result, and does urgent housekeeping. After a failure all
     /// batches are refused until a retry arrives, because they must not be stored without the lost batch.
     mutating func commit(_ batches: [StoreBatch]) {

@@ -112,6 +112,7 @@ extension CoreLoop {
     // MARK: What the core wants done
 
     private func carryOut(now: Moment) {
+        store.follow(core.featureLevel)
         carryOutGateway(now: now)  // Ingest and Route: what came in goes to the core or to another node
         core.takeEffects(into: &effects)
         for effect in effects {

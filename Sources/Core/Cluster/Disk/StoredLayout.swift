@@ -1,6 +1,6 @@
 import CarillonConsensus
 import CarillonCoordination
-import CarillonCoreTypes
+package import CarillonCoreTypes
 import CarillonReplication
 import Codes
 
@@ -12,8 +12,19 @@ import Codes
 package enum StoredLayout {
     /// The layout that this program writes. It adds row kinds 12 to 14 and `ClusterCommand.upgrade` to 5.
     package static let number = 6
+    /// The highest layout that it reads. A raised `number` must exceed that of the last release.
+    package static var newest: Int { number(at: .newest) }
     /// The lowest layout that it reads: that of the first builds of 0.2. A release must read that of the one before.
     package static let oldest = 4
+
+    /// The layout of a node whose cluster has reached a level. An older release cannot follow that cluster, and the
+    /// higher number lets its `node --check` say so, even while the database is in use.
+    package static func number(at level: FeatureLevel) -> Int {
+        switch level {
+        case .release02, .release03, .release04: number
+        case .release05: max(number, 7)
+        }
+    }
 
     /// Kinds of rows without which a node cannot start. They bear no checksum of their own: the store checks them.
     package static let vitalKinds = [StoredKind.node.rawValue, StoredKind.charter.rawValue]

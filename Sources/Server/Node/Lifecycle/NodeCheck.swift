@@ -1,6 +1,8 @@
 internal import CLinux
 internal import CarillonAPNs
+internal import CarillonCluster
 package import CarillonConfiguration
+internal import CarillonCoreTypes
 internal import CarillonStorage
 internal import CarillonWeb
 package import Codes
@@ -62,6 +64,7 @@ package enum NodeCheck {
         } else if let fault = Store.diskProblem(directory: node.dataDirectory) {
             faults.append(fault)
         }
+        if let fault = protocolObstacle(settings, node), obstacle?.code != .storageNewer { faults.append(fault) }
         // If the node is running, a port in use is assumed to be its own.
         func attemptPort(_ body: () throws(Fault) -> Void) {
             attempt { () throws(Fault) in
@@ -88,6 +91,18 @@ package enum NodeCheck {
         } catch { return error }
         return Store.obstacle(
             directory: node.dataDirectory, settings: StoreSettings(settings, acceptsLoss: isRestored), name: node.name)
+    }
+
+    /// A node that speaks an earlier protocol than its cluster would start, but neither vote nor serve.
+    private static func protocolObstacle(_ settings: Settings, _ node: NodeSettings) -> Fault? {
+        guard settings.cluster.meshProtocol != .current else { return nil }
+        var earlier: StoreSettings = StoreSettings(settings)
+        earlier.newestLayout = StoredLayout.number(at: FeatureLevel(meshMinor: settings.cluster.meshProtocol.minor))
+        guard Store.obstacle(directory: node.dataDirectory, settings: earlier)?.code == .storageNewer else {
+            return nil
+        }
+        let detail: String = "the cluster has enabled newer features; set [cluster] mesh_protocol = \"current\""
+        return Fault(.nodeLeftBehind, detail, at: settings.file)
     }
 
     /// The certificates and token files that a node would skip. Throws if the directory cannot be read.

@@ -276,6 +276,7 @@ extension StoreSettings {
         self.init()
         self.acceptsLoss = acceptsLoss
         layout = StoredLayout.number
+        newestLayout = StoredLayout.newest
         oldestLayout = StoredLayout.oldest
         vitalKinds = StoredLayout.vitalKinds
         waitingBatchesMax = settings.limits.storeQueue

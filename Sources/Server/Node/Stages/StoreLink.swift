@@ -16,6 +16,7 @@ final class StoreLink {
     private let commits: Mailbox<Commit>
     private let log: Logger
     private var rewrites: RewriteSchedule
+    private var level: FeatureLevel = .oldest
     private var commitBatch: [Commit] = []
     private var lastBatch: UInt64 = 0
     private var durableBatch: UInt64 = 0
@@ -42,6 +43,13 @@ final class StoreLink {
         guard rewrites.takeDue(revision: revision, now: now.bootMilliseconds) else { return }
         log.info("rewriting the database to remove erased data", stage: .replicate)
         store.rewrite()
+    }
+
+    /// Has the database show the cluster's level, so that an older release refuses it.
+    func follow(_ level: FeatureLevel) {
+        guard level > self.level else { return }
+        self.level = level
+        store.raiseLayout(to: StoredLayout.number(at: level))
     }
 
     /// Hands a turn's rows to the store. A full store is a failed batch: its events are refused, never half accepted.

@@ -19,6 +19,7 @@ struct ClusterMap {
     init(of node: LocalCluster.Node) throws(Fault) {
         var settings = StoreSettings()
         settings.layout = StoredLayout.number
+        settings.newestLayout = StoredLayout.newest
         let store = try Store.open(directory: node.dataDirectory, settings: settings)
         defer { store.stop() }
         var bootstrapConfig: BootstrapConfiguration?
