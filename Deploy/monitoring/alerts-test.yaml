@@ -199,3 +199,32 @@ tests:
           - exp_labels: {job: carillon, severity: critical}
             exp_annotations: {summary: "The nodes of carillon have founded a new, empty cluster; restore a backup"}
       - {eval_time: 7h, alertname: CarillonClusterReplaced}
+  - name: a rolling restart whose scrapes miss moving shards, a stuck shard, and a gap that no node explains
+    interval: 1m
+    input_series:
+      - {series: 'carillon_cluster_shards_active{job="rolling",instance="n1"}', values: "1365x4 0 0 0 1365x8"}
+      - {series: 'carillon_cluster_shards_active{job="rolling",instance="n2"}', values: "2732x4 3000 3500 3000 2732x8"}
+      - {series: 'carillon_trouble{job="rolling",instance="n2",reason="copies-missing"}', values: "_x5 1x2 stale"}
+      - {series: 'carillon_cluster_shards_active{job="stuck",instance="n1"}', values: "4097x4 4096x10"}
+      - {series: 'carillon_trouble{job="stuck",instance="n1",reason="shards-stuck"}', values: "_x5 1x10"}
+      - {series: 'carillon_cluster_shards_active{job="gap",instance="n1"}', values: "4097x4 4000x10"}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="CarillonShardsUnserved"})
+        eval_time: 7m
+        exp_samples: [{labels: '{job="stuck"}', value: 1}]
+      - expr: count by (job) (ALERTS{alertname="CarillonShardsUnserved",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{job="stuck"}', value: 1}, {labels: '{job="gap"}', value: 1}]
+  - name: the dashboard's health conditions when all is well, when a disk is slow, and when nothing is scraped
+    interval: 1m
+    input_series:
+      - {series: 'carillon_cluster_term{job="$job",instance="n1"}', values: "3x3 stale"}
+      - {series: 'carillon_trouble{job="$job",instance="n1",reason="disk-slow"}', values: "_x2 1 1 stale"}
+    promql_expr_test:
+      - expr: &conditions >-
+          sum by (reason) (carillon_trouble{job="$job"})
+          or on () label_replace(0 * max(carillon_cluster_term{job="$job"}), "reason", "none", "", "")
+        eval_time: 1m
+        exp_samples: [{labels: '{reason="none"}', value: 0}]
+      - {expr: *conditions, eval_time: 3m, exp_samples: [{labels: '{reason="disk-slow"}', value: 1}]}
+      - {expr: *conditions, eval_time: 5m, exp_samples: []}

@@ -70,6 +70,12 @@ class TemplateTests(unittest.TestCase):
         self.assertNotIn("CarillonBackupOld", rules())
         self.assertIn("[7200s])) > 7200", rules(enabled=True, alertAfterSeconds=7200))
 
+    def test_the_panel_of_health_conditions_has_the_tested_query(self) -> None:
+        panels = json.loads((CHART / "files/dashboard.json").read_text())["panels"]
+        (query,) = (panel["targets"][0]["expr"] for panel in panels if panel["title"] == "Health conditions")
+        tests = yaml.safe_load((CHART / "../../monitoring/alerts-test.yaml").read_text())["tests"]
+        self.assertIn(query, [check["expr"] for test in tests for check in test.get("promql_expr_test", [])])
+
     def test_the_dashboard_matches_the_tested_one(self) -> None:
         shipped = render(**EVERYTHING)["ConfigMap/carillon-dashboard"]
         advice = "copy Deploy/monitoring/dashboard.json to Deploy/helm/carillon/files"

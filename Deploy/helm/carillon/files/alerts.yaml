@@ -40,7 +40,12 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} have founded a new, empty cluster; restore a backup"
       - alert: CarillonShardsUnserved
-        expr: sum by (job) (carillon_cluster_shards_active) < 4097
+        # Nodes are scraped at different moments, so the sum also falls short while a rolling restart moves shards.
+        # It counts once a node confirms it, or after five minutes.
+        expr: |
+          sum by (job) (carillon_cluster_shards_active) < 4097 and on (job) (
+            carillon_trouble{reason=~"shards-.+|coordinator-missing|lease-missing|cluster-unmade|names-unknown"} > 0
+              or max_over_time(sum by (job) (carillon_cluster_shards_active)[5m:15s]) < 4097)
         for: 1m
         labels: {severity: critical}
         annotations:
