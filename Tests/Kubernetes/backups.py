@@ -1,6 +1,6 @@
 """Scheduled backups, and their restore as Docs/KubernetesRecovery.md describes it."""
 
-from release import CARILLON, Release, create_storage_class, create_volumes, get, refused, run, step, wait_for
+from release import CARILLON, Release, create_storage_class, create_volumes, deliver, get, refused, run, step, wait_for
 
 
 def back_up(release: Release, job: str) -> None:
@@ -76,3 +76,32 @@ def backup_and_restore() -> None:
     release.upgrade()
     start_restore_pod(release)
     assert in_restore_pod("ls").split() == kept
+
+
+def enter_namespace(name: str) -> None:
+    run("kubectl", "config", "set-context", "--current", "--namespace", name)
+
+
+def lost_namespace() -> None:
+    create_volumes(6)
+    run("kubectl", "create", "namespace", "lost")
+    enter_namespace("lost")
+    try:
+        release = Release("carillon-lost", {})
+        release.upgrade()
+        records, token, export = release.fill(), release.token(), release.exec("export")
+        secrets = run("kubectl", "get", "secret", f"{release.name}-keys", f"{release.name}-tokens", "-o", "yaml")
+        step("lose the namespace")
+        run("kubectl", "delete", "namespace", "lost")
+
+        step("restore the Secrets, the release and the data")
+        run("kubectl", "create", "namespace", "lost")
+        run("kubectl", "apply", "-f", "-", stdin=secrets)
+        release.upgrade()
+        release.wait_until_healthy(3)
+        release.exec("import", "-", stdin=export)
+        assert release.records() == records
+        deliver(release.api(token=token), "with-the-old-token", *release.simulator)
+    finally:
+        enter_namespace("default")
+        run("kubectl", "delete", "namespace", "lost", "--ignore-not-found")

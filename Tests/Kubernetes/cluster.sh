@@ -12,7 +12,7 @@ address=10.200.0.1
 services=10.96.0.0/16
 pods=10.244.0.0/24
 # What the chart and its manual use of the image of Deploy/Dockerfile.
-tools=(bash cat curl date find jq ls rm sleep test)
+tools=(bash cat curl date find jq ls rm sed sleep stat test)
 
 await() { # COMMAND...
     local deadline=$((SECONDS + 120))

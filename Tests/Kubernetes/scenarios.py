@@ -24,6 +24,7 @@ SCENARIOS = {
         setups.single_pod,
         setups.larger_volumes,
         backups.backup_and_restore,
+        backups.lost_namespace,
         outages.lost_quorum,
         outages.out_of_memory,
         upgrades.mistyped_settings,
