@@ -21,6 +21,30 @@ import Wire
         #expect(driver.sent().count == 1)
     }
 
+    @Test func aNodeWithoutTheCapabilitiesGetsNoTimelineAndNoReplace() throws {
+        var (cleared, replacing) = (try start(), try start())
+        (cleared.timeline, replacing.replace) = ([], true)
+        var driver = SessionDriver()
+        driver.open()
+        driver.submit(cleared, tag: 1)
+        driver.submit(replacing, tag: 2)
+        #expect(driver.results() == ["1 unsupported-version", "2 unsupported-version"] && driver.sent().isEmpty)
+        driver.session.nodeCapabilities = ["timelines", "replace"]
+        replacing.timeline = []
+        driver.submit(replacing, tag: 3)
+        #expect(driver.sent().count == 1)
+    }
+
+    @Test func aTimelineThatWouldCloseTheConnectionIsRefusedAtOnce() throws {
+        var (many, large) = (try start(), try start())
+        many.timeline = Array(repeating: TimelineEntry(atMilliseconds: 1, payload: []), count: 300)
+        large.timeline = [TimelineEntry(atMilliseconds: 1, payload: Array(repeating: 32, count: 70_000))]
+        var driver = SessionDriver()
+        driver.submit(many, tag: 1)
+        driver.submit(large, tag: 2)
+        #expect(driver.results() == ["1 bad-field", "2 too-large"])
+    }
+
     @Test func anAudienceThatExceedsAFrameIsRefusedAtOnce() throws {
         var driver = SessionDriver()
         let users = [String](repeating: String(repeating: "u", count: 100), count: 700)

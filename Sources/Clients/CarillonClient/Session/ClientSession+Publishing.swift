@@ -13,11 +13,22 @@ extension ClientSession {
             let fault = Fault(.tooLarge, "\(submission.publish.payload.count) bytes", at: "payload")
             return report(submission, .failure(Refusal(fault)))
         }
+        if let entries = submission.publish.timeline, let fault = Self.sizeFault(of: entries) {
+            return report(submission, .failure(Refusal(fault)))
+        }
         if submission.publish.audience != nil, let fault = Self.headerFault(of: submission.publish) {
             return report(submission, .failure(Refusal(fault)))
         }
         if gate.isActive, !gate.letThrough(submission, mark: nextRequest) { return }
         waiting.append(submission)
+    }
+
+    private static func sizeFault(of entries: [TimelineEntry]) -> Fault? {
+        guard entries.count <= TimelineEntry.countMax else {
+            return Fault(.badField, "must have at most \(TimelineEntry.countMax) entries", at: "timeline")
+        }
+        return entries.firstIndex { $0.payload.count > ProducerProtocol.payloadBytesMax }
+            .map { Fault(.tooLarge, "\(entries[$0].payload.count) bytes", at: TimelineEntry.path($0)) }
     }
 
     private static func headerFault(of publish: Publish) -> Fault? {
@@ -73,14 +84,23 @@ extension ClientSession {
         submission.sentAt = now
         submission.isOut = true
         pending[submission.publish.sequence] = submission
-        guard nodeTakesAudiences || !submission.publish.needsAudienceCapability else {
-            let detail: String = "this node does not support audiences or localized alerts; upgrade the cluster"
+        if let feature = unsupportedFeature(of: submission.publish) {
+            let detail: String = "this node does not support \(feature); upgrade the cluster"
             settlePending(submission.publish.sequence, .failure(Refusal(Fault(.unsupportedVersion, detail))))
             return
         }
         credit.send()
         statistics.sent += 1
         effects.append(.send(.publish(submission.publish)))
+    }
+
+    /// What the session's node would ignore in this event.
+    private func unsupportedFeature(of publish: Publish) -> String? {
+        func lacks(_ capability: String) -> Bool { !nodeCapabilities.contains(capability) }
+        if publish.timeline != nil, lacks(Publish.timelineCapability) { return "timelines" }
+        if publish.replace, lacks(Publish.replaceCapability) { return "`replace`" }
+        let lacksAudiences: Bool = publish.hasAudience && lacks(Audience.capability)
+        return lacksAudiences && publish.needsAudienceCapability ? "audiences or localized alerts" : nil
     }
 
     /// Resends unanswered events after a lost session. An event without a revision is not resent if a newer one for its

@@ -95,8 +95,8 @@ final class ClientSession {
     let nodes: Int
     var phase: Phase
     var credit = ProducerCredit()
-    /// Whether the node of this session has `Audience.capability`.
-    var nodeTakesAudiences: Bool = false
+    /// The capabilities of this session's node.
+    var nodeCapabilities: [String] = []
     var statistics = ProducerStatistics()
 
     /// Handed over, not yet sent.
@@ -273,7 +273,7 @@ final class ClientSession {
         failuresInARow = 0
         statistics.sessions += 1
         credit.begin(credit: ready.credit)
-        nodeTakesAudiences = ready.capabilities.contains(Audience.capability)
+        nodeCapabilities = ready.capabilities
         effects.append(.opened(ready))
     }
 

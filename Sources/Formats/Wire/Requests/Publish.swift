@@ -146,5 +146,7 @@ public struct Publish: Hashable, Sendable, HeaderCoded {
         audience?.write(&header)
         header.flag("replace", replace)
         if let timeline { header.objects("timeline", timeline) { $1.write(&$0) } }
+        // Without this, a node of release 0.4 would ignore both fields.
+        header.flag("strict", replace || timeline != nil)
     }
 }
