@@ -2,6 +2,7 @@ internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
 internal import Loops
+internal import Wire
 
 /// `carillon lint`: what APNs will refuse and the device will drop, before it is sent.
 enum LintCommand {
@@ -36,6 +37,7 @@ enum LintCommand {
                 "Treat the payloads as one stream, whose timestamps must increase."),
             .integer("attributes-bytes", 0...4096, "Size of the attributes that the activity was started with."),
             .flag("ndjson", "Each line of the input is a payload."),
+            .flag("timeline", "Each FILE is a timeline, as for `carillon publish --timeline`."),
             .flag("publish", "Check as a node does: ignore aps.timestamp, which the node sets."),
             .flag("strict", "Exit with status 65 on warnings too."),
             .text("header", "NAME:VALUE", "A request header, or :path.").repeatable(),
@@ -55,6 +57,10 @@ enum LintCommand {
     static func run(_ program: Program, _ invocation: Invocation) throws(Fault) -> ExitStatus {
         var run = try LintRun(invocation)
         for path in invocation.arguments("FILE") {
+            if invocation.flag("timeline") {
+                try run.lintTimeline(at: path)
+                continue
+            }
             let hasLines =
                 invocation.flag("ndjson") || [".ndjson", ".jsonl"].contains { path.lowercased().hasSuffix($0) }
             let bytesMax = hasLines ? linesFileBytesMax : payloadFileBytesMax
@@ -85,8 +91,16 @@ struct LintRun {
         guard kind == .broadcast || invocation.text("policy") == nil else {
             throw Fault(.badOptionValue, "this option requires --kind broadcast", at: "--policy")
         }
+        if invocation.flag("timeline") {
+            try invocation.refuse(
+                ["ndjson", "sequence", "last-timestamp", "header", "attributes-bytes"],
+                because: "not allowed with --timeline")
+            guard kind != .start else {
+                throw Fault(.badOptionValue, "entries are updates and ends; use device or broadcast", at: "--kind")
+            }
+        }
         linter = PayloadLinter(
-            inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish")),
+            inspector: PayloadInspector(requireTimestamp: !invocation.flag("publish") && !invocation.flag("timeline")),
             schemas: try Self.schemas(invocation, kind), warnsOfUnknownKeys: true)
         nowMilliseconds = try Self.seconds(invocation, "now").map { $0 * 1000 } ?? Clock.wallMilliseconds()
         history = SentHistory(
@@ -145,6 +159,27 @@ struct LintRun {
             let payload = line.last == 0x0D ? line.dropLast() : line
             guard payload.contains(where: { $0 > 0x20 }) else { continue }
             lint(Array(payload), file: file, line: number)
+        }
+    }
+
+    /// Lints each entry of a timeline file. Throws if the file or the order of its entries is wrong.
+    mutating func lintTimeline(at path: String) throws(Fault) {
+        let file = try TimelineFile(path: path, nowMilliseconds: nowMilliseconds)
+        for (index, entry) in file.entries.enumerated() {
+            let due: Int64 = max(nowMilliseconds, entry.atMilliseconds)
+            var findings: [Finding] = linter.lint(entry: entry.payload, as: kind, dueMilliseconds: due).findings
+            if entry.atMilliseconds < nowMilliseconds {
+                findings.append(Finding(.timelineInPast, .warning, at: 0, path: "at_ms"))
+            }
+            let items: [LintReport.Item] = findings.map { finding in
+                let place: JSONLocation = file.location(of: finding.offset, inEntry: index)
+                let named = Finding(
+                    finding.code, finding.severity, at: finding.offset, path: TimelineEntry.path(index, finding.path),
+                    detail: finding.detail)
+                return LintReport.Item(named, line: place.line, column: place.column)
+            }
+            let line: Int = file.location(of: 0, inEntry: index).line
+            report.add(LintReport.Payload(file: file.name, line: line, bytes: entry.payload.count, items: items))
         }
     }
 

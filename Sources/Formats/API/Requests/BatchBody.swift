@@ -8,7 +8,7 @@ package enum BatchBody {
         body.lazy.filter { $0 > UInt8(ascii: " ") }.starts(with: #"{"events":["#.utf8)
     }
 
-    static func events(in body: [UInt8]) throws(APIRequest.Refused) -> [ArraySlice<UInt8>] {
+    package static func events(in body: [UInt8]) throws(APIRequest.Refused) -> [ArraySlice<UInt8>] {
         var elements = Elements(arrayDepth: isWrapped(body) ? 1 : 0)
         do throws(JSONFault) {
             try JSONScanner.scan(body.span, limits: JSONLimits(bytesMax: body.count, depthMax: 64), visitor: &elements)

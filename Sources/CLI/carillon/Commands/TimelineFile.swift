@@ -1,0 +1,67 @@
+internal import CarillonAPI
+internal import CarillonTerminal
+internal import Codes
+internal import LiveActivity
+internal import Wire
+
+/// A JSON array of timeline entries in the form of the HTTP API, in which `in_s` may stand for `at_ms`.
+struct TimelineFile {
+    let name: String
+    let entries: [TimelineEntry]
+    private let text: [UInt8]
+    /// Where each entry's payload begins in `text`.
+    private let payloadOffsets: [Int]
+
+    init(path: String, nowMilliseconds: Int64) throws(Fault) {
+        let saved: [UInt8] = try CommandFiles.read(path, bytesMax: 1_048_576).get()
+        try self.init(saved, name: path == "-" ? "standard input" : path, nowMilliseconds: nowMilliseconds)
+    }
+
+    init(_ saved: [UInt8], name: String, nowMilliseconds: Int64) throws(Fault) {
+        let text: [UInt8] = SavedText(saved).bytes
+        let limits = JSONLimits(bytesMax: text.count)
+        if let fault = JSONScanner.validate(text.span, limits: limits) {
+            let place: String = "\(name):\(JSONLocation(of: fault.offset, in: text.span))"
+            throw Fault(fault.code, fault.explanation(in: text.span), at: place)
+        }
+        guard text.first(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "["),
+            let elements = try? BatchBody.events(in: text)
+        else { throw Fault(.badField, #"expected an array of entries: [{"in_s":600,"payload":{…}}]"#, at: name) }
+        (self.name, self.text) = (name, text)
+        payloadOffsets = elements.map { element in
+            let entry: [UInt8] = Array(element)
+            var offset: Int = element.startIndex
+            try? JSONScanner.forEachMember(entry.span, limits: limits) {
+                if $0.isNamed("payload", in: entry.span) { offset += $0.value.lowerBound }
+            }
+            return offset
+        }
+        do throws(Fault) {
+            var timed: [[UInt8]] = []
+            for element in elements { timed.append(try Self.resolve(Array(element), timed.count, nowMilliseconds)) }
+            entries = try EventBody.timeline(of: timed)
+            if let fault = TimelineEntry.orderFault(in: entries, notBefore: nil, now: nowMilliseconds) { throw fault }
+        } catch {
+            throw Fault(error.code, "\(error.place): \(error.detail)", at: name)
+        }
+    }
+
+    /// Where a byte of an entry's payload is in the file.
+    func location(of offset: Int, inEntry index: Int) -> JSONLocation {
+        JSONLocation(of: payloadOffsets[index] + offset, in: text.span)
+    }
+
+    /// Replaces `in_s` with `at_ms`.
+    private static func resolve(_ entry: [UInt8], _ index: Int, _ now: Int64) throws(Fault) -> [UInt8] {
+        guard var fields = RawObject(entry, limits: JSONLimits(bytesMax: entry.count)), let delay = fields["in_s"]
+        else { return entry }
+        let place: String = TimelineEntry.path(index, "in_s")
+        guard fields["at_ms"] == nil else { throw Fault(.badField, "cannot be combined with at_ms", at: place) }
+        guard let seconds = UInt32(String(decoding: delay, as: UTF8.self)) else {
+            throw Fault(.badField, "must be a whole number of seconds from now", at: place)
+        }
+        fields["in_s"] = nil
+        fields["at_ms"] = Array(String(now + Int64(seconds) * 1000).utf8)
+        return fields.bytes
+    }
+}
