@@ -214,9 +214,9 @@ final class LoneNode {
         core.owner.events.keys.states[key]?.newest.map { String(decoding: $0.record.eventID, as: UTF8.self) }
     }
 
-    /// Hands in a message as if a member still ran release 0.3.
-    func take(beforeUpgrade message: ProducerMessage) -> [String] {
-        core.owner.featureLevel = .release03
+    /// Hands in a message as if a member still ran an older release.
+    func take(beforeUpgrade message: ProducerMessage, level: FeatureLevel = .release03) -> [String] {
+        core.owner.featureLevel = level
         return take(message)
     }
 

@@ -4,7 +4,7 @@ import Wire
 /// Holds events while their channel is created on demand. Later events for the channel queue behind them, so that
 /// states stay in order. Events beyond the capacity are refused.
 struct NewChannels {
-    /// Most events that wait, of all channels; each has some kilobytes.
+    /// Most events that wait, of all channels; each has some kilobytes. A timeline entry counts as an event.
     static let eventsMax = 4_000
     /// Most events of one user, so that one producer cannot keep the others from making channels.
     static let userEventsMax = eventsMax / 4
@@ -19,6 +19,8 @@ struct NewChannels {
         let app: UInt16
         /// When the event reached this node, in milliseconds since boot.
         let since: Int64
+
+        fileprivate var weight: Int { 1 + (publish.timeline?.count ?? 0) }
     }
 
     private struct Channel {
@@ -44,8 +46,8 @@ struct NewChannels {
 
     /// Lets an event wait for its channel.
     mutating func add(_ event: Waiting, for key: Key, now: Int64) {
-        countsByUser[event.call.user, default: 0] += 1
-        count += 1
+        countsByUser[event.call.user, default: 0] += event.weight
+        count += event.weight
         channels[key, default: Channel(until: now + Self.patienceMilliseconds)].events.append(event)
     }
 
@@ -62,9 +64,9 @@ struct NewChannels {
             let isThere = isMade(key)
             guard isThere || channel.refusal != nil || channel.until <= now else { continue }
             channels[key] = nil
-            count -= channel.events.count
             for event in channel.events {
-                let left = (countsByUser[event.call.user] ?? 1) - 1
+                count -= event.weight
+                let left = (countsByUser[event.call.user] ?? 0) - event.weight
                 countsByUser[event.call.user] = left > 0 ? left : nil
             }
             let late = Nack(
