@@ -60,6 +60,23 @@ enum Samples {
         ] + tokens()
     }
 
+    static func planned() throws -> Publish {
+        var start = Publish(
+            sequence: 8, target: try target(.activity), id: try id(),
+            payload: Array(#"{"aps":{"event":"start"}}"#.utf8), event: .start, user: "u-17")
+        start.replace = true
+        start.timeline = [
+            TimelineEntry(
+                atMilliseconds: 1_790_000_600_000,
+                payload: Array(#"{"aps":{"event":"update","alert":{"title":"10 minutes left"}}}"#.utf8), priority: 5,
+                fallback: true),
+            TimelineEntry(
+                atMilliseconds: 1_790_001_200_000, payload: Array(#"{"aps":{"event":"end"}}"#.utf8),
+                lifecycle: LifecycleOptions(dismissAfterSeconds: 60)),
+        ]
+        return start
+    }
+
     static func both(_ sequence: Int64 = 2) throws -> Publish {
         Publish(
             sequence: sequence, target: try target(), id: try id(), payload: payload, activity: try target(.activity))
@@ -85,6 +102,9 @@ enum Samples {
                         sequence: 7, target: try target(.activity), id: try id(),
                         payload: Array(#"{"aps":{"event":"start"}}"#.utf8), event: .start, user: "u-17",
                         device: "phone", fallback: true))),
+            Sample(
+                name: "publish-timeline", meaning: "Replaces an activity's run, and plans an alert and the end.",
+                message: .publish(try planned())),
             Sample(
                 name: "register-start", meaning: "The push-to-start token of a device.",
                 message: .register(try startRegistration())),
