@@ -34,6 +34,25 @@ import Wire
         #expect(funnel?.targeted == 45 && funnel?.accepted == 45 && funnel?.isInProgress == false)
     }
 
+    @Test func aTimelineReachesEveryPartOnce() throws {
+        try cluster.addTokens(0..<40)
+        try #require(cluster.split != nil)
+        let due: Int64 = cluster.node.wallMilliseconds + 8_000
+        let payloads: [String] = [
+            #"{"aps":{"event":"update","content-state":{"n":1}}}"#,
+            #"{"aps":{"event":"end","alert":{"title":"a","body":"b"}}}"#,
+        ]
+        let header: String =
+            #"{"seq":1,"app":"shop","command":"publish","activity":"match","id":"e","timeline":[{"at_ms":\#(due)}]}"#
+        _ = cluster.node.take(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
+        cluster.wait(milliseconds: 1_500)
+        cluster.moveAll()
+        #expect(cluster.takePushes(.end).isEmpty)
+        cluster.wait(milliseconds: 5_000)
+        #expect(cluster.takePushes(.end) == tokens(0..<40))
+        #expect(try cluster.report()?.timeline?.entries.map(\.result) == ["published"])
+    }
+
     @Test func aSmallAudienceStaysWhole() throws {
         try cluster.addFollowers(0..<19)
         try cluster.publish("start", toTopic)
