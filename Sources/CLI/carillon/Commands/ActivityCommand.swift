@@ -42,8 +42,10 @@ enum ActivityCommand {
                 .init(tokens + (report.event.isEmpty ? "" : ", latest event \(report.event)")),
             ]
         ]
-        rows += report.scheduled.map { start in
-            ["start", "", "", "scheduled", "", start.summary].map { (text: String) in Table.Cell(text) }
+        func cell(_ text: String) -> Table.Cell { Table.Cell(text) }
+        rows += report.scheduled.map { ["start", "", "", "scheduled", "", $0.summary].map(cell) }
+        if let time = report.endsAtMilliseconds {
+            rows.append(["end", "", "", "scheduled", "", "at \(TimeText.utc(milliseconds: time))"].map(cell))
         }
         rows += report.funnel.map(Self.rows) ?? []
         rows += report.starts.map { start in
@@ -86,6 +88,7 @@ enum ActivityCommand {
             "key": .string(report.key.description), "instance": .count(report.key.instance),
             "state": .string(report.state), "event": .string(report.event), "token_count": .count(report.tokenCount),
             "funnel": report.funnel?.json ?? JSONValue.null,
+            "ends_at_ms": report.endsAtMilliseconds.map(JSONValue.integer) ?? JSONValue.null,
             "scheduled_count": .count(report.scheduledCount), "scheduled": .array(report.scheduled.map(\.json)),
             "starts": .array(
                 report.starts.map {

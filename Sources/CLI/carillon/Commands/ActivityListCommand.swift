@@ -48,8 +48,9 @@ enum ActivityListCommand {
 
     private static func row(_ entry: ActivityList.Entry) -> [Table.Cell] {
         let later: String = entry.scheduledCount > 1 ? " (1 of \(entry.scheduledCount))" : ""
+        let end: String = entry.endsAtMilliseconds.map { " until \(TimeText.utc(milliseconds: $0))" } ?? ""
         let texts: [String] = [
-            entry.activity, "\(entry.instance)", entry.status, "\(entry.tokenCount)",
+            entry.activity, "\(entry.instance)", entry.status + end, "\(entry.tokenCount)",
             (entry.scheduled.first?.summary ?? "-") + later,
         ]
         return texts.map { Table.Cell(Printable.text($0)) }
@@ -63,6 +64,7 @@ extension ScheduledStartView {
         let names: [String] = topics.map { "topic \($0)" } + people
         let more: Int = topicCount + recipientCount - names.count
         let audience: String = names.joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
-        return "\(id) at \(TimeText.utc(milliseconds: notBeforeMilliseconds)) for \(audience)"
+        let start: String = "\(id) at \(TimeText.utc(milliseconds: notBeforeMilliseconds))"
+        return names.isEmpty ? start : "\(start) for \(audience)"
     }
 }

@@ -25,9 +25,9 @@ extension StorageSettings: SettingsSection {
         .integer(
             "activity_keep_ms", \.activityKeepMilliseconds, 60_000...2_592_000_000,
             """
-            How long an activity, ended or not, is kept after its last event or registration. iPhones show an activity \
-            for at most 12 hours. One with Android cards and no end is kept for at least 56 hours. Channels are kept \
-            until they are deleted.
+            How long an activity is kept after its last event, registration or cancelled start. iPhones show an \
+            activity for at most 12 hours. One that awaits its automatic end is kept until then, and one with Android \
+            cards and no end for at least 56 hours. Channels that you create are kept until they are deleted.
             """),
         .integer(
             "tombstone_keep_ms", \.tombstoneKeepMilliseconds, 1_000...2_592_000_000,

@@ -195,6 +195,7 @@ struct ActivityDocuments {
         json.count("refused", row.refusedCount)
         if row.isCancelled { json.member("is_cancelled", true) }
         if let time = row.startsAt { json.member("starts_at_ms", time) }
+        if let time = row.endsAt { json.member("ends_at_ms", time) }
         guard let outcome = row.outcome else { return }
         json.member("outcome", outcome.name)
         json.member("reason", outcome.reason)

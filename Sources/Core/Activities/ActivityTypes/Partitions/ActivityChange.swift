@@ -74,6 +74,7 @@ package struct ActivityChange: Hashable, Sendable {
             layout: record.layout, wantsReceipts: false, conflates: !record.flags.contains(.keepsAlert),
             isUnstored: record.flags.contains(.unstored))
         (event.targets, event.wantsFallback) = (targets, record.flags.contains(.fallback))
+        event.replaces = record.flags.contains(.replacement)
         (event.channelsMax, event.startsMax) = (Int(channelsMax), Int(startsMax))
         (event.storedLifecycle, event.acceptedAtMilliseconds) = (record.lifecycle, acceptedAt)
         event.storedLifecycle?.idleEndSeconds = 0

@@ -31,7 +31,7 @@ package struct EventRecordFields: Hashable {
         package static let unstored: Flags = Flags(rawValue: 4)
         /// An update or end whose alert also goes to the devices without a card.
         package static let fallback: Flags = Flags(rawValue: 8)
-        /// The first event of an instance that has replaced a running one.
+        /// An event of an instance that was begun with `replace`.
         package static let replacement: Flags = Flags(rawValue: 64)
     }
 

@@ -46,7 +46,7 @@ extension CardLayer {
 
     /// The refusal of a start for a running activity; nil if it adds to the audience or replaces a scheduled start.
     package func refusal(toAdd event: PublishInput, to keyState: KeyState) -> Fault? {
-        let remedy: String = "send an update, or end instance \(keyState.instance) and start again with `begin`"
+        let remedy: String = "send an update, or begin a new run with `replace`"
         let running = Fault(.superseded, "the activity is already running; \(remedy)")
         guard let audience = event.audience else { return running }
         let (targets, plan) = (event.targets ?? StartTargets(audience), records[keyState])
@@ -131,7 +131,7 @@ extension CardLayer {
     /// The newest record is an end, which was just accepted or has become due.
     package func noteEnd(of keyState: KeyState) {
         guard let plan = records[keyState] else { return }
-        channels.noteEnd(of: keyState)
+        channels.noteEnd(of: keyState, at: keyState.newest?.dueAtMilliseconds ?? .min)
         if plan.hasEnded(now: context.now) { reconciler.close(plan) }
     }
 

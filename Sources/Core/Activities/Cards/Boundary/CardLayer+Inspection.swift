@@ -37,7 +37,8 @@ extension CardLayer {
     /// Whether its starts were all cancelled, and no phone has begun it on its own.
     package func isCancelled(_ keyState: KeyState) -> Bool {
         guard let plan = records[keyState], plan.anchor?.isCancelled == true else { return false }
-        return plan.ledger.isEmpty && schedules.count(of: keyState) == 0 && keyState.tokenCount == 0
+        return plan.ledger.isEmpty && schedules.count(of: keyState) == 0
+            && keyState.wholeTokenCount(of: keyState.instance) == 0 && keyState.share?.others.starts.isEmpty != false
             && plan.requests.prefix(Self.requestsMax).allSatisfy(\.value.isCancelled)
     }
 

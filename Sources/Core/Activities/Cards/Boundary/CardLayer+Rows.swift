@@ -86,6 +86,7 @@ extension CardLayer {
     package func forget(_ keyState: KeyState, before instance: UInt32) -> CardRemains? {
         guard let plan = records[keyState], plan.instance != instance else { return nil }
         reconciler.close(plan)
+        channels.noteEnd(of: keyState, at: context.now.wallMilliseconds)
         return delete(plan)
     }
 

@@ -48,6 +48,9 @@ package struct ScheduleEditor {
         }
         switch input.operation {
         case .move(let time):
+            guard requests.allSatisfy({ context.mayStart($0, as: input.producer) }) else {
+                throw Fault(.notAllowed, "moving a start needs the right to make it: check `starts` and `topics`")
+            }
             for request in requests { try checkMove(of: request, to: time) }
             for request in requests where request.dueAt != time { move(request, to: max(time, now)) }
         case .cancel:
@@ -62,15 +65,18 @@ package struct ScheduleEditor {
     private func find(_ input: ScheduleInput) throws(Fault) -> [StartRequest] {
         guard context.featureLevel.supports(.cardControl) else { throw Fault(.upgradeIncomplete) }
         guard let keyState = events.keys.states[input.key] else { throw Fault(.unknownKey) }
+        let hint: String =
+            keyState.scheduledTime(now: context.now) == nil
+            ? "" : ". A scheduled update or end cannot be moved or cancelled, unlike an entry of a `timeline`"
         guard let plan = records[keyState], plan.anchor != nil else {
-            throw Fault(.unknownKey, "no start was published for this activity")
+            throw Fault(.unknownKey, "no start was published for this activity\(hint)")
         }
         guard !plan.hasEnded(now: context.now) else { throw Fault(.ended) }
         let named: [StartRequest] =
             input.eventID.map { [plan.requests[EventID.mark(of: $0)]].compactMap(\.self) }
             ?? plan.requests.all.map(\.value)
         guard !named.isEmpty else {
-            throw Fault(.unknownKey, "the activity has no scheduled start with this ID", at: "id")
+            throw Fault(.unknownKey, "the activity has no scheduled start with this ID\(hint)", at: "id")
         }
         let ahead: [StartRequest] = named.filter(timetable.isAhead)
         guard ahead.count <= Self.changesMax else {
@@ -79,7 +85,8 @@ package struct ScheduleEditor {
         }
         guard ahead.isEmpty else { return ahead }
         guard named.allSatisfy(\.isCancelled) else {
-            throw Fault(.superseded, "the start has already left or expired; publish an update or an end instead")
+            let detail: String = "the start has already left or expired; publish an update or an end instead"
+            throw Fault(.superseded, detail + hint)
         }
         guard input.operation == .cancel else {
             throw Fault(.superseded, "the start was cancelled or replaced; publish a start with a new ID")
@@ -114,7 +121,8 @@ package struct ScheduleEditor {
 
     private func cancel(_ request: StartRequest) {
         reschedule(request, to: now)
-        request.storedEvent.cancel()
+        request.storedEvent.cancel(at: now)
+        request.keyState.noteUse(now: context.now, notBefore: nil)
         reconciler.cancel(request)
         if request.keyState.newest === request.storedEvent { request.keyState.clearUnsent() }
     }

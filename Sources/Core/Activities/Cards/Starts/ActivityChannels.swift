@@ -27,7 +27,7 @@ final class ActivityChannels {
     /// How long a start waits for its channel before it uses tokens, in milliseconds.
     private static let waitMilliseconds: Int64 = 10_000
     /// APNs stores the end for offline phones that long.
-    private static let keepMilliseconds: Int64 = 8 * 3_600_000
+    private static let storedMilliseconds: Int64 = 8 * 3_600_000
     private static let retryMilliseconds: Int64 = 60_000
     private static let repeatMilliseconds: Int64 = 500
 
@@ -51,6 +51,8 @@ final class ActivityChannels {
     }
 
     private var now: Moment { context.now }
+    /// How long a channel outlasts its end.
+    private var keepMilliseconds: Int64 { min(Self.storedMilliseconds, context.settings.activityKeepMilliseconds) }
 
     /// The links of all shards, in no order.
     var rows: [(shard: UInt16, key: Key, row: ActivityChannelRow)] {
@@ -132,11 +134,10 @@ final class ActivityChannels {
         }
     }
 
-    func noteEnd(of keyState: KeyState) {
-        guard let end = keyState.newest else { return }
-        for binding in current(of: keyState) where binding.row.deleteAt == nil {
-            delete(binding, at: max(now.wallMilliseconds, end.dueAtMilliseconds) + Self.keepMilliseconds)
-        }
+    /// Schedules the deletion of the latest instance's channels, or brings it forward.
+    func noteEnd(of keyState: KeyState, at endsAt: Int64) {
+        let time: Int64 = max(now.wallMilliseconds, endsAt) + keepMilliseconds
+        for binding in current(of: keyState) where time < binding.row.deleteAt ?? .max { delete(binding, at: time) }
     }
 
     func forget(_ keyState: KeyState) {
@@ -147,7 +148,8 @@ final class ActivityChannels {
         for binding in subscribed + (latest.removeValue(forKey: keyState) ?? []) {
             // A later activity of the same name must not take the channel for its own.
             binding.row.instance = 0
-            delete(binding, at: binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds)
+            let time: Int64 = binding.row.deleteAt ?? now.wallMilliseconds + Self.retryMilliseconds
+            delete(binding, at: min(time, now.wallMilliseconds + keepMilliseconds))
         }
     }
 
@@ -174,7 +176,7 @@ final class ActivityChannels {
             if row.instance == keyState.instance { latest[keyState] = current(of: keyState) + [binding] }
         }
         guard row.deleteAt != nil || row.instance != keyState?.instance else { return }
-        let time = row.deleteAt ?? now.wallMilliseconds + Self.keepMilliseconds
+        let time = row.deleteAt ?? now.wallMilliseconds + keepMilliseconds
         deletions.append(TimeLine.Entry(item: binding, milliseconds: time))
     }
 
@@ -205,14 +207,15 @@ final class ActivityChannels {
         let binding = Binding(key: key, shard: keyState.shard, row: row)
         (bindings[key], latest[keyState]) = (binding, current(of: keyState) + [binding])
         write(binding)
-        if keyState.hasEnded { noteEnd(of: keyState) }
+        if let end = keyState.newest, end.isEnd { noteEnd(of: keyState, at: end.dueAtMilliseconds) }
         return binding
     }
 
     private func delete(_ binding: Binding, at time: Int64) {
         guard bindings[binding.key] === binding else { return }
-        if binding.row.deleteAt == nil { deletions.append(TimeLine.Entry(item: binding, milliseconds: time)) }
+        if time < binding.row.deleteAt ?? .max { deletions.append(TimeLine.Entry(item: binding, milliseconds: time)) }
         binding.row.deleteAt = time
+        if deletions.hasDoubled { deletions.keep { bindings[$0.item.key] === $0.item } }
         write(binding)
     }
 

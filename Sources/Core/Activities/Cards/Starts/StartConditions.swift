@@ -158,8 +158,8 @@ final class StartConditions {
 }
 
 extension OwnerContext {
-    func mayStart(_ start: StartRequest) -> Bool {
-        let producer = start.storedEvent.record.producer
+    func mayStart(_ start: StartRequest, as caller: [UInt8]? = nil) -> Bool {
+        let producer = caller ?? start.storedEvent.record.producer
         guard let rights, !producer.isEmpty else { return true }
         let (user, app) = (
             String(decoding: producer, as: UTF8.self), settings.apps[Int(start.keyState.account.app)]

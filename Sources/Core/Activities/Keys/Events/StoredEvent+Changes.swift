@@ -65,8 +65,10 @@ extension StoredEvent {
         dueAtMilliseconds = time
     }
 
-    /// Retires an unsent start. A time of 0 tells it from one that was retired by a restore, in rows and in exports.
-    package func cancel() {
+    /// Retires an unsent start, which then dates from its cancellation. A due time of 0 tells it from one that was
+    /// retired by a restore, in rows and in exports.
+    package func cancel(at time: Int64) {
+        record.fields.acceptedAtMilliseconds = max(time, record.acceptedAtMilliseconds)
         expire()
         record.fields.notBeforeMilliseconds = 0
         (dueAtMilliseconds, mayHaveArrived) = (.min, false)

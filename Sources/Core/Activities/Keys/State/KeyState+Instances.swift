@@ -13,14 +13,42 @@ extension KeyState {
     /// Whether the newest instance has ended.
     package var hasEnded: Bool { newest?.isEnd == true }
 
+    /// When the newest record is due, if it is an end that is still to come; in milliseconds since 1970.
+    package func scheduledEnd(now: Moment) -> Int64? { hasEnded ? scheduledTime(now: now) : nil }
+
+    /// The same for an update or an end.
+    package func scheduledTime(now: Moment) -> Int64? {
+        guard let newest, !newest.isReleased, !newest.isStart, !newest.isDue(now: now) else { return nil }
+        return newest.dueAtMilliseconds
+    }
+
+    /// Whether a start with `replace` began the newest instance.
+    package var hasReplacedEarlierRuns: Bool { newest?.record.flags.contains(.replacement) == true }
+
     // MARK: Events
+
+    /// Whether the event is an immediate end that takes the place of a scheduled one.
+    package func isOvertaken(by event: PublishInput, now: Moment) -> Bool {
+        event.event == .end && !event.waits(now) && !event.mayBeginInstance && event.instance ?? instance == instance
+            && scheduledEnd(now: now) != nil
+    }
+
+    /// Whether the event is an update that takes the place of a scheduled one.
+    package func losesSchedule(to event: PublishInput, now: Moment) -> Bool {
+        event.event == .update && !hasEnded && scheduledTime(now: now) != nil
+    }
+
+    /// Whether phones may show the newest instance without an end on its way. An end from a backup is not sent.
+    package func needsEnd(now: Moment) -> Bool {
+        newest.map { !$0.isEnd || $0.isRetired || scheduledEnd(now: now) != nil } ?? false
+    }
 
     /// The instance that an event is for, as far as the newest record decides that.
     package enum InstanceChoice {
         /// The key has had no event yet.
         case first(UInt32)
         case running(UInt32)
-        /// The event begins the instance after the one that has ended.
+        /// The event begins the instance after the one that has ended, or that it replaces.
         case next(UInt32)
         /// The event is a start of an activity that is running.
         case startedAlready
@@ -28,9 +56,10 @@ extension KeyState {
     }
 
     /// An end is final: only a start, an event with `begins`, or one that names the next instance may follow it. A late
-    /// update never does.
-    package func chooseInstance(for event: PublishInput) -> InstanceChoice {
+    /// update never does. Only an immediate end changes a scheduled one.
+    package func chooseInstance(for event: PublishInput, now: Moment) -> InstanceChoice {
         guard let newest = newest?.record.instance else { return .first(event.instance ?? instance) }
+        if event.replaces, newest < .max { return .next(newest + 1) }
         if let asked = event.instance, asked != newest {
             guard asked > newest else { return .refused(refusal(ofEnded: asked)) }
             guard hasEnded, asked == newest + 1 else { return .refused(refusal(ofFuture: asked, after: newest)) }
@@ -40,8 +69,8 @@ extension KeyState {
         if hasEnded, event.event == .end, !event.mayBeginInstance, self.newest?.isRetired == true {
             return .running(newest)
         }
-        if hasEnded {
-            return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(Fault(.ended, endedDetail))
+        if hasEnded, !isOvertaken(by: event, now: now) {
+            return event.mayBeginInstance && newest < .max ? .next(newest + 1) : .refused(refusal(afterEndAt: now))
         }
         if event.event == .start, event.key.kind == .activity { return .startedAlready }
         if let revision = event.revision, let highest = self.newest?.record.revision, revision < highest {
@@ -56,18 +85,28 @@ extension KeyState {
         return Fault(.ended, "instance \(asked) has ended; for the running one, set `instance` to \(instance)")
     }
 
+    private func refusal(afterEndAt now: Moment) -> Fault {
+        guard scheduledEnd(now: now) != nil else { return Fault(.ended, endedDetail) }
+        let rule: String = "instance \(instance) has a scheduled end, after which only an immediate end is accepted"
+        return Fault(.ended, "\(rule). To keep a planned end changeable, publish it in a `timeline`")
+    }
+
     private func refusal(ofFuture asked: UInt32, after newest: UInt32) -> Fault {
+        let next: UInt32 = newest + 1
         let cause: String =
             hasEnded
             ? "instance \(asked) cannot follow \(newest), because instances count up by one;"
-            : "instance \(newest) has not ended; end it, and then"
-        return Fault(.badField, "\(cause) set `instance` to \(newest + 1)", at: "instance")
+            : "instance \(newest) has not ended, and the next one must be \(next); end it, and then"
+        let alternative: String = isChannel ? "" : ". Or start with `replace` and no `instance`"
+        return Fault(.badField, "\(cause) set `instance` to \(next)\(alternative)", at: "instance")
     }
 
     /// The recent event with the same ID, unless the ID is free again: a new instance may reuse the event IDs of an
-    /// earlier one, such as "goal-1" in the next match.
+    /// earlier one, such as "goal-1" in the next match. A start with `replace` never does, or a late retry would end
+    /// the run that has followed it.
     package func earlierEvent(withIDOf event: PublishInput, now: Moment) -> RecentEvents.Entry? {
         guard let known = recent.find(id: event.eventID, instance: event.instance) else { return nil }
+        if event.replaces { return known }
         if mayReuseIDs(event, now: now) { return nil }
         if event.instance == nil, known.instance < instance, now.bootMilliseconds >= formerRepeatsUntil { return nil }
         return known
@@ -75,7 +114,7 @@ extension KeyState {
 
     /// Whether the event begins a new instance so long after the end that it cannot be a repeat.
     package func mayReuseIDs(_ event: PublishInput, now: Moment) -> Bool {
-        event.mayBeginInstance && hasEnded && repetitionLeft(now: now) == 0
+        event.mayBeginInstance && !event.replaces && hasEnded && repetitionLeft(now: now) == 0
     }
 
     /// How much of `repetitionMilliseconds` is left after the end that is the newest record.

@@ -7,8 +7,12 @@ import Wire
 /// When a key was used, and when it ends by itself.
 extension KeyState {
     private static let idleEndID: [UInt8] = Array("carillon-idle-end".utf8)
+    private static let replacedEndID: [UInt8] = Array("carillon-replaced".utf8)
 
-    package func noteUse(now: Moment, notBefore: Int64?) { lifetime.noteUse(now: now, notBefore: notBefore) }
+    /// Without `notBefore`, the key is in use until its newest record is due.
+    package func noteUse(now: Moment, notBefore: Int64?) {
+        lifetime.noteUse(now: now, notBefore: notBefore ?? newest?.record.notBeforeMilliseconds)
+    }
 
     package func noteUse(stored milliseconds: Int64) { lifetime.noteUse(stored: milliseconds) }
 
@@ -36,6 +40,15 @@ extension KeyState {
             nowSeconds: now.wallSeconds, afterSeconds: lifecycle.dismissAfterSeconds)
         return PublishInput(
             origin: 0, producer: newest.record.producer, app: account.app, key: key, eventID: Self.idleEndID,
+            event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
+    }
+
+    /// The end that takes the cards of the newest instance away before `start` replaces it.
+    package func makeEnd(replacedBy start: PublishInput, now: Moment) -> PublishInput {
+        let shown: StoredEvent? = current.flatMap { $0.isDue(now: now) && !$0.isExpired(now: now) ? $0 : nil }
+        let payload = DismissalPayload(state: shown.map { Array($0.record.payload) }, nowSeconds: now.wallSeconds)
+        return PublishInput(
+            origin: 0, producer: start.producer, app: account.app, key: key, eventID: Self.replacedEndID,
             event: .end, payload: payload.bytes, layout: payload.layout, wantsReceipts: false)
     }
 

@@ -74,7 +74,8 @@ extension KeyState {
     /// or a newer alert arrives.
     package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
         guard let old = newest, !old.isExpired(now: now) else { return .replaced }
-        // Only a new instance can follow an end, so an end that is scheduled for later is kept and sent early.
+        if isOvertaken(by: next, now: now) { return .replaced }
+        // Otherwise only a new instance can follow an end, so one that is scheduled for later is kept and sent early.
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update && next.audience == nil
         guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }

@@ -38,6 +38,7 @@ extension KeyState {
         var flags: EventRecordFields.Flags = event.keepsAlert ? .keepsAlert : []
         if event.isUnstored { flags.insert(.unstored) }
         if event.wantsFallback { flags.insert(.fallback) }
+        if event.replaces || instance == self.instance && hasReplacedEarlierRuns { flags.insert(.replacement) }
         let fields = EventRecordFields(
             version: version, born: version.sequence, instance: instance, timestampSeconds: timestamp,
             event: event.event,

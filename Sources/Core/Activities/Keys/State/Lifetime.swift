@@ -14,10 +14,10 @@ package struct Lifetime: Sendable {
         wasUsedHere ? max(0, now.bootMilliseconds - usedAt) : now.age(ofStored: usedAt)
     }
 
-    /// Records an event or a registration. A scheduled event counts from when it is due.
+    /// Records an event or a registration. A scheduled event counts from when it is due, unless it is replaced.
     mutating func noteUse(now: Moment, notBefore: Int64?) {
         let wait = max(0, Moment.bounded(milliseconds: notBefore ?? 0) - now.wallMilliseconds)
-        usedAt = max(wasUsedHere ? usedAt : .min, now.bootMilliseconds + wait)
+        usedAt = now.bootMilliseconds + wait
         wasUsedHere = true
     }
 

@@ -34,7 +34,8 @@ final class PublishCheck {
             let defaults: LifecycleOptions? = context.settings.lifecycles[event.app]
             var event: PublishInput = event
             // An added start cannot cancel the automatic end, so a scheduled one needs a time to postpone it by.
-            if event.audience != nil, event.waits(now), let idle = keyState?.newest?.record.idleSeconds,
+            if event.audience != nil, event.waits(now), !event.replaces,
+                let idle = keyState?.newest?.record.idleSeconds,
                 event.lifecycle.endAfterIdleSeconds == nil, defaults?.endAfterIdleSeconds ?? 0 == 0
             {
                 event.lifecycle.endAfterIdleSeconds = Int32(clamping: idle)
@@ -104,18 +105,28 @@ final class PublishCheck {
         }
         guard let keyState else { return .success(event.instance ?? 1) }
         if context.mutant == .endNotFinal, keyState.hasEnded { return .success(keyState.instance) }
-        let joins: Bool = cards.joinsInstance(event, keyState)
-        switch joins ? .startedAlready : keyState.chooseInstance(for: event) {
+        if keyState.share != nil, keyState.isOvertaken(by: event, now: now),
+            !context.featureLevel.supports(.overtakingEnds)
+        {
+            return .failure(Fault(.upgradeIncomplete, "a split activity keeps its scheduled end until then"))
+        }
+        let joins: Bool = !event.replaces && cards.joinsInstance(event, keyState)
+        switch joins ? .startedAlready : keyState.chooseInstance(for: event, now: now) {
         case .refused(let fault): return .failure(fault)
         case .startedAlready:
             return cards.refusal(toAdd: event, to: keyState).map { .failure($0) } ?? .success(keyState.instance)
         case .first(let instance): return .success(instance)
         case .next(let instance), .running(let instance):
-            if instance != keyState.instance, cards.isStillEnding(keyState) {
-                return .failure(Fault(.overloaded, "the previous instance is still ending; retry in a second"))
-            }
-            let lack = keyState.lackOfPlace(for: event, beginsInstance: instance != keyState.instance, now: now)
-            return lack.map { .failure(Fault(.overloaded, $0)) } ?? .success(instance)
+            return reasonToWait(event, keyState, instance: instance).map { .failure($0) } ?? .success(instance)
         }
+    }
+
+    /// The refusal of an event that would displace an earlier one which is still being sent.
+    func reasonToWait(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Fault? {
+        let isNext: Bool = instance != keyState.instance
+        if isNext, cards.isStillEnding(keyState) {
+            return Fault(.overloaded, "the previous instance is still ending; retry in a second")
+        }
+        return keyState.lackOfPlace(for: event, beginsInstance: isNext, now: now).map { Fault(.overloaded, $0) }
     }
 }

@@ -14,7 +14,7 @@ package final class Publisher {
     /// Half as many as a turn reads requests, so that producers are served while many timers are due.
     private static let timersPerTurn: Int = 512
     private static let retryMilliseconds: Int64 = 1_000
-    /// How often an idle end is checked again while it waits for a scheduled start.
+    /// How often an idle end is checked again while no card can have begun.
     private static let idlePauseMilliseconds: Int64 = 3_600_000
     /// For how long after an end a start may well be a late one of the instance that has ended.
     private static let reopeningMilliseconds: Int64 = 600_000
@@ -60,6 +60,13 @@ package final class Publisher {
             guard let keyState = keyState ?? events.keys.makeKeyState(key, app: event.app) else {
                 return context.outbox.refuseAtKeyLimit(event.origin)
             }
+            if event.replaces, keyState.needsEnd(now: now) {
+                _ = accept(keyState.makeEnd(replacedBy: event, now: now), keyState, instance: keyState.instance)
+                // The end stands, and the retry begins the next instance.
+                if let fault = checks.reasonToWait(event, keyState, instance: instance) {
+                    return context.outbox.refuse(event.origin, fault.code, fault.detail)
+                }
+            }
             let isNext: Bool = instance != keyState.instance
             acknowledge(event, of: keyState, with: accept(event, keyState, instance: instance), isNext: isNext)
         }
@@ -82,10 +89,9 @@ package final class Publisher {
         let instance: UInt32 = event.instance ?? keyState.instance
         if let newest = keyState.newest {
             let (isNext, isState): (Bool, Bool) = (instance > keyState.instance, event.audience == nil)
+            let isFinal: Bool = newest.isEnd && !newest.isRetired && !keyState.isOvertaken(by: event, now: now)
             // Only an activity that has lost data can be behind its partition.
-            guard isNext || instance == keyState.instance && !(isState && newest.isEnd && !newest.isRetired) else {
-                return true
-            }
+            guard isNext || instance == keyState.instance && !(isState && isFinal) else { return true }
             if isNext, cards.isStillEnding(keyState) { return false }
             if isNext || isState, keyState.lackOfPlace(for: event, beginsInstance: isNext, now: now) != nil {
                 return !isNext && isReplaced
@@ -165,7 +171,9 @@ package final class Publisher {
 
     /// The same for an instance whose `end_after_idle_s` has passed.
     private func endIdle(_ keyState: KeyState) -> Int64 {
-        guard !cards.hasScheduledStart(keyState) else { return Self.idlePauseMilliseconds }
+        guard !cards.hasScheduledStart(keyState), !cards.isCancelled(keyState) else {
+            return Self.idlePauseMilliseconds
+        }
         guard context.shards.releases(keyState.shard), let end = keyState.makeIdleEnd(now: now),
             case .success(let instance) = checks.check(end, end.key, keyState)
         else { return Self.retryMilliseconds }
@@ -187,6 +195,7 @@ package final class Publisher {
 
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {
         let reopens: Bool = instance != keyState.instance && mayBeLateStart(event, keyState)
+        let dropsSchedule: Bool = keyState.losesSchedule(to: event, now: now)
         let stored: StoredEvent = store(event, keyState, instance: instance)
         context.outbox.counters.accepted += 1
         if keyState.share != nil || event.targets != nil { splits.noteAccepted(stored, event, by: keyState) }
@@ -194,7 +203,7 @@ package final class Publisher {
         var response = Acknowledgement(
             eventID: event.eventID, version: stored.record.version, instance: instance, replicaCount: replicaCount,
             isRepeated: false, outcome: .accepted)
-        response.reopensActivity = reopens
+        (response.reopensActivity, response.dropsScheduledEvent) = (reopens, dropsSchedule)
         if context.settings.traces {
             let id = TraceID(stored, of: keyState)
             response.keyHash = id.key
@@ -222,9 +231,8 @@ package final class Publisher {
     }
 
     private func mayBeLateStart(_ event: PublishInput, _ keyState: KeyState) -> Bool {
-        guard event.event == .start, event.instance == nil, !event.begins, let end = keyState.newest else {
-            return false
-        }
+        guard event.event == .start, event.instance == nil, !event.begins, !event.replaces, let end = keyState.newest
+        else { return false }
         return end.isDue(now: now) && now.isWithin(Self.reopeningMilliseconds, ofStored: end.record.dueAtMilliseconds)
     }
 

@@ -49,22 +49,28 @@ package final class Retention {
     /// How long a key is kept after its last use; nil: until its channel is deleted.
     private func keepMilliseconds(_ keyState: KeyState) -> Int64? {
         guard events.keys.isKnownChannel(keyState) else {
-            // An activity is not forgotten before its automatic end.
+            // An activity is not forgotten before its automatic end, which a cancelled one does not get.
             let lastUse: Int64 = now.wallMilliseconds - keyState.lifetime.idleMilliseconds(now: now)
             let untilEnd: Int64 = keyState.idleEndMilliseconds.map { max(0, $0 - lastUse) } ?? 0
-            return context.settings.activityKeepMilliseconds + untilEnd
+            return context.settings.activityKeepMilliseconds + (cards.isCancelled(keyState) ? 0 : untilEnd)
         }
         return keyState.hasEnded ? context.settings.endedChannelMilliseconds[keyState.account.app] : nil
     }
 
-    /// Schedules the key's next age check: when it could expire, or within an hour for a channel, which may end.
+    /// The longest time between two age checks. An end or a cancellation shortens a key's life without moving its
+    /// check, so that must come within the keep time.
+    private func checkMilliseconds(_ keyState: KeyState) -> Int64 {
+        guard events.keys.isKnownChannel(keyState) else { return context.settings.activityKeepMilliseconds }
+        return min(3_600_000, context.settings.endedChannelMilliseconds[keyState.account.app] ?? .max)
+    }
+
+    /// Schedules the key's next age check.
     package func watchAge(_ keyState: KeyState) {
         keyState.markAgeWatched()
         // Drop obsolete entries, left by names that were handed over and adopted again.
         if aging.count > 2 * events.keys.states.count + 1024 { aging.keep { $0.item.isUsed } }
-        var wait =
-            keepMilliseconds(keyState).map { $0 - keyState.lifetime.idleMilliseconds(now: now) }
-            ?? min(3_600_000, context.settings.endedChannelMilliseconds[keyState.account.app] ?? .max)
+        let left: Int64? = keepMilliseconds(keyState).map { $0 - keyState.lifetime.idleMilliseconds(now: now) }
+        var wait: Int64 = min(left ?? .max, checkMilliseconds(keyState))
         // Android cards prolong its life only until the end, which may come at any time.
         if wait <= 0, mayBeShownOnAndroid(keyState) { wait = min(3_600_000, context.settings.activityKeepMilliseconds) }
         wait = max(wait, keyState.lifetime.wasUsedHere ? 1_000 : secondLookMilliseconds)

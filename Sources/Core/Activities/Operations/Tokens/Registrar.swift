@@ -106,6 +106,7 @@ package final class Registrar {
             input.deviceName.isShort
         else { throw Refusal(.badField, "not a valid update token of an activity") }
         guard let instance = instance(for: input, events.keys.states[key]) else {
+            if let keyState = events.keys.states[key] { endIfReplaced(input, keyState) }
             throw instanceRefusal(input, events.keys.states[key])
         }
         if let detail = confusion(in: input) { throw Refusal(.badField, detail, at: "token") }
@@ -305,6 +306,20 @@ package final class Registrar {
             return keyState.instance
         }
         return keyState.takesTokens(of: asked) ? asked : nil
+    }
+
+    /// Ends a card whose token has come only after its run was replaced. It must have a generation, and so a label:
+    /// otherwise its instance may just be a client's default.
+    private func endIfReplaced(_ input: RegisterInput, _ keyState: KeyState) {
+        let token: Destination = input.destination
+        guard keyState.hasReplacedEarlierRuns, input.generation != nil, let instance = input.instance,
+            instance < keyState.instance, events.tokens.active[token] == nil, events.tokens.quarantine[token] == nil,
+            !events.signOutEnds.isReplacing(token), confusion(in: input) == nil, phones.refusal(ofOthers: input) == nil,
+            (try? checkLimits(input, instance: instance, keyState, mayBeLate: true)) != nil
+        else { return }
+        retention.evictOldestInstance(keyState, for: instance)
+        guard events.tokens.hasRoom(for: token, keyState, instance) else { return }
+        add(input, to: keyState, instance: instance, mayBeLate: true, role: .outdated)
     }
 
     private func instanceRefusal(_ input: RegisterInput, _ keyState: KeyState?) -> Refusal {

@@ -91,6 +91,7 @@ package final class ActivityLister {
             keyState.wholeTokenCount(of: keyState.instance), cards.schedules.count(of: keyState)
         )
         entry.scheduled = cards.schedules.views(of: keyState)
+        entry.endsAtMilliseconds = keyState.scheduledEnd(now: context.now)
         return entry
     }
 }

@@ -222,6 +222,7 @@ package final class KeyInspector {
             newChannelID: isReplaced ? events.keys.channels[keyState.key]?.channelID : nil)
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
         (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
+        row.endsAt = keyState.scheduledEnd(now: now)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
             if state == .channel { row.onChannelCount += count }

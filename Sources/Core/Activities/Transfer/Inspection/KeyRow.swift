@@ -34,6 +34,8 @@ package struct KeyRow: Hashable, Sendable {
     package var startsAt: Int64?
     /// When its next timeline entry is due, in milliseconds since 1970.
     package var nextEntryAt: Int64?
+    /// When its scheduled end is due, if that is still to come.
+    package var endsAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
 }

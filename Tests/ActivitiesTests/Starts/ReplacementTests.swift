@@ -1,0 +1,182 @@
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonKeys
+import CarillonPrimitives
+import Codes
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonActivityTypes
+@testable import CarillonOwner
+
+/// Runs that end before their time: by an end that overtakes a scheduled one, or by a start with `replace`.
+@Suite struct ReplacementTests {
+    /// A card on the channel, one with a token, and one on Android.
+    private static let cards: [String] = ["Q0g=", "android", "old1"]
+
+    private var stadium: Stadium
+
+    init() {
+        var settings: OwnerSettings = OwnerSettings(apps: ["shop"])
+        settings.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 0)
+        (settings.androidApps, settings.firebaseProjects) = ([0], [0: "first"])
+        stadium = Stadium(driver: CoreDriver(settings: settings))
+        var droid: DeviceUpdate = Stadium.fan("droid")
+        droid.tokens = [DeviceUpdate.Token(CoreDriver.startToken("@token-of-the-droid:0"))]
+        stadium.add([Stadium.fan("new"), Stadium.fan("old", os: "17.5"), Stadium.fan("slow", os: "17.5"), droid])
+        stadium.deliver(Stadium.start("first"))
+        stadium.report("old", 1)
+        var update: PublishInput = Stadium.event("driving")
+        update.revision = 5_000
+        stadium.deliver(update)
+        stadium.arrived = []
+    }
+
+    private var ends: [Stadium.Push] { stadium.arrived.filter { $0.item.event == .end } }
+
+    private var ended: [String] { Set(ends.map { $0.destination.provider == .fcm ? "android" : $0.address }).sorted() }
+
+    private static func replacement(_ id: String) -> PublishInput {
+        var start: PublishInput = Stadium.start(id)
+        (start.replaces, start.revision) = (true, 1)
+        return start
+    }
+
+    private func scheduled(_ id: String, _ kind: EventKind, inHours hours: Int64 = 2) -> PublishInput {
+        var event: PublishInput = Stadium.event(id, kind)
+        event.notBeforeMilliseconds = stadium.driver.now.wallMilliseconds + hours * Stadium.hour
+        return event
+    }
+
+    @discardableResult private mutating func publish(_ event: PublishInput) -> Acknowledgement? {
+        stadium.send(.publish(event)).acknowledgements.first
+    }
+
+    private mutating func listed() -> ActivityList.Entry? {
+        let replies: [Reply] = stadium.send(.listActivities(origin: 1, app: 0, ActivityListing(), scope: [[]])).replies
+        return if case .activities(let part)? = replies.last { part.items.first?.entry } else { nil }
+    }
+
+    // MARK: Scheduled ends
+
+    @Test(arguments: ["nothing", "crash before", "crash after"])
+    mutating func anImmediateEndOvertakesAScheduledOne(fault: String) {
+        let paid: PublishInput = scheduled("paid", .end)
+        stadium.deliver(paid)
+        if fault == "crash before" { stadium.crash() }
+        let before: ActivityList.Entry? = listed()
+        #expect(before?.status == "live" && before?.endsAtMilliseconds == paid.notBeforeMilliseconds)
+        #expect(publish(Stadium.event("left", .end))?.instance == 1)
+        if fault == "crash after" { stadium.crash() }
+        stadium.run()
+        #expect(ended == Self.cards && stadium.effects.outcomes.contains("paid superseded"))
+        let after: ActivityList.Entry? = listed()
+        #expect(after?.status == "ended" && after?.endsAtMilliseconds == nil)
+        #expect(publish(paid)?.isRepeated == true)
+        #expect(stadium.publish(Stadium.event("again", .end)) == ["ended"])
+        stadium.run(after: 2 * Stadium.hour)
+        #expect(ends.allSatisfy { $0.has("state-left") })
+    }
+
+    @Test mutating func otherRefusalsAfterAScheduledEndPointToTimelines() {
+        stadium.deliver(scheduled("paid", .end))
+        let requests: [OwnerInput] = [
+            .publish(Stadium.event("more")), .publish(scheduled("later", .end, inHours: 3)),
+            .schedule(ScheduleInput(origin: 1, .cancel, key: CoreDriver.activity())),
+        ]
+        for request in requests {
+            guard case .refused(let fault, _)? = stadium.send(request).replies.last else {
+                Issue.record("\(request) was accepted")
+                continue
+            }
+            #expect(fault.detail.contains("`timeline`"))
+        }
+        stadium.run(after: 2 * Stadium.hour)
+        #expect(ended == Self.cards && ends.allSatisfy { $0.has("state-paid") })
+    }
+
+    @Test(arguments: [false, true]) mutating func anUpdateThatDropsAScheduledOneIsFlagged(crashes: Bool) {
+        #expect(publish(scheduled("reminder", .update))?.dropsScheduledEvent == false)
+        if crashes { stadium.crash() }
+        #expect(publish(Stadium.event("plain"))?.dropsScheduledEvent == true)
+        #expect(publish(Stadium.event("next"))?.dropsScheduledEvent == false)
+    }
+
+    // MARK: Replacing a run
+
+    @Test(arguments: [false, true], [false, true])
+    mutating func theOldCardsGoAndLaterEventsReachTheNewRun(hasScheduledEnd: Bool, crashes: Bool) {
+        if hasScheduledEnd { stadium.deliver(scheduled("paid", .end)) }
+        let ack: Acknowledgement? = publish(Self.replacement("second"))
+        #expect(ack?.instance == 2 && ack?.reopensActivity == false)
+        if crashes {
+            // No push has left yet.
+            stadium.inLanes = []
+            stadium.crash()
+        }
+        stadium.run()
+        #expect(ended == Self.cards && ends.allSatisfy { $0.has("dismissal-date") && $0.has("state-driving") })
+        #expect(crashes || stadium.starts.count { $0.has("state-second") } == 4)
+        var update: PublishInput = Stadium.event("arrived")
+        update.revision = 2
+        #expect(publish(update)?.instance == 2)
+        stadium.run()
+        #expect(stadium.receivers(of: "state-arrived").contains("old1") == false)
+    }
+
+    @Test mutating func aRetryNeverReplacesAnything() {
+        stadium.deliver(Self.replacement("second"))
+        for number in 0..<20 { stadium.deliver(Stadium.event("u\(number)")) }
+        stadium.crash()
+        stadium.run(after: 120_000)
+        stadium.arrived = []
+        #expect(publish(Self.replacement("second")).map { $0.isRepeated && $0.instance == 2 } == true)
+        stadium.run()
+        #expect(stadium.arrived.isEmpty)
+        for id in ["third", "fourth"] { stadium.deliver(Self.replacement(id)) }
+        stadium.run(after: 120_000)
+        #expect(publish(Self.replacement("third")).map { $0.isRepeated && $0.instance == 3 } == true)
+        #expect(listed().map { $0.instance == 4 && $0.status == "live" } == true)
+    }
+
+    @Test mutating func aRefusedStartEndsNothing() {
+        var start: PublishInput = Self.replacement("second")
+        start.expiresAtMilliseconds = stadium.driver.now.wallMilliseconds - 1
+        #expect(stadium.publish(start) == ["bad-field"])
+        stadium.run()
+        #expect(ends.isEmpty)
+    }
+
+    @Test mutating func aRunThatHasEndedKeepsItsLastState() {
+        stadium.deliver(Stadium.event("done", .end))
+        #expect(publish(Self.replacement("second")).map { $0.instance == 2 && !$0.reopensActivity } == true)
+        stadium.run()
+        #expect(ends.allSatisfy { $0.has("state-done") && !$0.has("dismissal-date") })
+    }
+
+    @Test mutating func startsInFlightGetTheirEndBeforeTheNextRunBegins() {
+        // The stadium gives every channel the same ID, so this needs an activity without an earlier one.
+        stadium = Stadium()
+        stadium.add([Stadium.fan("new")])
+        stadium.publish(Self.replacement("first"))
+        stadium.wait(5_000)
+        #expect(stadium.publish(Self.replacement("second")) == ["overloaded"])
+        stadium.inLanes.reverse()
+        stadium.run()
+        #expect(stadium.arrived.last?.item.event == .end)
+        #expect(publish(Self.replacement("second"))?.instance == 2)
+    }
+
+    @Test(arguments: [false, true]) mutating func aTokenThatComesLateGetsTheEnd(crashes: Bool) {
+        stadium.deliver(Self.replacement("second"))
+        for number in 0..<20 { stadium.deliver(Stadium.event("u\(number)")) }
+        if crashes { stadium.crash() }
+        stadium.run(after: 120_000)
+        stadium.arrived = []
+        stadium.report("slow", 1)
+        #expect(stadium.effects.refusals == ["ended"])
+        stadium.deliver(Stadium.event("later"))
+        #expect(ended == ["slow1"] && stadium.arrived.count { $0.address == "slow1" } == 1)
+    }
+}
