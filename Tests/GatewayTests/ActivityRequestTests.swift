@@ -46,6 +46,43 @@ import Wire
         #expect(node.gateway.counters.forwardsNotAllowed == (isAllowed ? 0 : 1))
     }
 
+    @Test(arguments: [#""topics":["secret"]"#, #""users":["secret"]"#, #""users":["fan-secret"]"#])
+    func aStartIsShownAndMovedOnlyWithTheRightToMakeIt(audience: String) throws {
+        let (isAllowed, time): (Bool, Int64) = (audience.contains("fan-"), node.wallMilliseconds + 3_600_000)
+        let start: String =
+            #"{"aps":{"event":"start","content-state":{},"attributes-type":"T","attributes":{},"#
+            + #""alert":{"title":"a","body":"b"}}}"#
+        signIn("ops", .admin)
+        _ = node.take(
+            try request(#""publish","activity":"match/1","id":"e",\#(audience),"not_before_ms":\#(time)"#, body: start))
+        #expect(try node.take(request(#""activities""#)).joined().contains("secret"))
+        signIn("scores", .producer)
+        let page: String = try node.take(request(#""activities""#)).joined()
+        #expect(page.contains(#""scheduled_count":1"#) && page.contains("secret") == isAllowed)
+        #expect(try node.take(request(#""activity","activity":"match/1""#)).joined().contains("secret") == isAllowed)
+        let move = try request(#""schedule","action":"move","activity":"match/1","not_before_ms":\#(time + 1)"#)
+        #expect(node.take(move).contains(isAllowed ? #"1/1 {"starts":1}"# : "1/1 not-allowed"))
+    }
+
+    @Test func aSignOutThatFindsOnlyUpdateTokensHasChangedSomething() throws {
+        signIn("ops", .admin)
+        _ = node.take(try request(#""register","activity":"match/1","token":"aa01","user":"ann","device":"d""#))
+        for changed in [true, false] {
+            let response: [String] = node.take(try request(#""devices","action":"remove","user":"ann","end":true"#))
+            #expect(response == [#"1/1 {"devices":0,"tokens_removed":0,"changed":\#(changed)}"#])
+        }
+    }
+
+    @Test func anUpdateThatDropsAScheduledOneGetsAWarning() throws {
+        signIn("ops", .admin)
+        let update: String = #"{"aps":{"event":"update","content-state":{"a":1}}}"#
+        let later: String = #""not_before_ms":\#(node.wallMilliseconds + 60_000)"#
+        _ = node.take(try request(#""publish","activity":"m","id":"1",\#(later)"#, body: update))
+        let response: [String] = node.take(try request(#""publish","activity":"m","id":"2""#, body: update))
+        #expect(
+            response.contains("1/1 ack schedule-dropped") && node.gateway.counters.warnings["schedule-dropped"] == 1)
+    }
+
     @Test(arguments: ["end_topics", "mute_topics", "unmute_topics"])
     func topicRightsCoverEveryList(field: String) throws {
         let rights = DeviceRights(caller: "teams", users: [[]], topics: [Array("team.".utf8)])

@@ -57,6 +57,7 @@ final class LoneNode {
             linters: AppLinters([[AppLinters.Rule(linter: PayloadLinter(inspector: PayloadInspector()))]]))
         change(&settings)
         gateway = Gateway(settings)
+        core.use(settings.access, now: now)
         _ = core.finishRestore(randomBytes: (0..<64).map { $0 }, now: now)
         carryOut()
         for _ in 0..<1000 where !core.isServing(now: now) { turn() }

@@ -20,10 +20,11 @@ extension Gateway {
         {
             effects.append(.overLimit(user: String(decoding: request.user, as: UTF8.self), limit))
         }
-        if case .acknowledged(let ack) = reply, ack.reopensActivity {
-            counters.warnings[Code.activityReopened.slug, default: 0] += 1
+        let message = GatewayMessage(hidingAudiences(in: reply, from: request), to: request)
+        if case .ack(let ack) = message {
+            for warning in ack.warnings { counters.warnings[warning.rule, default: 0] += 1 }
         }
-        finish(request, GatewayMessage(reply, to: request))
+        finish(request, message)
     }
 
     /// Refuses the pending request with this origin.

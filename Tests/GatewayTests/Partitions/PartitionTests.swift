@@ -193,6 +193,32 @@ import Wire
         #expect(cluster.split == nil && cluster.node.rowCount(of: cluster.key, shards) == 0)
     }
 
+    @Test(arguments: [false, true]) func aScheduledEndGivesWay(toReplacement: Bool) throws {
+        try start()
+        try cluster.addTokens(0..<40)
+        try cluster.publish("end", #","not_before_ms":\#(cluster.node.wallMilliseconds + 3_600_000)"#)
+        #expect(try cluster.report().map { $0.state == "live" && $0.endsAtMilliseconds != nil } == true)
+        cluster.moveAll()
+        #expect(cluster.takePushes(.end).isEmpty)
+        let fields: String = toReplacement ? #","replace":true,"user":"u7""# : ""
+        #expect(try cluster.publish(toReplacement ? "start" : "end", fields) == "ack")
+        #expect(cluster.node.pushes.count { $0.item.event == .start } == (toReplacement ? 1 : 0))
+        #expect(cluster.takePushes(.end) == tokens(0..<40) + ["id-1", "id-2", "id-3", "id-4"])
+    }
+
+    @Test(arguments: [false, true]) func anActivityThatIsOverIsForgottenWithItsPartitions(isCancelled: Bool) throws {
+        let brief: SplitCluster = try SplitCluster {
+            ($0.activityKeepMilliseconds, $0.lifecycles[0]) = (10_000, LifecycleOptions(endAfterIdleSeconds: 28_800))
+        }
+        try brief.addFollowers(0..<40)
+        let later: String = isCancelled ? #","not_before_ms":\#(brief.node.wallMilliseconds + 3_600_000)"# : ""
+        try brief.publish("start", toTopic + later)
+        let shards: [UInt16] = try #require(brief.split?.shards)
+        _ = try isCancelled ? brief.ask(#""schedule","action":"cancel","activity":"match""#) : brief.publish("end")
+        brief.wait(milliseconds: 25_000)
+        #expect(brief.split == nil && brief.node.rowCount(of: brief.key, shards) == 0)
+    }
+
     @Test func anUnusedActivityIsForgottenWithItsPartitions() throws {
         let brief: SplitCluster = try SplitCluster { $0.activityKeepMilliseconds = 10_000 }
         try brief.addTokens(0..<20)

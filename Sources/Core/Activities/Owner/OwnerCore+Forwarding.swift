@@ -92,6 +92,12 @@ extension OwnerCore {
     package func mayTakeOverGuest(_ device: DeviceName) -> Bool { registry.table.mayTakeOverGuest(device) }
     package func token(_ token: Destination, of activity: Key) -> HeldToken? { partRequests.token(token, of: activity) }
     package func knows(_ device: DeviceName) -> Bool { registry.table.slot(of: device) != nil }
+    package func hasDevices(matching pattern: DeviceName) -> Bool {
+        registry.table.devices(matching: pattern).contains(where: knows)
+    }
+    package func hasUpdateTokens(matching pattern: DeviceName) -> Bool {
+        !events.tokens.active.tokens(matching: pattern).isEmpty
+    }
     package func hasChannel(_ key: Key) -> Bool { events.keys.hasChannel(key) }
     package func servesChannel(_ channel: Destination) -> Bool { events.keys.servesChannel(channel) }
     package func listUnconfirmedRegistryRows() -> [RowContent] { registry.listUnconfirmedRows() }

@@ -60,7 +60,9 @@ extension Gateway {
                 return .request(.cards(input))
             }
             func schedule(_ action: ScheduleInput.Operation, _ id: EventID?) -> NodeInput {
-                .request(.schedule(ScheduleInput(origin: origin, action, key: target.name, eventID: id?.bytes)))
+                var input = ScheduleInput(origin: origin, action, key: target.name, eventID: id?.bytes)
+                input.producer = call.user
+                return .request(.schedule(input))
             }
             switch operation {
             case .restartCards: return cards(.restart)
@@ -83,7 +85,7 @@ extension Gateway {
         if case .session = call.caller { return askOwners(listing, in: request, app, call, core, now: now) }
         let scope: [[UInt8]] = settings.access.prefixes(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
-        direct(.devices(request), .activity, call, way, core, now: now) { origin in
+        direct(.devices(request), .listing(app: app), call, way, core, now: now) { origin in
             .request(.listActivities(origin: origin, app: app, listing, scope: scope))
         }
     }

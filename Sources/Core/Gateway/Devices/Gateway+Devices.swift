@@ -15,6 +15,7 @@ extension Gateway {
             return carry(operation, on: target, in: request, app, call, core, now: now)
         }
         if let listing = request.listing { return carry(listing, in: request, app, call, core, now: now) }
+        if takeUnregisteredSignOut(request, app, call, core, now: now) { return }
         let rights = settings.access.deviceRights(
             user: String(decoding: call.user, as: UTF8.self), isAdmin: request.isFromAdmin, app: request.app)
         if takeRoutineList(request, app, rights, call, core, now: now) { return }

@@ -171,6 +171,13 @@ extension Gateway {
                 }
                 return carry(search, call, core, now: now)
             }
+            if let search = SignOutSearch.decode(frames) {
+                let user: String = String(decoding: forward.user, as: UTF8.self)
+                guard settings.access.allowsForwarded(user: user, app: search.app, devicesOf: search.user) else {
+                    return refuseRight(search.sequence, peer)
+                }
+                return answer(search, call, core)
+            }
             switch ProducerMessage.decode(frames) {
             case .failure(let fault): tell(peer, .message(.nack(Nack(fault))))
             case .success(let request) where mayBeOutdated && request.mayUndoLaterOne:

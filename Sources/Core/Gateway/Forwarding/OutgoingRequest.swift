@@ -33,4 +33,8 @@ struct OutgoingRequest {
     init(_ search: TokenSearch) {
         (content, sequence, kind, shard) = (.frames(search.frames), search.sequence, .activity, search.shards.first)
     }
+
+    init(_ search: SignOutSearch) {
+        (content, sequence, kind, shard) = (.frames(search.frames), search.sequence, .activity, nil)
+    }
 }

@@ -39,6 +39,7 @@ struct JointTable {
         switch (channel, activity) {
         case (.ack(var ack), .ack(let second)):
             ack.copies = min(ack.copies, second.copies)
+            if ack.warnings.isEmpty { ack.warnings = second.warnings }
             ack.activity = Ack.Half(
                 instance: second.instance, epoch: second.epoch, version: second.version, repeated: second.repeated)
             return .ack(ack)

@@ -68,6 +68,8 @@ struct PendingRequest {
         case forget
         case cards
         case schedule
+        /// One node's part of a page of this app's activities.
+        case listing(app: UInt16)
         indirect case channel(ChannelRequest)
         case recovery
         case reload
@@ -78,7 +80,7 @@ struct PendingRequest {
         /// Whether it changes nothing.
         var isQuestion: Bool {
             switch self {
-            case .get, .status, .activity, .document: true
+            case .get, .status, .activity, .listing, .document: true
             case .devices(let call): call.isReadOnly
             case .transfer(let call): call.isReadOnly
             case .channel(let request): request.action == .list || request.action == .show
@@ -90,6 +92,7 @@ struct PendingRequest {
         var waitsForReplicas: Bool {
             switch self {
             case .publish, .get, .status, .register, .activity, .forget, .cards, .schedule, .devices, .transfer: true
+            case .listing: true
             case .channel, .recovery, .reload, .document: false
             }
         }

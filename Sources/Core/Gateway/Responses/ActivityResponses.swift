@@ -10,7 +10,7 @@ extension ActivityReport {
         let state =
             switch response.event {
             case nil: "none"
-            case .end?: "ended"
+            case .end?: response.endsAt == nil ? "ended" : "live"
             case .start?, .update?: "live"
             }
         self.init(
@@ -20,6 +20,7 @@ extension ActivityReport {
         funnel = response.funnel.map { FunnelView($0) }
         (scheduled, scheduledCount) = (response.scheduled, response.scheduledCount)
         timeline = response.timeline
+        endsAtMilliseconds = response.endsAt
     }
 }
 

@@ -14,6 +14,7 @@ extension GatewayMessage {
             ack.activity = Ack.Half(
                 instance: activity.instance, epoch: Int64(clamping: activity.version.epoch),
                 version: Int64(clamping: activity.version.sequence), repeated: activity.isRepeated)
+            if ack.warnings.isEmpty { ack.warnings = activity.warnings }
             self = .ack(ack)
         case .refused(let fault, let retry):
             self = .nack(
@@ -103,7 +104,14 @@ extension Ack {
         self.init(
             sequence: sequence, instance: ack.instance, epoch: Int64(clamping: ack.version.epoch),
             version: Int64(clamping: ack.version.sequence), copies: ack.replicaCount, repeated: ack.isRepeated)
-        if ack.reopensActivity { warnings = [WireFinding(warning: .activityReopened, at: "instance")] }
+        warnings = ack.warnings
+    }
+}
+
+extension Acknowledgement {
+    var warnings: [WireFinding] {
+        if reopensActivity { return [WireFinding(warning: .activityReopened, at: "instance")] }
+        return dropsScheduledEvent ? [WireFinding(warning: .scheduleDropped, at: "not_before_ms")] : []
     }
 }
 

@@ -170,6 +170,18 @@ package struct AccessControl: CallerRights {
             || allows(user: user, role: .admin, app: app, startsTopic: topic)
     }
 
+    /// Whether the caller may see that a start is for `owner`: it may start that user, or manage their devices.
+    func shows(user owner: String, to user: String, app: String) -> Bool {
+        allowsForwarded(user: user, app: app, startsFor: Array(owner.utf8))
+            || allowsForwarded(user: user, app: app, devicesOf: Array(owner.utf8))
+    }
+
+    /// The same for a topic.
+    func shows(topic: [UInt8], to user: String, app: String) -> Bool {
+        allowsForwarded(user: user, app: app, startsTopic: topic)
+            || [Role.producer, .admin].contains { allows(user, $0, app, \.managedTopics, of: topic) }
+    }
+
     /// Whether another node's caller may do what only admins may.
     func isAdmin(forwarded user: String) -> Bool { insecure || admins[user] != nil }
 

@@ -1,0 +1,31 @@
+import CarillonActivityTypes
+import Wire
+
+/// Keeps the audiences of other producers' starts out of listings.
+extension Gateway {
+    /// Removes the users and topics that the caller may neither start nor manage.
+    func hidingAudiences(in reply: Reply, from request: PendingRequest) -> Reply {
+        switch (reply, request.kind) {
+        case (.activities(var part), .listing(let app)):
+            for index in part.items.indices {
+                hide(in: &part.items[index].entry.scheduled, from: request, app: settings.apps[Int(app)])
+            }
+            return .activities(part)
+        case (.activity(var report), _):
+            let (user, app): (String, String) = (String(decoding: request.user, as: UTF8.self), report.key.app)
+            hide(in: &report.scheduled, from: request, app: app)
+            report.funnel?.topics.removeAll { !settings.access.shows(topic: $0, to: user, app: app) }
+            return .activity(report)
+        default: return reply
+        }
+    }
+
+    private func hide(in starts: inout [ScheduledStartView], from request: PendingRequest, app: String) {
+        let user: String = String(decoding: request.user, as: UTF8.self)
+        for index in starts.indices {
+            starts[index].keep(
+                users: { settings.access.shows(user: $0, to: user, app: app) },
+                topics: { settings.access.shows(topic: Array($0.utf8), to: user, app: app) })
+        }
+    }
+}
