@@ -21,6 +21,21 @@ test("refuses values that JSON.stringify would lose", async () => {
   await assert.rejects(new Carillon("http://127.0.0.1", { app: "a" }).publish([{ aps: {} }]), /takes events/);
 });
 
+test("a timeline entry keeps its state, and does not take options for it", () => {
+  const [time, state] = [new Date("2027-01-15T10:00+02:00"), { until: new Date("2001-01-01T01:00Z") }];
+  const entry = events.at(time, state, { end: true, dismiss_after_s: 0 });
+  state.until = null;
+  const payload = { aps: { event: "end", "content-state": { until: 3600 } } };
+  const { timeline } = JSON.parse(events.update("a", {}, { timeline: [entry] }).line);
+  assert.deepEqual(timeline, [{ at_ms: 1_800_000_000_000, dismiss_after_s: 0, payload }]);
+  assert.throws(() => events.at(time, { end: true }), /looks like options/);
+  assert.deepEqual(events.at(time, { end: 7 }, {}).payload.aps, { event: "update", "content-state": { end: 7 } });
+});
+
+test("sends no field that release 0.4 would refuse unless it is used", () => {
+  assert.doesNotMatch(events.start("a", {}, { replace: false, timeline: null }).line, /replace|timeline/);
+});
+
 test("revisions increase when the clock steps back", (context) => {
   const revision = () => JSON.parse(events.update("a", {}).line).revision;
   const first = revision();

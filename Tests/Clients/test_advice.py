@@ -13,7 +13,7 @@ ROWS = re.findall(r"\| `(CRL-P\d+)` \| `(.+?)` \|.*\| (yes|no) \| \d+ \|", REFER
 # The clients build these parts of a request themselves, report the failure in their own words, or lack the field.
 NOT_MET = {
     "malformed", "unsupported-version", "unknown-command", "connection-refused", "client-closed", "bad-endpoint",
-    "channel-other-environment",
+    "channel-other-environment", "timeline-in-payload",
 }
 NEEDS_ANOTHER_APP = {"start-without-link"}
 
@@ -51,33 +51,31 @@ class Advice(Case):
         phone, start = self.rider(client, name)
         client.start(name, {"step": 0}, **start)
         client.end(name, None)
-        self.advised("ended", "start or update with `begin`", client.start, name, {"step": 10}, **start)
-        self.advised("ended", "with `begin`", client.restart_cards, name, user=name)
-        ack = client.start(name, {"step": 10}, **start, begin=True)
+        self.advised("ended", "a start with `replace`", client.start, name, {"step": 10}, **start)
+        self.advised("ended", "with `replace`", client.restart_cards, name, user=name)
+        ack = client.start(name, {"step": 10}, **start, replace=True)
         self.assertEqual((ack.instance, ack.warnings), (2, ()))
         wait_for("the second card", lambda: nodes.card(phone).get("state") == {"step": 10})
         for call, values, options in [
             (client.register_token, [nodes.card(phone)["token"]], {"user": name, "device": "d"}),
             (client.update, [{"step": 11}], {}), (client.end_cards, [], {"user": name}), (client.end, [None], {}),
         ]:
-            error = self.advised("ended", "the `instance` of its ack", call, name, *values, **options)
+            error = self.advised("ended", "omit `instance`", call, name, *values, **options, instance=1)
             self.assertEqual(advised_instance(error), ack.instance)
-            call(name, *values, **options, instance=ack.instance)
+            call(name, *values, **options)
 
     @each()
     def test_instances_that_skip_or_follow_a_lost_end(self, variant):
         client, name = variant.connect(), f"trip/{variant.name}"
         phone, start = self.rider(client, name)
         client.start(name, {"step": 0}, **start)
-        advice = "1 has not ended; end it"
+        advice = "end it, and then set `instance`"
         error = self.advised("bad-field", advice, client.start, name, {"step": 0}, **start, instance=2)
         client.end(name, None)
         client.start(name, {"step": 2}, **start, instance=advised_instance(error))
         wait_for("the card", lambda: nodes.card(phone).get("state") == {"step": 2})
-        advice = "end instance 2 and start again with `begin`"
-        self.advised("superseded", advice, client.start, name, {"step": 3}, **start, instance=None)
-        client.end(name, None, instance=2)
-        self.assertEqual(client.start(name, {"step": 3}, **start, begin=True).instance, 3)
+        self.advised("superseded", "a new run with `replace`", client.start, name, {"step": 3}, **start, instance=None)
+        self.assertEqual(client.start(name, {"step": 3}, **start, replace=True).instance, 3)
         client.end(name, None, instance=3)
         error = self.advised("bad-field", "count up by one", client.start, name, {"step": 0}, **start, instance=5001)
         self.assertEqual(client.start(name, {"step": 4}, **start, instance=advised_instance(error)).instance, 4)
@@ -87,16 +85,14 @@ class Advice(Case):
         self.assertEqual(client.end(name, None, instance=None).instance, 5)
 
     @each()
-    def test_ending_the_former_run_first_always_begins_a_new_one(self, variant):
+    def test_a_replacing_start_always_begins_a_new_run(self, variant):
         """The recipe of "Reusing a name" in Docs/Libraries.md."""
         client, name = variant.connect(), f"reuse/{variant.name}"
         phone, start = self.rider(client, name)
         friend, _ = self.rider(client, f"{name}/friend")
 
         def next_trip(step, *others):
-            if (last := client.state(name)) and not last.ended:
-                client.end(name, None, instance=last.instance)
-            ack = client.start(name, {"step": step}, **start | {"users": [name, *others]}, begin=True)
+            ack = client.start(name, {"step": step}, **start | {"users": [name, *others]}, replace=True)
             self.assertEqual(ack.instance, step)
             wait_for("the card", lambda: nodes.card(phone).get("state") == {"step": step})
 
@@ -146,7 +142,7 @@ class Advice(Case):
         client, name = variant.connect(), f"booking/{variant.name}"
         phone, start = self.rider(client, name)
         later = datetime.now(UTC) + timedelta(hours=2)
-        self.advised("unknown-key", "Check the app, name", client.cancel_schedule, name)
+        self.advised("unknown-key", "Check the app and name", client.cancel_schedule, name)
         client.start(name, {"step": 0}, **start, id="first", not_before=later)
         self.assertEqual(client.cancel_schedule(name), 1)
         self.advised("superseded", "a start with a new ID", client.move_schedule, name, later, id="first")
@@ -154,6 +150,21 @@ class Advice(Case):
         wait_for("the card", lambda: nodes.card(phone))
         self.advised("superseded", "an update or an end instead", client.cancel_schedule, name, id="second")
         client.end(name, None)
+
+    @each()
+    def test_plans_that_belong_in_a_timeline(self, variant):
+        client, at, name = variant.connect(), variant.library.events.at, f"plan/{variant.name}"
+        earlier, later = (datetime.now(UTC) + timedelta(hours=hours) for hours in (-2, 2))
+        client.update(name, {"step": 1}, not_before=later)
+        self.warned("schedule-dropped", "`timeline`", client.update(name, {"step": 0}))
+        past, future = at(earlier, {"step": 0}), at(later, {"step": 1})
+        self.warned("timeline-in-past", "Leave out the entries", client.update(name, {"step": 0}, timeline=[past]))
+        self.assertEqual(client.update(name, {"step": 0}, timeline=[future]).warnings, ())
+        self.assertEqual(client.update(name, {"step": 0}).warnings, ())
+        client.end(name, {"step": 2}, not_before=later)
+        self.advised("ended", "publish it in a `timeline`", client.update, name, {"step": 1})
+        self.assertEqual(client.activity(name)["ends_at_ms"] // 1000, int(later.timestamp()))
+        client.end(name, {"step": 2})
 
     @each()
     def test_wrong_names_and_payloads(self, variant):

@@ -75,7 +75,8 @@ class Reading(Case):
             self.assertEqual(inspect.signature(client.state).return_annotation, State | None)
             self.assertRegex(pydoc.plain(pydoc.render_doc(client)), r"(?s)start\(\s*self,\s+activity: str.*?topics")
             self.assertNotRegex(pydoc.render_doc(client), r"Generator|kwargs|\*\*options")
-        self.assertEqual(inspect.signature(events.update).parameters["instance"].default, 1)
+        self.assertEqual(inspect.signature(events.start).parameters["instance"].default, 1)
+        self.assertIn("stale_after_s", inspect.signature(events.at).parameters)
 
 
 class Queue(Case):

@@ -45,7 +45,7 @@ class Events(Case):
         wait_for("the end", lambda: nodes.card(phone)["status"] == "dismissed")
         self.refused("ended", client.start, order, {"step": 0}, **START, users=[user])
         self.assertEqual(client.update(order, {"step": 0}, begin=True).instance, 2)
-        self.refused("ended", client.update, order, {"step": 1})
+        self.refused("ended", client.update, order, {"step": 1}, instance=1)
         self.assertEqual(client.update(order, {"step": 1}, instance=None).instance, 2)
         self.assertEqual(client.end(order, {"step": 2}, instance=2).instance, 2)
 

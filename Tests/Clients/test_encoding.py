@@ -1,6 +1,7 @@
 """How the Python client encodes values that JSON does not have. encoding.test.mjs covers the TypeScript client."""
 
 import json
+import pickle
 import unittest
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta, timezone
@@ -75,6 +76,17 @@ class Encoding(unittest.TestCase):
             stop = create_model("Stop", due=(type(value), ...))(due=value)
             with self.assertRaisesRegex(kind, rf"^content-state\.stops\[1\]\.due: .*{advice}"):
                 events.update("a", {"fare": Decimal(1), "stops": [Phase.LIVE, stop]})
+
+    def test_a_timeline_takes_models_and_any_time_zone_and_survives_a_task_queue(self):
+        due = datetime(2027, 1, 15, 10, tzinfo=timezone(timedelta(hours=2)))
+        entries = (events.at(due, leg, end=True) for leg in [Leg(arrives_at="2001-01-01T01:00Z")])
+        event = pickle.loads(pickle.dumps(events.update("a", {}, timeline=entries)))
+        self.assertEqual(event._fields["timeline"], [{"at_ms": 1_800_000_000_000}])
+        self.assertEqual(event._entry_payloads, (b'{"aps":{"event":"end","content-state":{"arrivesAt":3600.0}}}',))
+        with self.assertRaisesRegex(ValueError, "no time zone"):
+            events.at(due.replace(tzinfo=None))
+        with self.assertRaisesRegex(TypeError, "at.. has no option 'important'"):
+            events.at(due, important=True)
 
     def test_revisions_increase_when_the_clock_steps_back(self):
         first = events.update("a", {})

@@ -18,6 +18,12 @@ export async function use(score: Score, headers: Record<string, string | string[
     (await carillon.listDevices({ user: "anna" })).devices[0].platform,
     (await verifyWebhook("secret", "{}", headers)).data.platform,
   ];
+  const timeline = [events.at(new Date(), undefined, { alert: { title: "Soon" } }), events.at(new Date(), score)];
+  await carillon.update({ channel: "match/7" }, score, { timeline });
+  // @ts-expect-error An end has no future.
+  await carillon.end("match/7", score, { timeline });
+  // @ts-expect-error Only a start replaces a run.
+  await carillon.update("match/7", score, { replace: true });
   // @ts-expect-error A start needs an alert.
   await carillon.start("match/7", score, start);
   // @ts-expect-error The priority is 5 or 10.

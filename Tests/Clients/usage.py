@@ -36,6 +36,11 @@ def use(carillon: Carillon) -> None:
     carillon.register_devices([{"device": "pixel", "fcm_token": "token"}])
     assert_type(carillon.list_devices(user="anna")["devices"][0]["platform"], Literal["ios", "android", ""])
     assert_type(verify_webhook("secret", b"", Message())["data"]["platform"], Literal["ios", "android"])
+    timeline = [events.at(datetime.now(UTC), alert={"title": "Soon"}), events.at(datetime.now(UTC), Score(1), end=True)]
+    carillon.update(Channel("match/7"), Score(0), timeline=timeline)
+    events.at(60, Score(1))  # type: ignore[arg-type]
+    carillon.end("match/7", timeline=timeline)  # type: ignore[call-arg]
+    carillon.update("match/7", Score(0), replace=True)  # type: ignore[call-arg]
     carillon.start("match/7", Score(0), attributes_type="Match", attributes={})  # type: ignore[call-arg]
     carillon.update("match/7", Score(1), priority=7)  # type: ignore[arg-type]
     carillon.update("match/7", "1:0")  # type: ignore[arg-type]

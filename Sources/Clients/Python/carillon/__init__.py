@@ -8,7 +8,7 @@ from ._errors import BatchError, CarillonError, RefusedError, UnavailableError, 
 from ._phones import sign_phone_jwt
 from ._results import Ack, Finding, Outcome, State
 from ._webhooks import WebhookMessage, verify_webhook
-from .events import Alert, Channel, Event
+from .events import Alert, Channel, Event, TimelineEntry
 
 __all__ = [
     "Ack",
@@ -29,6 +29,7 @@ __all__ = [
     "Outcome",
     "RefusedError",
     "State",
+    "TimelineEntry",
     "UnavailableError",
     "WebhookError",
     "WebhookMessage",

@@ -1,7 +1,7 @@
 """Activities as they are listed and reported, and the verdict on a card."""
 
 from collections.abc import Mapping
-from typing import Any, Required, TypedDict, cast
+from typing import Any, NotRequired, Required, TypedDict, cast
 
 
 class _Recipient(TypedDict):
@@ -31,6 +31,8 @@ class _ListedActivity(TypedDict):
     scheduled_count: int
     scheduled: list[_ScheduledStart]
     """The earliest 20."""
+    ends_at_ms: NotRequired[int]
+    """The time of a scheduled end."""
 
 
 class ActivityPage(TypedDict):
@@ -89,6 +91,24 @@ class _Start(TypedDict):
     """Why the device has or lacks a card now."""
 
 
+class _TimelineEntry(TypedDict):
+    id: str
+    """The ID of the event that it becomes."""
+    at_ms: int
+    event: str
+    """update or end."""
+    alert: bool
+    result: str
+    """pending, published, or why the entry or its alert was left out."""
+    handled_at_ms: NotRequired[int]
+
+
+class _Timeline(TypedDict):
+    id: str
+    """The ID of the event that carried it."""
+    entries: list[_TimelineEntry]
+
+
 class Activity(TypedDict):
     """Lists up to 100 tokens, 100 starts and 20 scheduled starts."""
 
@@ -102,6 +122,9 @@ class Activity(TypedDict):
     funnel: Funnel | None
     scheduled_count: int
     scheduled: list[_ScheduledStart]
+    ends_at_ms: int
+    """The time of a scheduled end, or 0."""
+    timeline: _Timeline | None
 
 
 def read_activity(fields: Mapping[str, Any]) -> Activity:
@@ -110,7 +133,7 @@ def read_activity(fields: Mapping[str, Any]) -> Activity:
     def complete(shape: type, entry: Mapping[str, Any]) -> dict[str, Any]:
         return {name: entry[name] if name in entry else kind() for name, kind in shape.__annotations__.items()}
 
-    return cast(Activity, complete(Activity, {"instance": 1, "funnel": None, **fields}) | {
+    return cast(Activity, complete(Activity, {"instance": 1, "funnel": None, "timeline": None, **fields}) | {
         "tokens": [complete(_Token, token) for token in fields.get("tokens", [])],
         "starts": [complete(_Start, start) for start in fields.get("starts", [])],
     })

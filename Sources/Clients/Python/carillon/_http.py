@@ -4,7 +4,7 @@ import json
 import os
 import re
 import ssl
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
@@ -123,7 +123,16 @@ def _segment(name: str, value: str) -> str:
 
 def _event_line(request: Request) -> bytes:
     fields = {name: value for name, value in request.fields.items() if name != "app"}
-    return b'%b,"payload":%b}\n' % (encode(fields)[:-1], request.body or b"")
+    members = {"payload": request.body or b""}
+    if "timeline" in fields:
+        pairs = zip(fields.pop("timeline"), request.entry_payloads, strict=True)
+        members["timeline"] = b"[%b]" % b",".join(_object(entry, {"payload": payload}) for entry, payload in pairs)
+    return _object(fields, members) + b"\n"
+
+
+def _object(fields: Mapping[str, object], encoded: Mapping[str, bytes]) -> bytes:
+    """A JSON object with at least one field, and with further ones that are encoded already."""
+    return b"%b%b}" % (encode(fields)[:-1], b"".join(b',"%b":%b' % (name.encode(), encoded[name]) for name in encoded))
 
 
 def _check_echo(request: Request, document: dict[str, Any]) -> None:

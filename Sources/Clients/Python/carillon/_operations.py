@@ -17,7 +17,7 @@ from ._retries import Retries, Steps, deadline_after
 from ._transport import Request, Response
 from .events import Alert, Channel, EndOptions, Event, StartOptions, UpdateOptions, _Object, end, start, update
 
-_LINE_OVERHEAD: int = 16
+_PAYLOAD_OVERHEAD: int = 16
 _log: logging.Logger = logging.getLogger("carillon")
 
 
@@ -53,7 +53,7 @@ class Operations:
         """Publishes any number of events, in order for each target. Raises BatchError if any of them fails."""
         deadline, items = deadline_after(timeout_s), list(events)
         requests = [self._publish_request(event) for event in items]
-        sizes = [len(encode(request.fields)) + len(request.body or b"") + _LINE_OVERHEAD for request in requests]
+        sizes = [_line_size(request) for request in requests]
         acks: dict[int, Ack] = {}
         errors: dict[int, RefusedError | UnavailableError] = {}
         outage: UnavailableError | None = None
@@ -95,7 +95,7 @@ class Operations:
         return None if fields is None else read_state(target, fields)
 
     def activity(self, activity: str, *, timeout_s: float | None = None) -> Steps[Activity | None]:
-        """Gets an activity's tokens, starts and funnel, or None if it is unknown."""
+        """Gets an activity's tokens, starts, funnel and timeline, or None if it is unknown."""
         fields = yield from self._find(self._request("activity", {"activity": activity}), timeout_s)
         return None if fields is None else read_activity(fields)
 
@@ -154,7 +154,7 @@ class Operations:
 
     def register_token(
         self, activity: str, token: str, *, user: str | None = None, device: str | None = None,
-        instance: int | None = 1, generation: int | None = None, environment: Environment | None = None,
+        instance: int | None = None, generation: int | None = None, environment: Environment | None = None,
         timeout_s: float | None = None,
     ) -> Steps[None]:
         """Subscribes a card's update token to an activity. The card gets the latest state."""
@@ -166,7 +166,7 @@ class Operations:
 
     def remove_tokens(
         self, activity: str, *, token: str | None = None, user: str | None = None, device: str | None = None,
-        instance: int | None = 1, generation: int | None = None, reason: Literal["dismissed", "ended"] | None = None,
+        instance: int | None = None, generation: int | None = None, reason: Literal["dismissed", "ended"] | None = None,
         timeout_s: float | None = None,
     ) -> Steps[None]:
         """Unsubscribes an update token, or those of a user or device."""
@@ -177,7 +177,7 @@ class Operations:
         yield from self._call(self._request("unregister", fields), timeout_s)
 
     def restart_cards(
-        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = 1,
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = None,
         timeout_s: float | None = None,
     ) -> Steps[int]:
         """Quietly starts the card of a user or device again, even after a swipe. Returns the number of devices."""
@@ -185,7 +185,7 @@ class Operations:
         return int((yield from self._call(self._request("cards", fields), timeout_s))["devices"])
 
     def end_cards(
-        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = 1,
+        self, activity: str, *, user: str | None = None, device: str | None = None, instance: int | None = None,
         timeout_s: float | None = None,
     ) -> Steps[int]:
         """Ends the card of a user or device until `restart_cards`. Returns the number of devices."""
@@ -193,7 +193,7 @@ class Operations:
         return int((yield from self._call(self._request("cards", fields), timeout_s))["devices"])
 
     def check_card(
-        self, activity: str, *, user: str | None = None, device: str, generation: int, instance: int | None = 1,
+        self, activity: str, *, user: str | None = None, device: str, generation: int, instance: int | None = None,
         timeout_s: float | None = None,
     ) -> Steps[CardVerdict]:
         """Asks whether a phone should keep a card. A relay passes the result back to CarillonKit."""
@@ -241,7 +241,8 @@ class Operations:
     def _publish_request(self, event: Event) -> Request:
         if not isinstance(event, Event):
             raise TypeError(f"Expected an event from carillon.events, got {type(event).__name__}")
-        return self._request("publish", {**_key(event.target), **event._fields}, event._payload)
+        fields = {"app": self._app, **_key(event.target), **event._fields}
+        return Request("publish", without_none(fields), event._payload, event._entry_payloads)
 
     def _publish_one(self, event: Event, timeout_s: float | None) -> Steps[Ack]:
         return _acknowledge(event, (yield from self._call(self._publish_request(event), timeout_s)))
@@ -263,6 +264,11 @@ class Operations:
 
 def _key(target: str | Channel) -> dict[str, str]:
     return {"channel": target.name} if isinstance(target, Channel) else {"activity": target}
+
+
+def _line_size(request: Request) -> int:
+    payloads = [request.body or b"", *request.entry_payloads]
+    return len(encode(request.fields)) + sum(len(payload) + _PAYLOAD_OVERHEAD for payload in payloads)
 
 
 def _acknowledge(event: Event, fields: Mapping[str, Any]) -> Ack:

@@ -21,6 +21,8 @@ _TAG: bytes = b"CRL1"
 _FRAME_BYTES_MAX: int = 65_000  # The limit of 65,536 includes the overhead of CURVE.
 _OTHER_REQUESTS_MAX: int = 256
 _SILENCE_S: float = 3
+# The fields that an older node would ignore, and the capabilities that announce them.
+_CAPABILITIES: dict[str, str] = {"timeline": "timelines", "replace": "replace"}
 _FAILURES: int = (
     zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED | zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL
     | zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL
@@ -38,6 +40,7 @@ class CurveKeys:
 class _Call:
     seq: int
     frames: list[bytes]
+    new_fields: list[str]
     response: asyncio.Future[Response]
 
 
@@ -63,6 +66,7 @@ class Session:
         self._publishes: _Window = _Window()
         self._others: _Window = _Window()
         self._is_ready: bool = False
+        self._capabilities: list[str] = []
         self._is_draining: bool = False
         self._heard_at: float = 0
         self._socket: zmq.asyncio.Socket = _dealer(context, keys)
@@ -104,7 +108,8 @@ class Session:
             header["receipts"] = True
         cuts = range(0, len(body), _FRAME_BYTES_MAX)
         parts = [body] if is_publish else [body[start : start + _FRAME_BYTES_MAX] for start in cuts]
-        call = _Call(seq, [_TAG, encode(header), *parts], self._loop.create_future())
+        frames = [_TAG, encode(header), *parts, *request.entry_payloads]
+        call = _Call(seq, frames, [name for name in _CAPABILITIES if name in header], self._loop.create_future())
         if max(map(len, call.frames)) > _FRAME_BYTES_MAX:  # The node would disconnect without a response.
             _resolve(call, RefusedError(f"The request exceeds {_FRAME_BYTES_MAX:,} bytes", "too-large"))
         elif self._is_draining:
@@ -117,9 +122,18 @@ class Session:
         for window in (self._publishes, self._others):
             while window.queued and len(window.sent) < window.size and not self.is_closed:
                 call = window.queued.popleft()
+                if error := self._unsupported(call):
+                    _resolve(call, error)
                 if not call.response.done():
                     window.sent[call.seq] = call
                     self._write(call.frames)
+
+    def _unsupported(self, call: _Call) -> RefusedError | None:
+        for name in call.new_fields:
+            if _CAPABILITIES[name] not in self._capabilities:
+                message = f"The event was not sent. For `{name}`, {self._endpoint} must run Carillon 0.5 or later."
+                return RefusedError(message, "unsupported-version", name)
+        return None
 
     def _write(self, frames: list[bytes]) -> None:
         if error := self._socket.send_multipart(frames, zmq.DONTWAIT).exception():  # type: ignore[attr-defined]
@@ -157,7 +171,7 @@ class Session:
             case "ready" if "audiences" not in header.get("capabilities", []):
                 self.close(RefusedError(f"{self._endpoint} must run Carillon 0.3 or later", "unsupported-version"))
             case "ready" | "credit":
-                self._is_ready = True
+                self._is_ready, self._capabilities = True, header.get("capabilities", self._capabilities)
                 self._publishes.size, self._others.size = header.get("credit", 0), _OTHER_REQUESTS_MAX
             case "receipt" if self._on_receipt:
                 self._loop.call_soon(self._on_receipt, read_outcome(header))

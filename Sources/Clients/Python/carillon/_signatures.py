@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any, TypeVar, get_args
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
-_DEFAULTS: dict[str, object] = {"instance": 1}
+_DEFAULTS: dict[tuple[str, str], object] = {("start", "instance"): 1}
 
 
 def with_listed_options(function: _Function) -> _Function:
@@ -30,7 +30,8 @@ def _listing_options(function: Callable[..., Any]) -> inspect.Signature:
         return signature
     [options] = get_args(last.annotation)
     for name, kind in options.__annotations__.items():
-        parameters.append(inspect.Parameter(name, last.KEYWORD_ONLY, default=_DEFAULTS.get(name), annotation=kind))
+        default = _DEFAULTS.get((function.__name__, name))
+        parameters.append(inspect.Parameter(name, last.KEYWORD_ONLY, default=default, annotation=kind))
     return signature.replace(parameters=parameters)
 
 

@@ -14,6 +14,8 @@ class Request:
     command: str
     fields: Mapping[str, Any] = field(repr=False)
     body: bytes | None = field(default=None, repr=False)
+    entry_payloads: Sequence[bytes] = field(default=(), repr=False)
+    """One for each element of the field `timeline`."""
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 import threading
 import time
 import uuid
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, ClassVar, Literal, NotRequired, Protocol, TypeAlias, TypedDict, Unpack
@@ -12,7 +12,10 @@ from ._encoding import encode, unix_microseconds, without_none
 from ._process import PerProcess
 from ._signatures import with_listed_options
 
-__all__ = ["Alert", "Channel", "EndOptions", "Event", "StartOptions", "UpdateOptions", "end", "start", "update"]
+__all__ = [
+    "Alert", "Channel", "EndOptions", "EntryOptions", "Event", "StartOptions", "TimelineEntry", "UpdateOptions", "at",
+    "end", "start", "update",
+]
 
 
 class _Dataclass(Protocol):
@@ -33,11 +36,24 @@ class Alert(TypedDict):
     sound: NotRequired[str]
 
 
+class _TitleAlert(TypedDict):
+    title: str | _LocalizedText
+    sound: NotRequired[str]
+
+
 @dataclass(frozen=True)
 class Channel:
     """Names a channel where a plain string would name an activity."""
 
     name: str
+
+
+@dataclass(frozen=True)
+class TimelineEntry:
+    """A future update or end, from `events.at`."""
+
+    _fields: Mapping[str, object]
+    _payload: bytes
 
 
 class _DeviceName(TypedDict):
@@ -49,7 +65,7 @@ class _Options(TypedDict, total=False):
     id: str
     """Default: a random ID. Use your own if you may publish the same event again."""
     instance: int | None
-    """Default: 1, so that a late event cannot reopen an ended activity. None means the latest."""
+    """Default: None, the latest. For a start it is 1, so that a late one cannot reopen an ended activity."""
     revision: int | datetime
     """Default for updates: the current time. A datetime counts as microseconds since 1970."""
     priority: Literal[5, 10]
@@ -67,9 +83,13 @@ class _RunningOptions(_Options, total=False):
     stale_after_s: int
     end_after_idle_s: int
     dismiss_after_s: int
+    timeline: Iterable[TimelineEntry] | None
+    """Up to 16 entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those."""
 
 
 class StartOptions(_RunningOptions, total=False):
+    replace: bool
+    """Ends the name's previous run, removes its cards, and begins the next instance. Do not set `instance`."""
     topics: list[str]
     users: list[str]
     devices: list[_DeviceName]
@@ -88,6 +108,16 @@ class EndOptions(_Options, total=False):
     dismiss_after_s: int
 
 
+class EntryOptions(TypedDict, total=False):
+    priority: Literal[5, 10]
+    """Default: 10."""
+    fallback: bool
+    relevance_score: float
+    stale_after_s: int
+    end_after_idle_s: int
+    dismiss_after_s: int
+
+
 @dataclass(frozen=True)
 class Event:
     """A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry."""
@@ -96,6 +126,7 @@ class Event:
     id: str
     _fields: Mapping[str, object]
     _payload: bytes
+    _entry_payloads: tuple[bytes, ...] = ()
 
 
 @with_listed_options
@@ -131,6 +162,17 @@ def end(
     return _event(target, aps, options, EndOptions.__optional_keys__)
 
 
+@with_listed_options
+def at(
+    moment: datetime, state: _Object | None = None, *, alert: Alert | _TitleAlert | None = None, end: bool = False,
+    **options: Unpack[EntryOptions],
+) -> TimelineEntry:
+    """An entry for `timeline`: an update at that time, or with `end` the end. Without `state`, it takes the latest."""
+    fields = _checked("at", options, EntryOptions.__optional_keys__) | {"at_ms": unix_microseconds(moment) // 1000}
+    payload = _take_payload({"event": "end" if end else "update", "content-state": state, "alert": alert}, fields)
+    return TimelineEntry(without_none(fields), payload)
+
+
 _APS_KEYS: dict[str, str] = {
     "relevance_score": "relevance-score", "localized_alerts": "localized-alerts", "channel_id": "input-push-channel",
 }
@@ -139,9 +181,10 @@ _APS_KEYS: dict[str, str] = {
 def _event(
     target: str | Channel, aps: Mapping[str, object], options: Mapping[str, Any], known: frozenset[str]
 ) -> Event:
-    if unknown := sorted(options.keys() - known):
-        raise TypeError(f"{aps['event']}() has no option {unknown[0]!r}. It takes {', '.join(sorted(known))}.")
-    fields = {"instance": None if options.get("begin") else 1, **options}
+    fields = _checked(str(aps["event"]), options, known)
+    fields["replace"] = fields.get("replace") or None  # Release 0.4 would refuse false too.
+    if aps["event"] == "start" and not (fields.get("begin") or fields["replace"]):
+        fields.setdefault("instance", 1)
     if fields.get("id") is None:
         fields["id"] = str(uuid.uuid4())
     if isinstance(revision := fields.get("revision"), datetime):
@@ -149,8 +192,31 @@ def _event(
     for name in ("not_before", "expires_at"):
         if (moment := fields.pop(name, None)) is not None:
             fields[f"{name}_ms"] = unix_microseconds(moment) // 1000
-    payload = {"aps": without_none({**aps, **{key: fields.pop(name, None) for name, key in _APS_KEYS.items()}})}
-    return Event(target, fields["id"], without_none(fields), encode(payload))
+    entries: list[TimelineEntry] = []
+    if fields.get("timeline") is not None:
+        entries = _entries(fields["timeline"])
+        fields["timeline"] = [entry._fields for entry in entries]
+    payload = _take_payload(aps, fields)
+    return Event(target, fields["id"], without_none(fields), payload, tuple(entry._payload for entry in entries))
+
+
+def _checked(function: str, options: Mapping[str, Any], known: frozenset[str]) -> dict[str, Any]:
+    if unknown := sorted(options.keys() - known):
+        raise TypeError(f"{function}() has no option {unknown[0]!r}. It takes {', '.join(sorted(known))}.")
+    return dict(options)
+
+
+def _entries(timeline: Any) -> list[TimelineEntry]:
+    if isinstance(timeline, Iterable) and not isinstance(timeline, str | Mapping):
+        entries = list(timeline)
+        if all(isinstance(entry, TimelineEntry) for entry in entries):
+            return entries
+    raise TypeError("timeline must be a list of entries from events.at()")
+
+
+def _take_payload(aps: Mapping[str, object], fields: dict[str, Any]) -> bytes:
+    """Encodes the payload, into which it moves those of the fields that belong in `aps`."""
+    return encode({"aps": without_none({**aps, **{key: fields.pop(name, None) for name, key in _APS_KEYS.items()}})})
 
 
 class _Clock:

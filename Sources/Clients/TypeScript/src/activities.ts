@@ -19,6 +19,8 @@ interface ListedActivity {
   scheduled_count: number;
   /** The earliest 20. */
   scheduled: ScheduledStart[];
+  /** The time of a scheduled end. */
+  ends_at_ms?: number;
 }
 
 export type ActivityFilter = {
@@ -78,6 +80,17 @@ interface Start {
   card: string;
 }
 
+interface ReportedEntry {
+  /** The ID of the event that it becomes. */
+  id: string;
+  at_ms: number;
+  event: "update" | "end";
+  alert: boolean;
+  /** pending, published, or why the entry or its alert was left out. */
+  result: string;
+  handled_at_ms?: number;
+}
+
 /** Lists up to 100 tokens, 100 starts and 20 scheduled starts. */
 export interface Activity {
   activity: string;
@@ -90,14 +103,20 @@ export interface Activity {
   funnel: Funnel | null;
   scheduled_count: number;
   scheduled: ScheduledStart[];
+  /** The time of a scheduled end, or 0. */
+  ends_at_ms: number;
+  /** `id` is that of the event that carried it. */
+  timeline: { id: string; entries: ReportedEntry[] } | null;
 }
 
 /** Fills in what a node omits: false flags, zero counts, and empty strings and lists. */
 export function readActivity(fields: Activity): Activity {
   const { activity, instance = 1, state, token_count = 0, funnel = null, scheduled_count = 0, scheduled = [] } = fields;
+  const { ends_at_ms = 0, timeline = null } = fields;
   const tokens = (fields.tokens ?? []).map(readToken);
   const starts = (fields.starts ?? []).map(readStart);
-  return { activity, instance, state, token_count, tokens, starts, funnel, scheduled_count, scheduled };
+  const future = { scheduled_count, scheduled, ends_at_ms, timeline };
+  return { activity, instance, state, token_count, tokens, starts, funnel, ...future };
 }
 
 function readToken(fields: Token): Token {

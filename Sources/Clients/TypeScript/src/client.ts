@@ -116,7 +116,7 @@ export class Carillon {
     return fields && readState(target, fields);
   }
 
-  /** Gets an activity's tokens, starts and funnel, or null if it is unknown. */
+  /** Gets an activity's tokens, starts, funnel and timeline, or null if it is unknown. */
   async activity(activity: string, options?: CallOptions): Promise<Activity | null> {
     const fields = await this.#find<Activity>(activity, "", new Call(options));
     return fields && readActivity(fields);
@@ -253,7 +253,7 @@ export class Carillon {
   async #postCard<Body extends object>(
     activity: string,
     route: string,
-    { instance = 1, ...options }: TokenRegistration & TokenRemoval & CallOptions,
+    { instance, ...options }: TokenRegistration & TokenRemoval & CallOptions,
   ): Promise<Body> {
     return this.#post(`${activityPath(activity)}/${route}`, { ...options, instance: instance ?? undefined });
   }

@@ -67,7 +67,7 @@ export interface DevicePage {
 export interface CardHolder {
   user?: string;
   device?: string;
-  /** Default: 1, as for events. null means the latest. */
+  /** Default: null, the latest. */
   instance?: number | null;
 }
 

@@ -15,7 +15,7 @@ interface Options {
   alert?: Alert;
   /** Default: a random ID. Use your own if you may publish the same event again. */
   id?: string;
-  /** Default: 1, so that a late event cannot reopen an ended activity. null means the latest. */
+  /** Default: null, the latest. For a start it is 1, so that a late one cannot reopen an ended activity. */
   instance?: number | null;
   /** Default for updates: the current time. A Date counts as microseconds since 1970. */
   revision?: number | Date;
@@ -34,9 +34,13 @@ interface RunningOptions extends Options {
   begin?: boolean;
   stale_after_s?: number;
   end_after_idle_s?: number;
+  /** Up to 16 entries from `events.at`, the earliest first. They replace the pending ones, so [] clears those. */
+  timeline?: readonly TimelineEntry[];
 }
 
 export interface StartOptions extends RunningOptions {
+  /** Ends the name's previous run, removes its cards, and begins the next instance. Do not set `instance`. */
+  replace?: boolean;
   attributes_type: string;
   attributes: object;
   alert: Alert;
@@ -55,6 +59,25 @@ export interface UpdateOptions extends RunningOptions {
 }
 
 export interface EndOptions extends Options {}
+
+export interface EntryOptions {
+  alert?: Omit<Alert, "body"> & Partial<Alert>;
+  /** Makes the entry the end. Only the last one can be. */
+  end?: boolean;
+  /** Default: 10. */
+  priority?: 5 | 10;
+  fallback?: boolean;
+  relevance_score?: number;
+  stale_after_s?: number;
+  end_after_idle_s?: number;
+  dismiss_after_s?: number;
+}
+
+/** A future update or end from `events.at`, as the HTTP API takes it. */
+export interface TimelineEntry {
+  readonly at_ms: number;
+  readonly payload: object;
+}
 
 /** A start, update or end. Its ID and revision are fixed, so publishing it again is a safe retry. */
 export interface CarillonEvent {
@@ -82,7 +105,32 @@ export const events = {
     }
     return createEvent("end", target, state, options ?? {});
   },
+  /** An entry for `timeline`: an update at that time, or with `end` the end. Without `state`, it takes the latest. */
+  at(time: Date, state?: object, options?: EntryOptions): TimelineEntry {
+    const names = Object.keys(state ?? {});
+    if (options === undefined && names.length > 0 && names.every((name) => ENTRY_OPTIONS.includes(name))) {
+      throw new TypeError(
+        "The second argument of at() is the state, but it looks like options. Call at(time, undefined, options), " +
+          "or at(time, state, {}) if it is a state.",
+      );
+    }
+    const { alert, end, relevance_score, ...fields } = options ?? {};
+    const payload = { aps: commonAps(end ? "end" : "update", state, { alert, relevance_score }) };
+    // The copy keeps the state as it is now.
+    return JSON.parse(encode({ ...fields, at_ms: unixMilliseconds(time, "time"), payload }));
+  },
 };
+
+const ENTRY_OPTIONS = [
+  "alert",
+  "end",
+  "priority",
+  "fallback",
+  "relevance_score",
+  "stale_after_s",
+  "end_after_idle_s",
+  "dismiss_after_s",
+];
 
 /** The options of an end that an app could also have as its whole state. */
 const AMBIGUOUS_OPTIONS = ["alert", "id", "revision", "priority", "important", "fallback", "expires_at", "signal"];
@@ -106,8 +154,12 @@ function createEvent(
   }
   const { alert, attributes_type, attributes, localized_alerts, channel_id, relevance_score, ...header } = options;
   // The node checks the remaining options, and refuses unknown ones.
-  const { id = crypto.randomUUID(), instance = header.begin ? null : 1, revision, ...rest } = header;
-  const { not_before, expires_at, ...fields } = rest;
+  const defaultInstance = event === "start" && !header.begin && !header.replace ? 1 : null;
+  const { id = crypto.randomUUID(), instance = defaultInstance, revision, ...rest } = header;
+  const { not_before, expires_at, replace, timeline, ...fields } = rest;
+  if (timeline != null && !(Array.isArray(timeline) && timeline.every((entry) => entry?.payload))) {
+    throw new TypeError("timeline must be an array of entries from events.at()");
+  }
   for (const name of ["not_before", "expires_at"]) {
     if (`${name}_ms` in fields) throw new TypeError(`Instead of ${name}_ms, pass a Date as ${name}`);
   }
@@ -119,20 +171,24 @@ function createEvent(
     revision: revision instanceof Date ? 1000 * unixMilliseconds(revision, "revision") : revision,
     not_before_ms: not_before ? unixMilliseconds(not_before, "not_before") : undefined,
     expires_at_ms: expires_at ? unixMilliseconds(expires_at, "expires_at") : undefined,
+    // Release 0.4 would refuse false and null too.
+    replace: replace || undefined,
+    timeline: timeline ?? undefined,
     payload: {
       aps: {
-        event,
-        "content-state": state ?? undefined,
-        alert: alert ?? undefined,
+        ...commonAps(event, state, { alert, relevance_score }),
         "attributes-type": attributes_type,
         attributes,
         "localized-alerts": localized_alerts,
         "input-push-channel": channel_id,
-        "relevance-score": relevance_score,
       },
     },
   });
   return { target, id, line };
+}
+
+function commonAps(event: string, state: object | undefined, { alert, relevance_score }: EntryOptions): object {
+  return { event, "content-state": state ?? undefined, alert: alert ?? undefined, "relevance-score": relevance_score };
 }
 
 let lastRevision = 0;

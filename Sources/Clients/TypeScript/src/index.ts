@@ -7,9 +7,11 @@ export {
   type Alert,
   type CarillonEvent,
   type EndOptions,
+  type EntryOptions,
   events,
   type StartOptions,
   type Target,
+  type TimelineEntry,
   type UpdateOptions,
 } from "./events.js";
 export { type PhoneJwtOptions, signPhoneJwt } from "./phones.js";
