@@ -7,7 +7,7 @@ import Wire
 
 @testable import CarillonPages
 
-/// `why`, traces, timelines and charts claim only what the nodes have reported.
+/// `why`, traces, recent events and charts claim only what the nodes have reported.
 @Suite struct DiagnosisTests {
     private static let ride: JSONValue = [
         "name": "ride", "event": "update", "outcome": "apns_accepted", "accepted_at_ms": 1_000, "priority": 5,
@@ -136,10 +136,10 @@ import Wire
         #expect(!EventPage(known, id, key: "shop/activity/b").body.text.contains("Admit"))
     }
 
-    @Test func timelineShowsContentAlertAndPriority() {
+    @Test func recentEventsShowContentAlertAndPriority() {
         let aps: JSONValue = ["content-state": ["eta": "<3"], "alert": ["title": "Here", "body": ["loc-key": "DOOR"]]]
         let event: JSONValue = ["id": "e1", "outcome": "superseded", "priority": 10, "payload": ["aps": aps]]
-        let text = Timeline(document: ["events": [event]], row: KeyRow(Self.ride, node: ""), now: 0).body.text
+        let text = RecentEvents(document: ["events": [event]], row: KeyRow(Self.ride, node: ""), now: 0).body.text
         for part in ["event?id=e1", "priority 10", "eta: <bdi>&lt;3", "Here: DOOR"] { #expect(text.contains(part)) }
     }
 

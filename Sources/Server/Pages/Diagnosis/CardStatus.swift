@@ -54,7 +54,7 @@ struct CardStatus {
         if let cancelledAt { return Finding.cancellation(of: key, at: cancelledAt, now: now) }
         if reason == "activity-ended" {
             let failure: Finding? = key.isTokenless ? nil : Finding.problem(of: key, isReached: true)
-            return failure ?? Finding(isCause: false, fact: "\(key.link) has ended.")
+            return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }
         // An Android card and its start have the same token, so its death also counts as a refused start.

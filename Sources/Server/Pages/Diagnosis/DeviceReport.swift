@@ -78,7 +78,7 @@ struct DeviceReport {
 
     var title: HTML { isFormer ? "Probably an earlier installation: \(device.title)" : device.title }
 
-    /// One finding for each activity and each refused token: the problems first, and then the latest activity.
+    /// The findings for each activity and each refused token: the problems first, and then the latest activity.
     func findings(isWhole: Bool, topicsInUse: [JSONValue], now: Int64) -> [Finding] {
         let byKey: [String: [JSONValue]] = Dictionary(grouping: rows.filter { $0["name"] != nil }) {
             $0["name"]?.text("name") ?? ""
@@ -87,11 +87,11 @@ struct DeviceReport {
         func rank(_ key: KeyRow) -> (Int, Int64, String) {
             (key.event == "end" || key.isCancelled ? 0 : key.startsAt == nil ? 2 : 1, key.acceptedAt ?? 0, key.name)
         }
-        var found: [Finding] = keys.sorted { rank($0) > rank($1) }.map { key in
-            var finding: Finding = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now).finding(
-                isWhole: isWhole)
-            finding.about = about("activity \(key.name)", key)
-            return finding
+        var found: [Finding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [Finding] in
+            let card: CardStatus = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
+            var findings: [Finding] = [card.finding(isWhole: isWhole)] + Finding.plans(of: key, now: now)
+            for index in findings.indices { findings[index].about = about("activity \(key.name)", key) }
+            return findings
         }
         if !found.contains(where: { $0.reason == "refused" }) {
             found += rows.filter { $0["name"] == nil }.compactMap { token($0, now: now) }.filter(\.isCause)

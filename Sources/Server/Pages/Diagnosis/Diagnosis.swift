@@ -27,8 +27,8 @@ struct Diagnosis {
     /// How many shards none of the answering nodes serves, so that nobody has searched them.
     private let unserved: Int64
 
-    /// `timeline` fetches the recent events of an activity that has no update token.
-    init(_ known: Knowledge, text: String, timeline: (KeyRow) -> [JSONValue] = { _ in [] }) {
+    /// `events` fetches the recent events of an activity that has no update token.
+    init(_ known: Knowledge, text: String, events: (KeyRow) -> [JSONValue] = { _ in [] }) {
         self.text = text
         let responses = known.responses { $0.subject == .phone(text) }
         let documents: [JSONValue] = responses.map(\.document)
@@ -58,7 +58,7 @@ struct Diagnosis {
                 details: $0.tokens(now: now), report: $0)
         }
         groups =
-            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? timeline($0) : [], now: now) } + devices
+            keyRows.map { Self.group(of: $0, events: $0.isTokenless ? events($0) : [], now: now) } + devices
             + Self.unregistered(in: documents, besides: devices, now: now)
     }
 

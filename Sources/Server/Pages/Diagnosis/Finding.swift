@@ -24,7 +24,7 @@ extension Finding {
     /// A larger count of token faults may come from a sample.
     private static let sampleMin: Int64 = 1_000
 
-    /// All that is known of a channel or activity as a whole, the result first. `events` is its timeline, if fetched.
+    /// All that is known of a channel or activity as a whole, the result first. `events` are its recent ones, if any.
     static func all(of key: KeyRow, events: [JSONValue], now: Int64) -> [Finding] {
         if key.isCancelled { return [cancellation(of: key, at: nil, now: now)] }
         let problems: [Finding?] = [
@@ -33,7 +33,7 @@ extension Finding {
         ]
         var facts: Set<HTML> = []
         let all: [Finding] = explainingTypes(problems.compactMap(\.self) + audienceProblems(of: key), of: key)
-        let found: [Finding] = all.filter { facts.insert($0.fact).inserted }
+        let found: [Finding] = (all + plans(of: key, now: now)).filter { facts.insert($0.fact).inserted }
         let causes: [Finding] = found.filter(\.isCause)
         let result: Finding = (causes.first ?? status(of: key, now: now)).explainingIdleEnd(of: key, now: now)
         return [result] + causes.dropFirst() + found.filter { !$0.isCause }
@@ -58,7 +58,7 @@ extension Finding {
         }
         if key.event == "end", key.unsent == nil {
             return Finding(
-                isCause: false, fact: "\(key.link) has ended.",
+                isCause: false, fact: end(of: key),
                 advice: "To use the name again, publish with `begin=true`.")
         }
         if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
@@ -168,8 +168,8 @@ extension Finding {
         guard key.isTokenless, key.event != "start" else { return nil }
         let state: String = "no-start-token"
         let count: Int64 = key.details.metric("start_counts", state)
-        let isInTimeline: Bool = events.contains { $0.metric("instance") == key.instance && $0.text("reason") == state }
-        guard count == key.details.metric("start_counts", "known"), count > 0 || isInTimeline else { return nil }
+        let isRecent: Bool = events.contains { $0.metric("instance") == key.instance && $0.text("reason") == state }
+        guard count == key.details.metric("start_counts", "known"), count > 0 || isRecent else { return nil }
         return Finding(
             fact: "The start of \(key.link) was not delivered: \(Words.failure(state)).",
             advice: Words.start(state, on: key.platform).advice)

@@ -57,8 +57,14 @@ struct KeyListPage {
     }
 
     static func state(of row: KeyRow) -> HTML {
+        guard let time = row.details["next_entry_at_ms"]?.integer else { return present(of: row) }
+        return "\(present(of: row))<small>next timeline entry at \(Format.date(time))</small>"
+    }
+
+    private static func present(of row: KeyRow) -> HTML {
         if let time = row.startsAt { return "scheduled<small>\(Format.date(time))</small>" }
         if row.isCancelled { return "cancelled" }
+        if let time = row.endsAt { return "end scheduled<small>\(Format.date(time))</small>" }
         if row.isLate {
             return "<mark>pending for \(Format.duration(row.unsent ?? 0))</mark><small>\(row.wait)</small>"
         }

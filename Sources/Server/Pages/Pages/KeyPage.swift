@@ -50,7 +50,8 @@ struct KeyPage {
             <p class="question">\(row.app), \(row.kind)\(instance)</p><h1><bdi>\(row.name)</bdi></h1>
             <p class="lead">\(status.fact)</p><p class="advice">\(.prose(status.advice))</p></section>
             \(PhoneStates(document, row, at: time, now: known.now).body)
-            <div class="pair uneven">\(Timeline(document: document, row: row, now: known.now).body)
+            \(TimelineSection(row: row, now: known.now).body)
+            <div class="pair uneven">\(RecentEvents(document: document, row: row, now: known.now).body)
             <div>\(notes)\(budget(document))\(starts(document))\(subscribers(document))
             \(facts(document, row))</div></div>
             """

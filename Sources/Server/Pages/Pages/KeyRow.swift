@@ -1,4 +1,5 @@
 internal import LiveActivity
+internal import Wire
 
 /// One channel or activity, parsed from a node's document.
 struct KeyRow {
@@ -79,6 +80,11 @@ struct KeyRow {
     /// When its first start is due, if that is still to come.
     var startsAt: Int64? { details["starts_at_ms"]?.integer }
 
+    /// When its scheduled end is due, if that is still to come.
+    var endsAt: Int64? { details["ends_at_ms"]?.integer }
+
+    var timeline: TimelineView? { details["timeline"].map { TimelineView($0) } }
+
     var isCancelled: Bool { details["is_cancelled"]?.bool == true }
 
     /// Whether its app sends to the APNs simulator.
@@ -158,10 +164,16 @@ struct KeyRow {
         if platform == .android { return "Its devices have dismissed the card, signed out or lost their FCM tokens." }
         let register = "If the activity is running, the app must register the tokens from `pushTokenUpdates`."
         guard details["start_counts"]?.metric("known") == 0 else { return register }
-        return "If you published a start, the activity's timeline in the console shows its outcome. " + register
+        return "If you published a start, the activity's page in the console shows its outcome. " + register
     }
 
     var address: Link { Link("/console/name", ("app", app), (kind == "activity" ? "activity" : "channel", name)) }
+
+    /// A link to the trace of one of its events.
+    func trace(of eventID: String) -> HTML {
+        let address = Link("/console/event", ("id", eventID), ("key", "\(app)/\(kind)/\(name)"))
+        return "<a href=\"\(address.text)\"><bdi>\(eventID)</bdi></a>"
+    }
 
     /// A link to the name's page. `bdi` isolates names in right-to-left scripts.
     var link: HTML { "<a href=\"\(address.text)\"><bdi>\(name)</bdi></a>" }

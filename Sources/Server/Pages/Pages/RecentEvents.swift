@@ -1,7 +1,7 @@
 internal import LiveActivity
 
 /// The recent events of a channel or activity, newest first, with content, alert, priority and outcome.
-struct Timeline {
+struct RecentEvents {
     let document: JSONValue
     let row: KeyRow
     let now: Int64
@@ -40,14 +40,11 @@ struct Timeline {
     }
 
     private func details(_ event: JSONValue, previous: JSONValue?) -> HTML {
-        let address = Link("/console/event", ("id", event.text("id")), ("key", "\(row.app)/\(row.kind)/\(row.name)"))
         var facts: String = "\(event.text("event")), priority \(event.metric("priority"))"
         if event["important"]?.bool == true { facts += ", important" }
         if event["has_alert"]?.bool == true { facts += ", with alert" }
         let content: HTML = screen(event)?.summary(changedFrom: screen(previous)) ?? ""
-        return """
-            <a href="\(address.text)"><bdi>\(event.text("id"))</bdi></a> <span class="none">\(facts)</span>\(content)
-            """
+        return "\(row.trace(of: event.text("id"))) <span class=\"none\">\(facts)</span>\(content)"
     }
 
     private func screen(_ event: JSONValue?) -> LockScreen? {

@@ -1,0 +1,63 @@
+internal import LiveActivity
+internal import Wire
+
+/// The findings about what comes next, and about entries of a timeline that were not published as planned.
+extension Finding {
+    /// An entry is published within this time, even across a failover.
+    private static let entryDelayMax: Int64 = 5_000
+
+    /// What comes next, and then one finding for each way in which entries or their alerts were left out.
+    static func plans(of key: KeyRow, now: Int64) -> [Finding] {
+        let entries: [TimelineView.Entry] = key.timeline?.entries ?? []
+        let omissions: [Finding] = EntryOmission.allCases.compactMap { kind in
+            omission(kind, of: entries.filter { $0.result == kind.rawValue }, in: key)
+        }
+        return [scheduledEnd(of: key, now: now), nextEntry(of: key, now: now)].compactMap(\.self) + omissions
+    }
+
+    /// Says that the activity has ended, and when if its timeline ended it.
+    static func end(of key: KeyRow) -> HTML {
+        guard let entry = key.timeline?.entries.last, entry.id == key.eventID, let time = key.acceptedAt else {
+            return "\(key.link) has ended."
+        }
+        return "\(key.link) was ended by its timeline at \(Format.date(time))."
+    }
+
+    private static func scheduledEnd(of key: KeyRow, now: Int64) -> Finding? {
+        guard let time = key.endsAt else { return nil }
+        return Finding(
+            isCause: false, fact: "The end of \(key.link) is scheduled for \(Format.due(time, now: now)).",
+            advice: "Until then, only an immediate end is accepted. An end in a `timeline` can still be changed.")
+    }
+
+    private static func nextEntry(of key: KeyRow, now: Int64) -> Finding? {
+        guard let timeline = key.timeline, let next = timeline.next, let last = timeline.entries.last else {
+            return nil
+        }
+        guard now - next.atMilliseconds <= entryDelayMax else {
+            return Finding(
+                fact: "A timeline entry of \(key.link) has been due for \(Format.duration(now - next.atMilliseconds)).",
+                advice: "Run `carillon status`, and check that its producer may still publish to this name.")
+        }
+        var fact: HTML = """
+            Next in the timeline of \(key.link): \(next.words), at \(Format.due(next.atMilliseconds, now: now)).
+            """
+        if last != next { fact += " The last entry is \(last.words), at \(Format.date(last.atMilliseconds))." }
+        return Finding(isCause: false, fact: fact)
+    }
+
+    private static func omission(_ kind: EntryOmission, of entries: [TimelineView.Entry], in key: KeyRow) -> Finding? {
+        guard let last = entries.last else { return nil }
+        let time: HTML = Format.date(last.atMilliseconds)
+        let subject: HTML =
+            entries.count == 1
+            ? "The timeline entry of \(key.link) for \(time) was"
+            : "\(Int64(entries.count)) timeline entries of \(key.link), the last for \(time), were"
+        var fact: HTML = "\(subject) \(kind.words)."
+        let alertCount: Int64 = Int64(entries.count(where: \.hasAlert))
+        if !kind.isPublished, alertCount > 0 { fact += " That includes \(Format.count(alertCount, "alert"))." }
+        let isOvertaken: Bool = key.acceptedAt ?? 0 > last.handledAtMilliseconds ?? last.atMilliseconds
+        guard !kind.leavesOldState || !isOvertaken else { return Finding(isCause: false, fact: fact) }
+        return Finding(isCause: kind.leavesOldState, fact: fact, advice: kind.advice)
+    }
+}

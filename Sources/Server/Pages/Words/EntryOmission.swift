@@ -1,0 +1,42 @@
+internal import Wire
+
+/// The results of a timeline entry by which it, or its alert, was left out.
+enum EntryOmission: String, CaseIterable {
+    case missed
+    case notAllowed = "not_allowed"
+    case noState = "no_state"
+    case skipped
+    case alertLate = "alert_late"
+    case alertTooLarge = "alert_too_large"
+
+    var isPublished: Bool { self == .alertLate || self == .alertTooLarge }
+
+    /// Whether cards lack what was planned for them, until a newer event comes.
+    var leavesOldState: Bool { !isPublished && self != .skipped }
+
+    /// To be read after "was" or "were".
+    var words: String {
+        switch self {
+        case .missed: "due before a restore, recovery or import, and may not have been sent"
+        case .notAllowed: "not published: the producer had lost its permission for this name"
+        case .noState: "not published: there was no state to send"
+        case .skipped: "skipped: a later entry was due too, or a newer update had come"
+        case .alertLate: "published silently: the alert was over 2 minutes late"
+        case .alertTooLarge: "published silently: the alert did not fit beside the latest state"
+        }
+    }
+
+    var advice: String {
+        switch self {
+        case .missed, .noState: "Publish the current state again."
+        case .notAllowed: "Check the producer's `apps` and `prefixes`, and publish the current state again."
+        case .skipped, .alertLate: ""
+        case .alertTooLarge: "Shorten the alert or the state."
+        }
+    }
+}
+
+extension TimelineView.Entry {
+    /// Such as `an update with an alert`.
+    var words: String { (event == "end" ? "the end" : "an update") + (hasAlert ? " with an alert" : "") }
+}
