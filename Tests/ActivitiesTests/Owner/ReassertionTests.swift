@@ -105,7 +105,7 @@ import Wire
     }
 
     /// The old end must not go out by itself: a token that registers again may be of an instance that was lost.
-    @Test(arguments: [nil, CoreDriver.start + 60_000]) func theEndOfALostShardCanBePublishedAgain(notBefore: Int64?) {
+    @Test(arguments: [nil, CoreDriver.start + 10_000]) func theEndOfALostShardCanBePublishedAgain(notBefore: Int64?) {
         var (driver, out) = lost(after: [CoreDriver.event("end", key, .end, notBefore: notBefore)])
         out += driver.register("t2", key) + driver.commitAll()
         for (id, kind) in [("update", EventKind.update), ("again", .end), ("twice", .end)] {

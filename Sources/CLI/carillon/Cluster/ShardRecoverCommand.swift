@@ -16,6 +16,9 @@ enum ShardRecoverCommand {
             events may be lost, and a node that returns later discards its replica. Other shards are not affected. \
             Without --accept-loss, the command only shows what may be lost.
 
+            Scheduled starts, scheduled events and timeline entries that are not due yet are kept. The command names \
+            those that fell due in the meantime, which are not sent.
+
             If the state of some shards is still unknown, as after a restart, it first waits for up to half of \
             --within. Exits with status 5 if any shard is still unavailable at the end.
             """,
@@ -38,7 +41,9 @@ enum ShardRecoverCommand {
         let unserved = try waitForVerdicts(shard, until: start + within / 2, program, invocation)
         guard invocation.flag("accept-loss") else { return try explain(shard, unserved, program, invocation) }
         let accepted = try accept(shard, program, invocation)
-        program.console.show(StuckShards.table(accepted), json: StuckShards.json(accepted))
+        var lost: PlanList = PlanList()
+        if program.console.format != .json { program.console.show(StuckShards.table(accepted), json: JSONValue.null) }
+        defer { if program.console.format == .json { program.console.show(Table([]), json: json(accepted, lost)) } }
         guard !accepted.isEmpty else { return nothingToDo(shard, unserved, program) }
         let shards = Set(accepted.flatMap(\.shards))
         program.console.say("Data loss accepted. Waiting until \(Self.count(shards.count)) available.")
@@ -46,14 +51,64 @@ enum ShardRecoverCommand {
         guard left.isEmpty else {
             program.console.say(
                 "\(left.count) of \(shards.count) shards are still unavailable, including shard \(left.min() ?? 0). "
-                    + "Check carillon status for failed disks and nodes, then run carillon shards --stuck.")
+                    + "Check carillon status for failed disks and nodes, then run carillon shards --stuck. "
+                    + "Once they are available, run carillon activity list --status lost.")
             return .unhealthy
         }
         program.console.say("Recovery complete: \(Self.count(shards.count)) available with the remaining data.")
+        let readable: Set<Int64> = Set(0..<Int64(Shard.count)).subtracting(unserved.subtracting(shards))
+        lost = reportPlans(in: shard == nil ? readable : shards, program, invocation)
         program.console.say(
             "Next: register the tokens of running activities again, republish their latest states, and replace or "
                 + "remove the lost nodes (carillon node remove).")
         return status(undecided: unserved.subtracting(shards), program)
+    }
+
+    /// The groups of shards. The first also has the lost plans, because released programs expect an array of groups.
+    private static func json(_ accepted: [StuckShards], _ lost: PlanList) -> JSONValue {
+        var groups: [JSONValue] = StuckShards.json(accepted).array ?? []
+        guard let first = groups.first?.object else { return .array(groups) }
+        groups[0] = .object(first + [.init("plans", lost.json), .init("unnamed_plans", .count(lost.unnamedCount))])
+        return .array(groups)
+    }
+
+    /// Says what has become of the plans in these shards, and returns the lost ones.
+    private static func reportPlans(in shards: Set<Int64>, _ program: Program, _ invocation: Invocation) -> PlanList {
+        program.console.say(
+            "Plans that are not due yet were kept, as the remaining replicas had them. Check them with carillon "
+                + "activity list --status scheduled, and publish any that are missing again.")
+        var lost: PlanList = PlanList()
+        do throws(Fault) {
+            let apps: [String] = try program.appNames(invocation)
+            let order: [UInt16] = shards.map { UInt16($0) }.filter { $0 < Shard.count }.sorted()
+            lost = try program.ask(invocation) { client throws(Refusal) in
+                try await lostPlans(of: apps, in: order, client)
+            }
+            if lost.isEmpty { program.console.say("No stored plan fell due in the meantime.") }
+            lost.show(on: program.console)
+        } catch {
+            program.console.say(
+                "The lost plans could not be listed (\(error.code.slug)). Run carillon activity list --status lost.")
+        }
+        return lost
+    }
+
+    /// Skips other shards, which may still be stuck.
+    private static func lostPlans(
+        of apps: [String], in shards: [UInt16], _ client: CarillonProducer
+    ) async throws(Refusal) -> PlanList {
+        var lost: PlanList = PlanList()
+        for app in apps {
+            var cursor: ActivityListing.Cursor = ActivityListing.Cursor(shard: 0)
+            while let shard = shards.first(where: { $0 >= cursor.shard }) {
+                cursor = max(cursor, ActivityListing.Cursor(shard: shard))
+                let page: ActivityList = try await client.activities(
+                    app: app, status: .lost, cursor: cursor.text, limit: DeviceRequest.pageMax)
+                for entry in page.activities { lost.add(lostOf: entry, app: app) }
+                cursor = page.next.flatMap { ActivityListing.Cursor($0) } ?? .end
+            }
+        }
+        return lost
     }
 
     /// Waits until each shard in question is stuck or was seen served, and returns those that were not seen served. A

@@ -18,6 +18,7 @@ enum ActivityListCommand {
         options: [Program.appOption] + filters + Program.askingOptions,
         examples: [
             CommandExample("carillon activity list --status scheduled", "Lists the starts that are not due yet."),
+            CommandExample("carillon activity list --status lost", "Lists the plans that a recovery has dropped."),
             CommandExample("carillon activity list --prefix order/ --status live -o json", "Lists running orders."),
         ])
 
@@ -46,11 +47,18 @@ enum ActivityListCommand {
         return .success
     }
 
+    private static func status(of entry: ActivityList.Entry) -> String {
+        guard let first = entry.lost.first else { return entry.status }
+        let more: String = entry.lostCount > 1 ? " and \(entry.lostCount - 1) more" : ""
+        return "lost: \(first.kind.rawValue) \(first.id) at \(TimeText.utc(milliseconds: first.dueAt))" + more
+    }
+
     private static func row(_ entry: ActivityList.Entry) -> [Table.Cell] {
         let later: String = entry.scheduledCount > 1 ? " (1 of \(entry.scheduledCount))" : ""
         let end: String = entry.endsAtMilliseconds.map { " until \(TimeText.utc(milliseconds: $0))" } ?? ""
         let texts: [String] = [
-            entry.activity, "\(entry.instance)", entry.status + end, "\(entry.tokenCount)",
+            entry.activity + (entry.isChannel ? " (channel)" : ""), "\(entry.instance)", status(of: entry) + end,
+            "\(entry.tokenCount)",
             (entry.scheduled.first?.summary ?? "-") + later,
         ]
         return texts.map { Table.Cell(Printable.text($0)) }

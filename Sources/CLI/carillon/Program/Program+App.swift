@@ -29,7 +29,7 @@ extension Program {
         return target
     }
 
-    private func appNames(_ invocation: Invocation) throws(Fault) -> [String] {
+    func appNames(_ invocation: Invocation) throws(Fault) -> [String] {
         let status: [UInt8]
         do throws(Fault) {
             status = try ask(invocation) { client throws(Refusal) in try await client.nodeStatus() }

@@ -18,8 +18,10 @@ enum ImportCommand {
         "import", "Restore an export, or load device tokens from CSV.",
         details: """
             Adds what the cluster lacks and keeps what it has, so it is safe to repeat. Nothing is sent to phones, \
-            except events that are scheduled for later. Valid lines are kept; if any line is refused, the command \
-            names it and exits with status 65. An export needs an admin of all apps.
+            except starts, events and timeline entries that are not due yet. The command names each of these as \
+            revived, and each that fell due since the export as lost. A cancellation or change that the cluster \
+            remembers stands. Valid lines are kept; if any line is refused, the command names it and exits with \
+            status 65. An export needs an admin of all apps.
             """,
         arguments: [CommandArgument("FILE", "The file to import; - is standard input.", path: true)],
         options: modes + CSVImport.options + ExportCommand.askingOptions,
@@ -34,14 +36,15 @@ enum ImportCommand {
         try invocation.refuse(CSVImport.ownOptions, because: "applies only to CSV files")
         let (path, console) = (invocation.argument("FILE") ?? "-", program.console)
         let total: Int? = try countRecords(in: path)
-        let result: BulkResult = try program.ask(invocation) { client throws(Refusal) in
+        let (result, plans): (BulkResult, PlanList) = try program.ask(invocation) { client throws(Refusal) in
             var reader: ExportReader = try locally { () throws(Fault) in try open(path) }
             var options = ImportOptions()
             (options.isDryRun, options.resumes) = (invocation.flag("dry-run"), invocation.flag("resume"))
             options.exportedAt = reader.header.exportedAt
-            return try await Importer(client, options, console, total: total).addAll(from: &reader)
+            let importer: Importer = Importer(client, options, console, total: total)
+            return (try await importer.addAll(from: &reader), importer.plans)
         }
-        show(result, isDryRun: invocation.flag("dry-run"), console)
+        show(result, plans, isDryRun: invocation.flag("dry-run"), console)
         return result.refused == 0 ? .success : .data
     }
 
@@ -61,14 +64,15 @@ enum ImportCommand {
         return reader.count
     }
 
-    private static func show(_ result: BulkResult, isDryRun: Bool, _ console: Console) {
+    private static func show(_ result: BulkResult, _ plans: PlanList, isDryRun: Bool, _ console: Console) {
         let skipped: Int = result.accepted - result.created
         let cells: [Table.Cell] = [result.created, skipped, result.refused].map { Table.Cell("\($0)") }
         let json: JSONValue = [
             "dry_run": .bool(isDryRun), "imported": .count(result.created), "skipped": .count(skipped),
-            "refused": .count(result.refused), "errors": result.json["errors"] ?? [],
+            "refused": .count(result.refused), "errors": result.json["errors"] ?? [], "plans": plans.json,
         ]
         console.show(Table([.number("IMPORTED"), .number("SKIPPED"), .number("REFUSED")]).with([cells]), json: json)
+        plans.show(on: console)
         if isDryRun { console.say("Dry run: nothing was changed.") }
     }
 }

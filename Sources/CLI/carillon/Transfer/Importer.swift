@@ -15,6 +15,8 @@ final class Importer {
     private static let channelsAtOnce: Int = 32
 
     private(set) var result: BulkResult = BulkResult()
+    private(set) var plans: PlanList = PlanList()
+    private let console: Console
     private let client: CarillonProducer
     private var options: ImportOptions
     private let progress: TransferProgress
@@ -27,7 +29,7 @@ final class Importer {
     private var mayLackStarts: Bool = false
 
     init(_ client: CarillonProducer, _ options: ImportOptions, _ console: Console, total: Int? = nil) {
-        (self.client, self.options) = (client, options)
+        (self.client, self.options, self.console) = (client, options, console)
         progress = TransferProgress(options.isDryRun ? "Checked" : "Imported", console, total: total)
     }
 
@@ -42,6 +44,8 @@ final class Importer {
         } catch {
             if result.accepted > 0, !options.isDryRun {
                 progress.say("Stopped after record \(result.accepted). Import the whole file again before publishing.")
+                if !options.opensAudiences { plans.loseStarts() }
+                plans.show(on: console)
             }
             throw error
         }
@@ -71,6 +75,7 @@ final class Importer {
         try await flush()
         guard let audiences else { return }
         guard !mayLackStarts else {
+            plans.loseStarts()
             return progress.say(
                 "Audiences stay closed and scheduled starts unsent until the refused lines are imported.")
         }
@@ -103,6 +108,9 @@ final class Importer {
                 group == .channels
                 ? try await ChannelImporter(client: client, isDryRun: options.isDryRun).add(lines)
                 : try await client.restore(lines, options)
+            for plan in batch.plans {
+                if let key = (try? TransferRecord(lines[plan.line - 1] ?? []))?.key { plans.add(plan, of: key) }
+            }
             try record(batch.lines)
             var rest = JSONLines()
             for line in batch.remaining { rest.append(lines[line - 1] ?? []) }

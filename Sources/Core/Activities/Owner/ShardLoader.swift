@@ -133,7 +133,9 @@ package final class ShardLoader {
             registry.beginSearchForUnused()
         }
         let orphans: [CardRemains] = cards.load(rows.cards, &summary)
+        var lostCount: Int = 0
         for adoption in adoptions where context.shards.owns(adoption.shard) {
+            let mayLose: Bool = adoption.isPartial || context.retiresBefore > .min
             for keyState in events.keys.states(in: adoption.shard) where Int(keyState.account.app) >= firstApp {
                 summary.tokens += keyState.subscribers.tokenCount
                 cards.resume(keyState, isPartial: adoption.isPartial)
@@ -143,8 +145,10 @@ package final class ShardLoader {
                 retention.watchAge(keyState)
                 keyState.resumeRepetitions(now: now)
                 partitions.activities.resume(keyState)
+                if mayLose, !keyState.stem.isOfPartition { lostCount += cards.lostPlans(of: keyState).count }
             }
         }
+        if lostCount > 0 { context.outbox.emit(.notice(.plansLost(count: lostCount))) }
         let isWhole = summary.rowsUnreadable == 0 && !adoptions.contains(where: \.isPartial)
         guard isWhole else { return }
         events.tokenLoader.removeObsoleteBehindRows(rows.events)

@@ -133,11 +133,14 @@ package final class Transfers {
         let erased = ErasedRecords(among: records.lazy.map(\.record), for: importer)
         for (line, record) in records {
             let shard: UInt16 = record.key.map(context.shards.shard) ?? Shard.registry
-            guard context.shards.releases(shard), shard != Shard.registry || hasRoomInTurn else {
+            guard context.shards.releases(shard), shard != Shard.registry || hasRoomInTurn,
+                importer.report.plans.count < ImportResult.plansMax
+            else {
                 result.remaining.append(line)
                 continue
             }
             used.insert(shard)
+            importer.report.line = line
             do throws(Fault) {
                 if let record = erased.remainder(of: record), try importer.add(record) { result.lines.created += 1 }
                 result.lines.accepted += 1
@@ -146,6 +149,7 @@ package final class Transfers {
             }
         }
         cards.importer.flush()
+        result.plans = importer.report.plans
         return result
     }
 }

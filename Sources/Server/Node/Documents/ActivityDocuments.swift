@@ -194,6 +194,12 @@ struct ActivityDocuments {
         json.count("on_channel", row.onChannelCount)
         json.count("refused", row.refusedCount)
         if row.isCancelled { json.member("is_cancelled", true) }
+        if let first = row.lostPlans.first {
+            json.count("lost_count", row.lostPlans.count)
+            json.member("lost_kind", first.kind.rawValue)
+            json.member("lost_id", first.id)
+            json.member("lost_due_at_ms", first.dueAt)
+        }
         if let time = row.startsAt { json.member("starts_at_ms", time) }
         if let time = row.endsAt { json.member("ends_at_ms", time) }
         guard let outcome = row.outcome else { return }

@@ -41,6 +41,9 @@ final class NoticeLog {
             log.error(
                 "stored row skipped", stage: .replicate,
                 ["shard": .count(shard), "code": .string(fault.code.id), "error": .text(fault)])
+        case .plansLost(let count):
+            let text: LogValue = "list them with carillon activity list --status lost, and publish them again"
+            log.warning("scheduled events lost", stage: .replicate, ["count": .count(count), "text": text])
         case .channelCreated(let index): log.notice("channel created", stage: .settle, ["app": app(index)])
         case .channelAdopted(let index): log.warning("channel adopted", stage: .settle, ["app": app(index)])
         case .channelMayBeLeft(let index):

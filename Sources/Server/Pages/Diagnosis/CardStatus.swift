@@ -52,6 +52,7 @@ struct CardStatus {
 
     private var decided: Finding {
         if let cancelledAt { return Finding.cancellation(of: key, at: cancelledAt, now: now) }
+        if reason == "too-late", let lost = Finding.lostPlan(of: key) { return lost }
         if reason == "activity-ended" {
             let failure: Finding? = key.isTokenless ? nil : Finding.problem(of: key, isReached: true)
             return failure ?? Finding(isCause: false, fact: Finding.end(of: key))

@@ -194,7 +194,7 @@ extension Finding {
 
     /// A problem with the key's latest event. `isReached` leaves out what cannot concern a device with a working card.
     static func problem(of key: KeyRow, isReached: Bool = false) -> Finding? {
-        if let found = stall(of: key) { return found }
+        if let found = lostPlan(of: key) ?? stall(of: key) { return found }
         if key.details["is_start_superseded"]?.bool == true {
             return Finding(
                 fact: "The start of \(key.link) was superseded by a later event before it was sent.",

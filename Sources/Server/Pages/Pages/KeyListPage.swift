@@ -62,6 +62,7 @@ struct KeyListPage {
     }
 
     private static func present(of row: KeyRow) -> HTML {
+        if row.details.metric("lost_count") > 0 { return "<mark>lost a scheduled event</mark>" }
         if let time = row.startsAt { return "scheduled<small>\(Format.date(time))</small>" }
         if row.isCancelled { return "cancelled" }
         if let time = row.endsAt { return "end scheduled<small>\(Format.date(time))</small>" }

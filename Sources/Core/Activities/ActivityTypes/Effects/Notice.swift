@@ -10,6 +10,8 @@ package enum Notice: Hashable, Sendable {
     case storeFailed(batch: UInt64)
     /// A row of an adopted shard is unusable and was skipped. The shard's other rows were loaded.
     indirect case rowLeftOut(shard: UInt16, Fault)
+    /// Shards that were adopted after a loss or from a backup have plans that will not be sent.
+    case plansLost(count: Int)
     /// A channel was created at APNs.
     case channelCreated(app: UInt16)
     /// An unassigned channel at APNs was adopted for a pending create, because all of the app's channels are this

@@ -13,7 +13,8 @@ package struct Adoption: Sendable {
     /// Whether another node, or an earlier run of this one, owned the shard. Records sent within the last minute are
     /// then resent quietly, because the former owner may have sent an older message after them.
     package var isReassertion: Bool
-    /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again.
+    /// Whether newer states may have been lost. Devices may show those, so the surviving records are not sent again,
+    /// except those that are not due yet.
     package var isPartial: Bool
     /// For the registry: the observed table stays, and `rows` only corrects it. They may include tombstones.
     package var isIncremental: Bool

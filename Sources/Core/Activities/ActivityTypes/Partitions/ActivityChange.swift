@@ -7,7 +7,7 @@ package struct ActivityChange: Hashable, Sendable {
     /// Raw values are on disk.
     package enum Kind: UInt8, Sendable {
         case event, move, cancellation
-        /// The newest update once more, for a partition that was imported with an older one.
+        /// The newest event or a scheduled start once more, for a partition that lacks it after an import or a loss.
         case repair
         /// Users whose cards a producer had ended before the split.
         case revocation

@@ -27,6 +27,9 @@ package struct EventResult: Hashable, Sendable {
         case active
     }
 
+    /// How a partition reports a scheduled event that it has lost in a recovery. It adds up as `unknown`.
+    package static let lost: EventResult = EventResult(.active, .failed(reason: "lost"))
+
     package var standing: Standing
     package var outcome: EventOutcome
     package var tally: Tally

@@ -23,11 +23,14 @@ package struct CardImporter {
     package func hasAudience(_ keyState: KeyState) -> Bool { records[keyState]?.anchor?.storage == .ownRow }
 
     /// Whether the line completes a known start; nil if the start is unknown. A state that is a start has a request
-    /// without targets.
+    /// without targets. A start that was cancelled, moved or published again stays as it is.
     package func completes(_ audience: TransferRecord.Audience, of keyState: KeyState, opens: Bool) -> Bool? {
         request(for: audience, of: keyState).map {
-            $0.storedEvent.isRetired && $0.storedEvent.record.acceptedAtMilliseconds == audience.event.acceptedAt
-                && (opens || $0.storage != .ownRow)
+            let record: EventRecord = $0.storedEvent.record
+            guard $0.storedEvent.isRetired, record.acceptedAtMilliseconds == audience.event.acceptedAt else {
+                return false
+            }
+            return $0.storage != .ownRow || opens && record.notBeforeMilliseconds == audience.event.notBefore
         }
     }
 

@@ -53,7 +53,8 @@ extension CardLayer {
         let former: StartRequest? = schedules.request(replacedBy: event, keyState)
         if let fault = former.flatMap({ schedules.refusal(toReplace: $0, with: event) }) { return fault }
         if context.featureLevel.supports(.audiences),
-            former != nil || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
+            former != nil || plan.map({ $0.lostStarts.replaced(by: event, in: $0).isEmpty }) == false
+                || selector.addsAnybody(targets, attributesType: audience.attributesType, to: keyState)
         {
             guard let plan,
                 plan.requests.count >= Self.requestsMax || targets.topics.isEmpty && !limits.hasRoom(in: plan)

@@ -23,6 +23,13 @@ extension CardLayer {
         }
     }
 
+    /// The starts that are not due yet, for a partition that lacks them.
+    package func repairs(ofScheduledStartsOf keyState: KeyState) -> [ActivityChange] {
+        schedules.timetable.requests(of: keyState, atMost: .max).filter(schedules.timetable.isAhead).map {
+            ActivityChange(.repair, $0.storedEvent.record, targets: $0.targets, channelsMax: $0.channelsMax)
+        }
+    }
+
     /// Up to `count` of the instance's starts, the latest last.
     package func startEvents(of keyState: KeyState, atMost count: Int) -> [StoredEvent] {
         (records[keyState]?.requests.last(count).map(\.value.storedEvent) ?? []).sorted { $0.born < $1.born }

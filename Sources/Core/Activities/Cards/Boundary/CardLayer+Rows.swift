@@ -21,7 +21,8 @@ extension CardLayer {
     package func resume(_ keyState: KeyState, isPartial: Bool) {
         guard keyState.newest != nil else { return }
         loader.loadFromRecords(of: keyState)
-        if let plan = records[keyState] { loader.retire(plan, before: isPartial ? .max : context.retiresBefore) }
+        guard let plan = records[keyState] else { return }
+        loader.retire(plan, before: isPartial ? .max : context.retiresBefore, now: context.now.wallMilliseconds)
     }
 
     // MARK: Handoff

@@ -167,7 +167,10 @@ package struct ScheduleEditor {
     /// Whether a start for the running instance replaces its state, which it does if nobody else has or awaits that.
     package func replacesState(_ start: PublishInput, in keyState: KeyState) -> Bool {
         let former: StartRequest? = request(replacedBy: start, keyState)
-        func isGone(_ request: StartRequest) -> Bool { request.isCancelled || request === former }
+        let lost: [StartRequest] = records[keyState].map { $0.lostStarts.replaced(by: start, in: $0) } ?? []
+        func isGone(_ request: StartRequest) -> Bool {
+            request.isCancelled || request === former || lost.contains { $0 === request }
+        }
         guard let plan = records[keyState], plan.anchor.map(isGone) == true,
             count(of: keyState) == (former == nil ? 0 : 1), let state = keyState.newest, !state.isEnd,
             state.isDue(now: context.now) || state === former?.storedEvent, keyState.standing == nil

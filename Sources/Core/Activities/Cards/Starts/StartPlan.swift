@@ -52,6 +52,7 @@ final class StartPlan {
     var requests: LargeMap<UInt64, StartRequest> = LargeMap()
     /// The first request. The plan's other rows are valid only while its row exists, so one deletion voids them all.
     var anchor: StartRequest?
+    var lostStarts: LostStarts = LostStarts()
     /// The topics of all its requests so far.
     var topics: Set<[UInt8]> = []
     var attempts: LargeMap<Token, Attempt> = LargeMap()
@@ -94,7 +95,7 @@ final class StartPlan {
         guard let audience = event.audience, let anchor, keyState.hasEnded, !hasEnded(now: now), !event.begins,
             event.instance ?? instance == instance
         else { return false }
-        return !anchor.isSingle || audience.user != anchor.options.user
+        return !anchor.isSingle || audience.user != anchor.options.user || anchor.storedEvent.isLost
             || requests.all.contains { $0.value !== anchor && !$0.value.isCancelled }
     }
 

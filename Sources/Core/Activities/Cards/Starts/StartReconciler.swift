@@ -66,6 +66,8 @@ final class StartReconciler {
         guard !request.isCancelled else { return request.closure = .superseded }
         timetable.add(request)
         audiences.watch(request)
+        request.plan.lostStarts.add(request)
+        guard !request.storedEvent.isLost else { return request.closure = .expired }
         index.add(request)
         queue.wake(request)
         if request.outcome.isFinal { scheduleClosing(request) }

@@ -59,21 +59,28 @@ struct StartLoader {
         records.store(request)
     }
 
-    /// Closes the requests for good that were accepted before `time`. Their records may be incomplete, so going
-    /// through their audience again could start a device twice.
-    func retire(_ plan: StartPlan, before time: Int64) {
-        for (_, request) in plan.requests.all where request.storedEvent.record.acceptedAtMilliseconds < time {
-            guard !request.storedEvent.isRetired else { continue }
-            request.storedEvent.expire()
-            reconciler.stop(request, as: .expired)
-            if !request.outcome.isFinal {
-                request.outcome = .unknown
-                plan.keyState.settle(request.storedEvent, .unknown)
-                keys.writer.touchSettlement(plan.keyState)
-            }
-            records.leaveProtectedRow(request)
-            records.store(request)
+    /// Closes the requests for good that were due before both times. Their records may be incomplete, so going through
+    /// their audience again could start a device twice.
+    func retire(_ plan: StartPlan, before cutoff: Int64, now: Int64) {
+        for (_, request) in plan.requests.all where !request.storedEvent.isRetired {
+            let fate = request.storedEvent.record.fate(before: cutoff, isSettled: request.outcome.isFinal, now: now)
+            if fate != .kept { retire(request, isLost: fate == .lost) }
         }
+    }
+
+    func retire(_ request: StartRequest, isLost: Bool) {
+        let (event, keyState) = (request.storedEvent, request.keyState)
+        if isLost { event.markLost() } else { event.expire() }
+        request.plan.lostStarts.add(request)
+        reconciler.stop(request, as: .expired)
+        if !request.outcome.isFinal {
+            request.outcome = .unknown
+            keyState.settle(event, .unknown)
+            keys.writer.touchSettlement(keyState)
+        }
+        if isLost, keyState.newest === event { keys.writer.touchRecord(keyState) }
+        records.leaveProtectedRow(request)
+        records.store(request)
     }
 
     private func load(_ rows: Rows, into plan: StartPlan, _ summary: inout RecoverySummary) {
@@ -117,7 +124,7 @@ struct StartLoader {
         guard !isWhole else { return }
         summary.rowsUnreadable += 1
         context.outbox.emit(.notice(.rowLeftOut(shard: rows.shard, Fault.unreadable(.startPlan, []))))
-        retire(plan, before: .max)
+        retire(plan, before: .max, now: .max)
     }
 
     /// Restores what the former owner owed to the phones that it started last: timestamps above their start's, and a

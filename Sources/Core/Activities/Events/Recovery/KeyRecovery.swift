@@ -62,7 +62,7 @@ package final class KeyRecovery {
     ) {
         guard let newest = keyState.newest else { return }
         summary.records += 1
-        if adoption.isPartial || newest.record.acceptedAtMilliseconds < context.retiresBefore { retire(keyState) }
+        retire(keyState, before: adoption.isPartial ? .max : context.retiresBefore)
         if context.mutant == .noReassertion { giveUpLoaded(keyState) }
         if context.mutant != .timesForgotten { keyState.resumeSchedule(now: now) }
         let older = keyState.loadedProtectedAlert
@@ -118,12 +118,38 @@ package final class KeyRecovery {
 
     /// Expires a record because devices may show a newer state that the cluster has lost. With a fresh stamp the record
     /// would overwrite that state. The expiry also applies to new tokens and later owners; the next event is sent as
-    /// usual.
-    private func retire(_ keyState: KeyState) {
-        keyState.newest?.expire()
+    /// usual. One that is not due yet has reached no device, and stays.
+    private func retire(_ keyState: KeyState, before cutoff: Int64) {
+        guard let newest = keyState.newest, newest.record.acceptedAtMilliseconds < cutoff else { return }
+        missEntries(of: keyState, before: cutoff)
+        let fate: EventRecord.RecoveryFate = newest.record.fate(
+            before: cutoff, isSettled: !keyState.recent.isPending(newest.sequence),
+            mayHaveLeft: !newest.isPushToStart && keyState.hasIntent(for: newest), now: now.wallMilliseconds)
+        guard fate != .kept else { return retireProtected(keyState) }
+        if fate == .lost { newest.markLost() } else { newest.expire() }
         keyState.setIdleEnd(atSeconds: nil)
         keys.writer.touchRecord(keyState)
         giveUpLoaded(keyState)
+    }
+
+    private func missEntries(of keyState: KeyState, before cutoff: Int64) {
+        guard var timeline = keyState.timeline else { return }
+        let unsent: [[UInt8]] = [keyState.protected, keyState.newest].compactMap(\.self)
+            .filter { keyState.recent.isPending($0.sequence) }.map(\.record.eventID)
+        timeline.missEntries(dueBy: min(cutoff, now.wallMilliseconds), unsent: unsent, now: now.wallMilliseconds)
+        timelines.set(timeline, of: keyState)
+    }
+
+    /// The state that stands until a scheduled event keeps its place, or renewed cards would show an even older one.
+    private func retireProtected(_ keyState: KeyState) {
+        guard let older = keyState.protected, older.record.event == .update else {
+            return clearLoadedProtected(keyState)
+        }
+        older.expire()
+        keys.writer.writeProtected(keyState)
+        guard keyState.recent.isPending(older.sequence) else { return }
+        keyState.correctOutcome(of: older.sequence, .unknown)
+        keys.writer.touchSettlement(keyState)
     }
 
     /// Settles a pending newest event as `unknown` instead of sending it again.

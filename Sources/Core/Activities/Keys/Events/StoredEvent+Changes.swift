@@ -76,6 +76,19 @@ extension StoredEvent {
 
     package var isCancelled: Bool { isRetired && isStart && record.notBeforeMilliseconds == 0 }
 
+    // MARK: Recovery
+
+    /// Retires a scheduled event so that it is reported, and may be published again.
+    package func markLost() { record.fields.expiresAtMilliseconds = EventRecord.lostExpiry }
+
+    /// Leaves a lost event merely retired.
+    package func clearLoss() { if isLost { record.fields.expiresAtMilliseconds = record.acceptedAtMilliseconds } }
+
+    package var isLost: Bool { record.isLost }
+
+    /// Frees the ID of a start for one that is published in its place.
+    package func giveUpID() { record.fields.eventID = Array("carillon-lost-\(born)".utf8) }
+
     // MARK: Handoff
 
     package func markRecalled() { isRecalled = true }

@@ -1,4 +1,6 @@
 import CarillonActivityTypes
+import CarillonCards
+import CarillonCoreTypes
 import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
@@ -31,9 +33,11 @@ final class PartitionFeed {
 
     private let share: AudienceShare
     private let context: OwnerContext
+    private let cards: CardLayer
 
     init(of keyState: KeyState, _ share: AudienceShare, log: ChangeLog, isNew: Bool, inspector: PartInspector) {
         (self.keyState, self.share, self.log, context) = (keyState, share, log, inspector.context)
+        cards = inspector.cards
         events = SummedEvents(of: keyState, inspector: inspector)
         links = share.split.shards.map { PartitionLink(shard: $0, isNew: isNew, inspector.context.settings.partitions) }
         share.others.isInUse = true
@@ -111,9 +115,12 @@ final class PartitionFeed {
         log.remove { $0.position <= confirmed }
         releaseResponses()
         events.take(report, ofPartition: index)
-        if lacksNewest(report), hasRepaired.insert(links[index].shard).inserted, let newest = keyState.newest {
-            append(ActivityChange(.repair, newest.record))
+        guard report.position == position else { return }
+        for question in events.questions where question.instance == keyState.instance {
+            if report.results[question] == .lost { cards.markLost(question.mark, in: keyState) }
         }
+        let missing: [ActivityChange] = repairs(after: report)
+        if !missing.isEmpty, hasRepaired.insert(links[index].shard).inserted { missing.forEach(append) }
     }
 
     /// Adds up what the parts have reported.
@@ -147,11 +154,21 @@ final class PartitionFeed {
         }
     }
 
-    /// An export reads the parts one after the other, so a partition may have been imported with an older state.
-    private func lacksNewest(_ report: PartitionMessage.Report) -> Bool {
-        guard report.position == position, report.instance == keyState.instance, let newest = keyState.newest,
-            newest.record.event == .update, !newest.isExpired(now: context.now)
-        else { return false }
-        return report.results[EventReference(newest.record)]?.standing == .absent
+    /// A partition may have lost its rows, or have been imported with older ones, since an export reads the parts one
+    /// after the other. It gets the starts that are not due yet, and the newest event.
+    private func repairs(after report: PartitionMessage.Report) -> [ActivityChange] {
+        func lacks(_ record: EventRecord?) -> Bool {
+            record.flatMap { report.results[EventReference($0)] }?.standing == .absent
+        }
+        guard report.results.values.contains(where: { $0.standing == .absent }) else { return [] }
+        var starts: [ActivityChange] = cards.repairs(ofScheduledStartsOf: keyState)
+        if !context.featureLevel.supports(.partitionParity) || !starts.contains(where: { lacks($0.record) }) {
+            starts = []
+        }
+        let hasInstance: Bool = report.instance == keyState.instance || !starts.isEmpty
+        guard let newest = keyState.newest, !newest.isStart, !newest.isExpired(now: context.now), lacks(newest.record),
+            !newest.isDue(now: context.now) || !newest.isEnd && hasInstance
+        else { return starts }
+        return starts + [ActivityChange(.repair, newest.record)]
     }
 }

@@ -86,7 +86,8 @@ package final class PartitionLayer {
             var log: ChangeLog = ChangeLog(of: keyState, rows.progress, rows.changes, context: context)
             // Phones may show newer states than those that have survived a loss or come from a backup.
             let limit: Int64 = partialShards.contains(rows.shard) ? .max : context.retiresBefore
-            log.remove { $0.record?.acceptedAtMilliseconds ?? .max < limit }
+            let now: Int64 = context.now.wallMilliseconds
+            log.remove { $0.record?.fate(before: limit, isSettled: false, now: now) ?? .kept != .kept }
             activities.open(keyState, log: log)
         }
     }

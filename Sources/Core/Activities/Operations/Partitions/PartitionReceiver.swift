@@ -154,11 +154,7 @@ final class PartitionReceiver {
             return true
         }
         let acceptedAt: Int64 = event.acceptedAtMilliseconds ?? 0
-        if change.kind == .repair {
-            guard keyState.newest?.record.acceptedAtMilliseconds ?? .max < acceptedAt,
-                keyState.recent.find(id: event.eventID, instance: event.instance) == nil
-            else { return true }
-        }
+        if change.kind == .repair, !lacks(event, keyState) { return true }
         // This node may have applied an erasure while the start was on its way.
         if registry.erasures.count > 0, let audience = event.audience {
             let all: StartTargets = event.targets ?? StartTargets(audience)
@@ -175,12 +171,26 @@ final class PartitionReceiver {
         return publisher.repeatEvent(event, in: keyState, isReplaced: isReplaced)
     }
 
+    private func lacks(_ event: PublishInput, _ keyState: KeyState) -> Bool {
+        guard keyState.recent.find(id: event.eventID, instance: event.instance) == nil else { return false }
+        guard event.audience == nil else {
+            return inspector.cards.queries.status(of: event.eventID, instance: event.instance, in: keyState) == nil
+        }
+        guard let newest = keyState.newest else { return event.waits(context.now) }
+        return newest.isStart || newest.record.acceptedAtMilliseconds < event.acceptedAtMilliseconds ?? 0
+    }
+
     private func report(on keyState: KeyState, _ partition: Partition) {
         var report: PartitionMessage.Report = PartitionMessage.Report()
         (report.position, report.instance) = (partition.position, keyState.newest?.record.instance ?? 0)
         report.totals = inspector.totals(of: keyState)
         let results: [EventResult] = inspector.results(of: partition.questions, in: keyState)
         report.results = Dictionary(zip(partition.questions, results)) { first, _ in first }
+        for question in partition.questions where question.instance == keyState.instance {
+            guard let lost = inspector.cards.lostEvent(question.mark, in: keyState) else { continue }
+            let isMissed: Bool = lost.isStart || keyState.subscribers.count(of: keyState.instance) > 0
+            if isMissed { report.results[question] = .lost }
+        }
         inspector.events.writer.awaitSettlement(of: keyState)
         send(
             PartitionMessage(

@@ -70,7 +70,8 @@ final class SummedEvents {
 
     func take(_ report: PartitionMessage.Report, ofPartition index: Int) {
         for entry in entries where report.position ?? .zero >= entry.position {
-            guard let result = report.results[entry.reference] else { continue }
+            guard var result = report.results[entry.reference] else { continue }
+            if result == .lost { result.outcome = .unknown }
             // A partition may have forgotten what it has reported before.
             guard result.standing != .absent || entry.partitions[index]?.outcome.isFinal != true else { continue }
             let isSame: Bool = result.outcome.isFinal && result.outcome == entry.partitions[index]?.outcome

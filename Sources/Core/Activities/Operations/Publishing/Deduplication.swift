@@ -26,6 +26,7 @@ final class Deduplication {
         guard context.mutant != .repeatsForgotten else { return nil }
         let start = event.event == .start ? cards.earlierStart(withIDOf: event, keyState) : nil
         guard let known = start?.entry ?? keyState.earlierEvent(withIDOf: event, now: now) else { return nil }
+        guard !cards.hasLost(event.eventID, in: keyState) else { return nil }
         guard hasSameContent(event, as: known, isOfStart: start != nil, keyState) else {
             return .failure(Fault(.reusedID))
         }

@@ -214,6 +214,7 @@ package final class Publisher {
 
     private func store(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> StoredEvent {
         var addsAudience: Bool = event.audience != nil && keyState.newest != nil && instance == keyState.instance
+        if addsAudience { cards.clearLosses(replacedBy: event, in: keyState) }
         if addsAudience, cards.schedules.makeWay(for: event, in: keyState) { addsAudience = false }
         let epoch: UInt64 = context.shards[keyState.shard].epoch
         let stored =

@@ -8,6 +8,10 @@ struct ImportedEvent {
     var fields: EventRecordFields
     private(set) var outcome: EventOutcome
     let mayBeSent: Bool
+    /// Whether the exporting cluster had lost it already.
+    private let wasLost: Bool
+    /// Nil unless it was scheduled and has no outcome, or was lost.
+    let plan: PlanView?
 
     init(_ event: TransferRecord.Event, of key: Key, epoch: UInt64) throws(Fault) {
         // Lint errors are ignored, because an earlier release may have accepted what this one would refuse.
@@ -31,6 +35,10 @@ struct ImportedEvent {
             producer: event.producer, layout: layout, payload: report.payloadWithoutNulls ?? payload,
             lifecycle: event.lifecycle)
         (outcome, mayBeSent) = (try EventOutcome(name: event.outcome, reason: event.reason), event.mayBeSent)
+        let record: EventRecord = EventRecord(fields)
+        wasLost = record.isLost
+        let isPlan: Bool = record.fate(before: .max, isSettled: outcome.isFinal, now: .max) == .lost
+        plan = wasLost || isPlan ? record.plan : nil
         guard kind == .start else { return }
         let options = StartAudience(
             user: event.user, device: event.device,
@@ -44,9 +52,11 @@ struct ImportedEvent {
 
     var sequence: UInt64 { fields.version.sequence }
 
-    /// Keeps the event from ever being sent, also to later subscribers and by later owners.
-    mutating func retire() {
-        fields.expiresAtMilliseconds = fields.acceptedAtMilliseconds
+    /// Keeps the event from ever being sent, also to later subscribers and by later owners. With `losesPlan`, a
+    /// scheduled one counts as lost, which a start does only until its audience is opened.
+    mutating func retire(losesPlan: Bool = false) {
+        let isLost: Bool = wasLost || plan != nil && losesPlan
+        fields.expiresAtMilliseconds = isLost ? EventRecord.lostExpiry : fields.acceptedAtMilliseconds
         fields.lifecycle?.idleEndSeconds = 0
         if !outcome.isFinal { outcome = .unknown }
     }

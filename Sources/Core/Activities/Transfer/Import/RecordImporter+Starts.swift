@@ -25,16 +25,21 @@ extension RecordImporter {
         guard let recipient = StartAudience(packed: event.fields.audience) else {
             throw Fault(.badField, "the `event` of an audience must be a start", at: "event")
         }
+        let isAlive: Bool = options.keepsAlive(audience.event, now: now.wallMilliseconds)
         guard let keyState = try find(key), keyState.newest != nil else {
             guard options.isDryRun else { throw missing("state", of: key) }
+            report.add(event.plan, isLost: !isAlive)
             return true
         }
         guard instance <= keyState.instance else { throw conflict(keyState, instance) }
-        let opens: Bool = options.opensAudiences && options.keepsAlive(audience.event, now: now.wallMilliseconds)
-        let isIncomplete: Bool? = cards.importer.completes(audience, of: keyState, opens: opens)
-        guard instance == keyState.instance, isIncomplete ?? !options.opensAudiences else { return false }
+        guard instance == keyState.instance else { return false }
+        guard cards.importer.completes(audience, of: keyState, opens: isAlive) ?? !options.opensAudiences else {
+            report.add(cards.lostEvent(EventID.mark(of: audience.event.id), in: keyState)?.record.plan, isLost: true)
+            return false
+        }
+        report.add(event.plan, isLost: !isAlive)
         guard !options.isDryRun else { return true }
-        if !opens { event.retire() }
+        if !isAlive || !options.opensAudiences { event.retire(losesPlan: !options.resumes) }
         cards.importer.add(audience, event.fields, options: recipient, outcome: event.outcome, to: keyState)
         return true
     }

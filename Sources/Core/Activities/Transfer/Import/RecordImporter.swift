@@ -22,6 +22,7 @@ struct RecordImporter {
     let retention: Retention
     let partitions: PartitionLayer
     let options: ImportOptions
+    let report: PlanReport = PlanReport()
 
     var now: Moment { context.now }
 
@@ -86,14 +87,16 @@ struct RecordImporter {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
-        guard try find(state.key)?.newest == nil else { return false }
+        let (known, timeline): (KeyState?, StoredTimeline?) = (try find(state.key), importedTimeline(of: state))
+        reportPlans(of: state, newest, timeline, known: known)
+        guard known?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
         let keyState: KeyState = try findOrCreate(state.key, usedAt: state.newest.acceptedAt)
         retention.forgetStarts(keyState, before: state.newest.instance)
         keyState.restore(imported: EventRecord(newest.fields), recent: recent)
         cards.noteCreator(keyState, state.newest.producer)
         events.writer.touchRecord(keyState)
-        events.timelines.set(state.timeline, of: keyState)
+        events.timelines.set(timeline, of: keyState)
         if imported.count > 1 {
             keyState.restoreProtected(EventRecord(imported[0].fields))
             events.writer.writeProtected(keyState)
@@ -115,7 +118,7 @@ struct RecordImporter {
         let epoch: UInt64 = context.shards[context.shards.shard(of: state.key)].epoch
         var newest = try ImportedEvent(state.newest, of: state.key, epoch: epoch)
         let isAlive: Bool = options.keepsAlive(state.newest, now: now.wallMilliseconds)
-        if !isAlive || newest.fields.event == .start { newest.retire() }
+        if !isAlive || newest.fields.event == .start { newest.retire(losesPlan: !options.resumes) }
         guard let event = state.previous else { return [newest] }
         guard event.version != newest.sequence, newest.sequence > 1, event.instance <= state.newest.instance else {
             throw Fault(.badField, "`previous` must be an earlier event than `newest`", at: "previous")

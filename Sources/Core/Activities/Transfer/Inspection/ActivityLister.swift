@@ -31,9 +31,11 @@ package final class ActivityLister {
         }
         let prefix: [UInt8] = Array(listing.prefix.utf8)
         let part: ActivityListPart = part(of: listing) { keyState in
-            guard !keyState.isChannel, !keyState.stem.isOfPartition, keyState.account.app == app else { return false }
+            guard !keyState.stem.isOfPartition, keyState.account.app == app else { return false }
             let name: ArraySlice<UInt8> = keyState.stem.ownNameBytes
             guard name.starts(with: prefix), scope.contains(where: { name.starts(with: $0) }) else { return false }
+            guard listing.status != .lost else { return !cards.lostPlans(of: keyState).isEmpty }
+            guard !keyState.isChannel else { return false }
             guard let wanted = listing.status else { return true }
             return wanted == .scheduled ? cards.hasScheduledStart(keyState) : status(of: keyState) == wanted
         }
@@ -50,7 +52,7 @@ package final class ActivityLister {
             part.shards.append(shard)
             visitsInTurn += all.count
             let found: [(place: ActivityListing.Cursor, keyState: KeyState)] = all.filter(isListed).map {
-                (ActivityListing.Cursor(shard: shard, name: Array($0.stem.ownNameBytes)), $0)
+                (ActivityListing.Cursor(shard: shard, name: Array($0.stem.ownNameBytes), isChannel: $0.isChannel), $0)
             }
             for (place, keyState) in found.sorted(by: { $0.place < $1.place }) where place >= listing.cursor {
                 guard part.items.count < listing.limit, bytes < ActivityListing.pageBytesMax else {
@@ -60,7 +62,7 @@ package final class ActivityLister {
                 let entry: ActivityList.Entry = entry(of: keyState)
                 part.items.append(ActivityListPart.Item(shard: shard, entry))
                 bytes += entry.byteCount
-                visitsInTurn += Self.entryCost + entry.scheduledCount
+                visitsInTurn += Self.entryCost + entry.scheduledCount + entry.lostCount
             }
         }
         return part
@@ -77,15 +79,19 @@ package final class ActivityLister {
         guard let newest = keyState.newest else { return nil }
         if newest.isEnd, newest.isDue(now: context.now) { return .ended }
         let isScheduled: Bool = cards.hasScheduledStart(keyState)
-        guard isScheduled || newest.isCancelled, keyState.wholeTokenCount(of: keyState.instance) == 0,
+        guard isScheduled || newest.isCancelled || newest.isLost, keyState.wholeTokenCount(of: keyState.instance) == 0,
             cards.queries.starts(of: keyState).isEmpty, keyState.share?.others.starts.isEmpty != false
         else { return .live }
         return isScheduled ? .scheduled : nil
     }
 
     private func entry(of keyState: KeyState) -> ActivityList.Entry {
+        let lost: [PlanView] = cards.lostPlans(of: keyState)
+        let status: ActivityList.Status? = lost.isEmpty ? status(of: keyState) : .lost
         var entry: ActivityList.Entry = ActivityList.Entry(
-            activity: keyState.key.name, instance: keyState.instance, status: status(of: keyState)?.rawValue ?? "none")
+            activity: keyState.key.name, instance: keyState.instance, status: status?.rawValue ?? "none")
+        (entry.lost, entry.lostCount) = (Array(lost.prefix(PlanView.listedMax)), lost.count)
+        entry.isChannel = keyState.isChannel
         entry.updatedAtMilliseconds = keyState.newest?.record.acceptedAtMilliseconds ?? 0
         (entry.tokenCount, entry.scheduledCount) = (
             keyState.wholeTokenCount(of: keyState.instance), cards.schedules.count(of: keyState)

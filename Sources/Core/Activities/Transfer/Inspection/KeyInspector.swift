@@ -107,6 +107,7 @@ package final class KeyInspector {
         case .scheduled: return cards.schedules.count(of: keyState) > 0
         case .ended: return hasEnded
         case .failing:
+            guard cards.lostPlans(of: keyState).isEmpty else { return true }
             let isLate: Bool = keyState.unsentSinceMilliseconds ?? .max < now.bootMilliseconds - Self.lateMilliseconds
             let misses: Bool =
                 events.monitor.misses[keyState] != nil || events.monitor.misses.tokenless.contains(keyState)
@@ -223,6 +224,7 @@ package final class KeyInspector {
         (row.tokenCount, row.startsAt) = (keyState.tokenCount, cards.scheduledTime(of: keyState))
         (row.isCancelled, row.nextEntryAt) = (cards.isCancelled(keyState), keyState.nextEntryMilliseconds)
         row.endsAt = keyState.scheduledEnd(now: now)
+        row.lostPlans = cards.lostPlans(of: keyState)
         row.refusedCount = events.tokens.quarantine.destinations(of: keyState).count
         for (state, reason, count) in startTotals(of: keyState) {
             if state == .channel { row.onChannelCount += count }

@@ -38,6 +38,8 @@ package struct KeyRow: Hashable, Sendable {
     package var endsAt: Int64?
     /// Whether its scheduled starts were all cancelled.
     package var isCancelled: Bool = false
+    /// What a recovery or restore has dropped of its plans, the earliest first.
+    package var lostPlans: [PlanView] = []
 }
 
 /// The details of a key that an operator may see.

@@ -1,0 +1,76 @@
+package import CarillonActivityTypes
+import CarillonEvents
+package import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+package import Wire
+
+/// The plans that a recovery, restore or import could not keep, and how they are published again.
+extension CardLayer {
+    /// The earliest first.
+    package func lostPlans(of keyState: KeyState) -> [PlanView] {
+        guard let newest = keyState.newest else { return [] }
+        var found: [PlanView] = newest.isLost && !newest.isPushToStart ? [newest.record.plan] : []
+        // An end that has gone out leaves nothing to publish again.
+        guard !newest.isEnd || newest.isRetired || !newest.isDue(now: context.now) else { return [] }
+        if let plan = records[keyState] { found += plan.lostStarts.all(in: plan).map(\.storedEvent.record.plan) }
+        found += keyState.timeline?.lostPlans ?? []
+        return found.sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
+    }
+
+    /// Whether the event with this ID, or an entry of its timeline, was lost, so that it is no repeat.
+    package func hasLost(_ eventID: [UInt8], in keyState: KeyState) -> Bool {
+        lostEvent(EventID.mark(of: eventID), in: keyState) != nil
+            || keyState.timeline.map { $0.eventID == eventID && !$0.lostPlans.isEmpty } == true
+    }
+
+    /// The lost start or newest event that has this `EventID.mark`.
+    package func lostEvent(_ mark: UInt64, in keyState: KeyState) -> StoredEvent? {
+        event(mark, in: keyState).flatMap { $0.isLost ? $0 : nil }
+    }
+
+    /// Notes that a partition has lost an event, which then counts as lost for the whole activity. One that is still
+    /// being sent here is left for a later report.
+    package func markLost(_ mark: UInt64, in keyState: KeyState) {
+        guard let event = event(mark, in: keyState), event.isSettled, !event.isLost,
+            event.record.notBeforeMilliseconds ?? 0 > 0
+        else { return }
+        if let request = records[keyState]?.requests[mark] { return loader.retire(request, isLost: true) }
+        event.markLost()
+        events.writer.touchRecord(keyState)
+    }
+
+    /// Retires the lost starts that an accepted one replaces. Without cards they count as cancelled, so that the new
+    /// one begins the activity afresh.
+    package func clearLosses(replacedBy start: PublishInput, in keyState: KeyState) {
+        guard let plan = records[keyState] else { return }
+        for request in plan.lostStarts.replaced(by: start, in: plan) {
+            request.storedEvent.clearLoss()
+            if !plan.mayHaveCards {
+                request.storedEvent.cancel(at: context.now.wallMilliseconds)
+                request.outcome = .superseded
+                audiences.forget(request)
+            }
+            store(request)
+        }
+        // A partition may have sent the start that its activity has lost.
+        guard let former = plan.requests.removeValue(forKey: EventID.mark(of: start.eventID)) else { return }
+        reconciler.stop(former, as: .superseded)
+        reconciler.review(former)
+        audiences.unwatch(former)
+        former.storedEvent.expire()
+        former.storedEvent.giveUpID()
+        plan.requests.updateValue(former, forKey: former.storedEvent.record.eventMark)
+        store(former)
+    }
+
+    private func event(_ mark: UInt64, in keyState: KeyState) -> StoredEvent? {
+        if let start = records[keyState]?.requests[mark] { return start.storedEvent }
+        return keyState.newest?.record.eventMark == mark ? keyState.newest : nil
+    }
+
+    private func store(_ request: StartRequest) {
+        records.store(request)
+        if request.keyState.newest === request.storedEvent { events.writer.touchRecord(request.keyState) }
+    }
+}

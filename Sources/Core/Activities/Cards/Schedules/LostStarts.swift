@@ -1,0 +1,35 @@
+import CarillonActivityTypes
+import CarillonKeys
+import CarillonPrimitives
+import CarillonRows
+import Wire
+
+/// Finds the scheduled starts of a plan that a recovery has dropped. Each is kept until another takes its place.
+struct LostStarts {
+    /// `EventID.mark`s by the hash of their audience. Some may no longer be lost.
+    private var marks: [Int: Set<UInt64>] = [:]
+
+    /// Takes any request.
+    mutating func add(_ request: StartRequest) {
+        guard request.storedEvent.isLost else { return }
+        marks[Self.hash(of: request.targets), default: []].insert(request.storedEvent.record.eventMark)
+    }
+
+    /// In no order.
+    func all(in plan: StartPlan) -> [StartRequest] { Self.requests(marks.values.joined(), in: plan) }
+
+    /// Those that have the start's ID or exactly its audience, oldest first.
+    func replaced(by start: PublishInput, in plan: StartPlan) -> [StartRequest] {
+        guard !marks.isEmpty, let targets = start.targets ?? start.audience.map(StartTargets.init) else { return [] }
+        let candidates: Set<UInt64> = (marks[Self.hash(of: targets)] ?? []).union([EventID.mark(of: start.eventID)])
+        return Self.requests(candidates, in: plan).sorted { $0.storedEvent.born < $1.storedEvent.born }
+    }
+
+    private static func requests(_ marks: some Sequence<UInt64>, in plan: StartPlan) -> [StartRequest] {
+        Set(marks).compactMap { plan.requests[$0] }.filter(\.storedEvent.isLost)
+    }
+
+    private static func hash(of targets: StartTargets) -> Int {
+        Set(targets.topics).hashValue &* 31 &+ Set(targets.recipients).hashValue
+    }
+}

@@ -1,0 +1,48 @@
+import CarillonActivityTypes
+import CarillonCards
+import CarillonKeys
+import CarillonPrimitives
+import Wire
+
+/// Names the plans of an export that an import revives or cannot keep.
+extension RecordImporter {
+    /// Collects them for one batch.
+    final class PlanReport {
+        /// The line that is being imported.
+        var line: Int = 0
+        private(set) var plans: [ImportedPlan] = []
+
+        func add(_ plan: PlanView?, isLost: Bool) {
+            if let plan { plans.append(ImportedPlan(line: line, plan, isLost: isLost)) }
+        }
+    }
+
+    /// Unless the import resumes, it lacks the entries that have fallen due.
+    func importedTimeline(of state: TransferRecord.State) -> StoredTimeline? {
+        guard var timeline = state.timeline, !options.resumes else { return state.timeline }
+        let unsent: [[UInt8]] = [state.previous, state.newest].compactMap { $0?.outcome == "accepted" ? $0?.id : nil }
+        timeline.missEntries(dueBy: now.wallMilliseconds, unsent: unsent, now: now.wallMilliseconds)
+        return timeline
+    }
+
+    /// A plan that the cluster has, or has replaced, is not named. Starts are named by their audiences.
+    func reportPlans(
+        of state: TransferRecord.State, _ newest: ImportedEvent, _ timeline: StoredTimeline?, known: KeyState?
+    ) {
+        guard state.key.partitionShard == nil else { return }
+        let event: PlanView? = newest.fields.audience.isEmpty ? newest.plan : nil
+        let (missed, pending): ([PlanView], [PlanView]) = (timeline?.lostPlans ?? [], timeline?.pendingPlans ?? [])
+        guard let known, let stored = known.newest?.record else {
+            report.add(event, isLost: !options.keepsAlive(state.newest, now: now.wallMilliseconds))
+            for entry in missed { report.add(entry, isLost: true) }
+            for entry in pending { report.add(entry, isLost: false) }
+            return
+        }
+        // A key that the cluster has is skipped, even if its last event is older than the plan.
+        let knownAt: Int64 = max(stored.acceptedAtMilliseconds, known.timeline?.acceptedAt ?? .min)
+        if knownAt < state.newest.acceptedAt { report.add(event, isLost: true) }
+        for entry in knownAt < timeline?.acceptedAt ?? .min ? missed + pending : [] { report.add(entry, isLost: true) }
+        let stillLost: [PlanView] = (stored.isLost ? [stored.plan] : []) + (known.timeline?.lostPlans ?? [])
+        for plan in stillLost where plan == event || missed.contains(plan) { report.add(plan, isLost: true) }
+    }
+}
