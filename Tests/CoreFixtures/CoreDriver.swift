@@ -45,9 +45,9 @@ package struct CoreDriver {
         open()
     }
 
-    private mutating func open() {
+    private mutating func open(isPartial: Bool = false) {
         for (key, entry) in channels { core.handle(.channelChanged(key: key, entry), now: now) }
-        var adoptions = (0...Shard.registry).map { Adoption(shard: $0, epoch: 1, rows: []) }
+        var adoptions = (0...Shard.registry).map { Adoption(shard: $0, epoch: 1, rows: [], isPartial: isPartial) }
         for row in disk.keys.sorted(by: { ($0.kind, $0.key.count) < ($1.kind, $1.key.count) }) {
             adoptions[Int(row.shard)].rows.append(RowContent(kind: row.kind, key: row.key, value: disk[row]))
         }
@@ -61,6 +61,15 @@ package struct CoreDriver {
         uncommitted = []
         core = OwnerCore(settings: settings)
         open()
+    }
+
+    /// A restart after an accepted loss, or with `--restored`.
+    package mutating func recover(afterMilliseconds pause: Int64, isRestored: Bool) {
+        now = now.advanced(byMilliseconds: pause)
+        uncommitted = []
+        core = OwnerCore(settings: settings)
+        if isRestored { core.retiresBefore = now.wallMilliseconds }
+        open(isPartial: !isRestored)
     }
 
     @discardableResult package mutating func endTurn() -> [OwnerEffect] {

@@ -192,15 +192,19 @@ final class LoneNode {
     }
 
     /// The owner lets go of a name's shard and loads it again, so that it knows no more than a next owner.
-    func move(_ key: Key) {
+    /// With `survivors`, a loss has left only those rows.
+    func move(_ key: Key, survivors: [RowContent]? = nil) {
         let shard = core.owner.shard(of: key)
         let epoch = core.state.placement[shard].epoch
-        let rows = core.shards?.rows(of: shard).map(\.content) ?? []
-        _ = core.owner.loader.adopt([Adoption(shard: shard, epoch: epoch, rows: rows)], now: now)
+        let adoption = Adoption(
+            shard: shard, epoch: epoch, rows: survivors ?? rows(of: key), isPartial: survivors != nil)
+        _ = core.owner.loader.adopt([adoption], now: now)
         // Any input for the owner makes the core collect its effects.
         core.handle(.report([]), now: now)
         carryOut()
     }
+
+    func rows(of key: Key) -> [RowContent] { core.shards?.rows(of: core.owner.shard(of: key)).map(\.content) ?? [] }
 
     func split(of key: Key) -> AudienceSplit? { core.owner.split(of: key) }
 

@@ -268,6 +268,12 @@ extension Stadium {
     @discardableResult mutating func restore(
         _ lines: [[UInt8]], resumes: Bool = false, isDryRun: Bool = false, opens: Bool = true
     ) throws -> BulkResult {
+        try importResult(lines, resumes: resumes, isDryRun: isDryRun, opens: opens).lines
+    }
+
+    mutating func importResult(
+        _ lines: [[UInt8]], resumes: Bool = false, isDryRun: Bool = false, opens: Bool = true
+    ) throws -> ImportResult {
         var options = ImportOptions()
         (options.resumes, options.isDryRun) = (resumes, isDryRun)
         var records: [(line: Int, record: TransferRecord)] = []
@@ -283,6 +289,6 @@ extension Stadium {
         options.opensAudiences = true
         records = records.filter { if case .audience = $0.record { opens } else { false } }
         send(.transfer(TransferInput(origin: 1, shard: 0, .restore(records, options))))
-        return result.lines
+        return result
     }
 }

@@ -40,16 +40,18 @@ extension EndToEnd {
             try await play(client, control)
             let count: Int64? = try run(["export", file]).json?["records"]?.integer
             var status = stat()
-            #expect(count == 20 && stat(file, &status) == 0 && status.st_mode & 0o777 == 0o600)
+            #expect(count == 23 && stat(file, &status) == 0 && status.st_mode & 0o777 == 0o600)
             try await score(2, client, control)
             await client.close()
             try replaceCluster()
             client = try startNodes()
             try checkRefusals()
             #expect(try run(["import", file, "--dry-run"]).json?["imported"]?.integer == count)
-            #expect(try run(["import", file]).json?["imported"]?.integer == count)
+            let imported: JSONValue? = try run(["import", file]).json
+            #expect(imported?["imported"]?.integer == count)
+            #expect(Plans.named(in: imported) == ["lost match/due", "revived match/later"])
             #expect(try run(["import", file]).json?["skipped"]?.integer == count)
-            #expect(try run(["export"]).output.hasSuffix("{\"type\":\"trailer\",\"records\":20}\n"))
+            #expect(try run(["export"]).output.hasSuffix("{\"type\":\"trailer\",\"records\":23}\n"))
             #expect(try await client.publish(goal(1, for: match)).repeated)
             try await score(3, client, control)
             let state = try control.state()
@@ -91,6 +93,7 @@ extension EndToEnd {
             for number in 1...9 {
                 _ = try await client.publish(goal(1, for: Event.target(activity: "match/a\(number)")))
             }
+            try await Plans.publish(with: client)
             let audience = Audience(topics: ["red"])
             _ = try await client.publish(
                 Publish(target: match, id: Event.id("start"), payload: Array(Self.start.utf8), audience: audience))
@@ -106,7 +109,7 @@ extension EndToEnd {
             #expect(try run(["import", bad], .data).errors.contains("truncated"))
             try TextFile.write(text.replacing("os_version", with: "os"), to: bad)
             let errors: String = try run(["import", bad, "--dry-run"], .data).errors
-            #expect(errors.contains("line 20: Unknown field 'os'") && errors.contains("line 21: "))
+            #expect(errors.contains("line 23: Unknown field 'os'") && errors.contains("line 24: "))
             let denied = try run(["export", file, "--as", "scores"], Code.notAllowed.exit)
             #expect(denied.errors.contains("role") && TextFile.read(file) == text)
         }

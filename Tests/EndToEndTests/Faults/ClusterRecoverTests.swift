@@ -33,6 +33,9 @@ extension EndToEnd {
             _ = try cluster.startSimulator()
             try cluster.startNodes()
             #expect(try isHealthy(cluster))
+            let planner = try CarillonProducer(cluster.clientSettings(nodes: ["n1"]))
+            try await Plans.publish(with: planner)
+            await planner.close()
             #expect(try run(cluster, ["status", "--may-stop", "n2"]).status == .success)
             // A pod has its node's key, but no admin's.
             let adminKey = cluster.directory + "/data/keys/admin/ops.key_secret"
@@ -54,6 +57,10 @@ extension EndToEnd {
             #expect(recovered.status == .success, "\(recovered.errors)")
             let accepted = (recovered.json?.array ?? []).flatMap { $0["shards"]?.array ?? [] }
             #expect(accepted.count == 4097, "nothing is served before the loss is accepted")
+            #expect(Plans.named(in: recovered.json?.array?.first) == ["lost match/due"], "\(recovered.errors)")
+            let scheduled = try run(cluster, ["activity", "list", "--status", "scheduled"])
+            #expect(scheduled.output.contains("match/later"), "\(scheduled.errors)")
+            #expect(try run(cluster, ["why", "match/due"]).output.contains("was lost in a recovery"))
             let client = try CarillonProducer(cluster.clientSettings(nodes: ["n2"]))
             // Copies are made again meanwhile, so a shard may be on its way for a moment.
             let isTaken = await eventually {

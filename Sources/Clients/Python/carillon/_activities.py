@@ -25,7 +25,7 @@ class _ListedActivity(TypedDict):
     activity: str
     instance: int
     status: str
-    """scheduled, live, ended or none."""
+    """scheduled, live, ended, lost or none."""
     updated_at_ms: int
     token_count: int
     scheduled_count: int

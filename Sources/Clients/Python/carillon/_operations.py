@@ -217,7 +217,8 @@ class Operations:
         return int((yield from self._call(self._request("schedule", fields), timeout_s))["starts"])
 
     def list_activities(
-        self, *, prefix: str | None = None, status: Literal["scheduled", "live", "ended"] | None = None,
+        self, *, prefix: str | None = None,
+        status: Literal["scheduled", "live", "ended", "lost"] | None = None,
         cursor: str | None = None, limit: int | None = None, timeout_s: float | None = None,
     ) -> Steps[ActivityPage]:
         """Gets one page of activities with their scheduled starts."""

@@ -12,7 +12,7 @@ interface ScheduledStart {
 interface ListedActivity {
   activity: string;
   instance: number;
-  /** scheduled, live, ended or none. */
+  /** scheduled, live, ended, lost or none. */
   status: string;
   updated_at_ms: number;
   token_count: number;
@@ -25,7 +25,7 @@ interface ListedActivity {
 
 export type ActivityFilter = {
   prefix?: string;
-  status?: "scheduled" | "live" | "ended";
+  status?: "scheduled" | "live" | "ended" | "lost";
   cursor?: string | null;
   limit?: number;
 };

@@ -1,0 +1,168 @@
+import CarillonCards
+import CarillonCoreFixtures
+import CarillonDelivery
+import CarillonEvents
+import CarillonKeys
+import CarillonPrimitives
+import LiveActivity
+import Testing
+import Wire
+
+@testable import CarillonActivityTypes
+@testable import CarillonOwner
+
+/// What was acknowledged for the future is sent once after a disaster, or is named as lost. Times are in minutes.
+@Suite struct PlanRecoveryTests {
+    enum Disaster: CaseIterable {
+        case acceptedLoss, snapshot, backup
+    }
+
+    private var site: Stadium = Stadium()
+    /// What the last import has named.
+    private var named: [String] = []
+
+    init() { site.add([Stadium.fan("aa"), Stadium.fan("bb")]) }
+
+    private static func time(_ minute: Int64) -> Int64 { CoreDriver.start + minute * 60_000 }
+
+    private var lost: [String] {
+        let keyState: KeyState? = site.driver.core.events.keys.states[CoreDriver.activity()]
+        return (keyState.map { site.driver.core.cards.lostPlans(of: $0) } ?? []).map { "\($0.kind) \($0.id)" }
+    }
+
+    @discardableResult private mutating func schedule(_ event: PublishInput, at minute: Int64) -> [Bool] {
+        var event: PublishInput = event
+        event.notBeforeMilliseconds = Self.time(minute)
+        return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
+    }
+
+    private mutating func advance(to minute: Int64) {
+        site.wait(Self.time(minute) - site.driver.now.wallMilliseconds)
+        site.run()
+    }
+
+    private mutating func restore(_ lines: [[UInt8]], isDryRun: Bool = false) throws {
+        let result: ImportResult = try site.importResult(lines, isDryRun: isDryRun)
+        #expect(result.lines.refused == 0)
+        named = result.plans.map { "\($0.isLost ? "lost" : "revived") \($0.plan.id)" }.sorted()
+    }
+
+    /// The cluster is back at `minute`, and then fails over once.
+    private mutating func suffer(_ disaster: Disaster, until minute: Int64) throws {
+        let pause: Int64 = Self.time(minute) - site.driver.now.wallMilliseconds
+        if disaster == .backup {
+            let (lines, now): ([[UInt8]], Moment) = (try site.export(), site.driver.now)
+            site = Stadium()
+            site.driver.now = now.advanced(byMilliseconds: pause)
+            try restore(lines)
+        } else {
+            site.driver.recover(afterMilliseconds: pause, isRestored: disaster == .snapshot)
+        }
+        site.arrived = []
+        site.run()
+        site.crash()
+        site.run()
+    }
+
+    @Test(arguments: Disaster.allCases) mutating func aStartIsKeptOrNamed(disaster: Disaster) throws {
+        schedule(Stadium.start("kept", user: "aa"), at: 20)
+        schedule(Stadium.start("due", user: "bb"), at: 5)
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty && lost == ["start due"])
+        if disaster == .backup { #expect(named == ["lost due", "revived kept"]) }
+        advance(to: 20)
+        #expect(site.started == ["aa"] && lost == ["start due"])
+        #expect(schedule(Stadium.start("due", user: "bb"), at: 30) == [false])
+        site.crash()
+        #expect(schedule(Stadium.start("due", user: "bb"), at: 30) == [true] && lost.isEmpty)
+        advance(to: 30)
+        #expect(site.started == ["aa", "bb"])
+    }
+
+    /// The new start survives a second disaster, although an earlier one had its ID.
+    @Test(arguments: Disaster.allCases, ["s", "other"])
+    mutating func aLostStartIsPublishedAgain(disaster: Disaster, id: String) throws {
+        schedule(Stadium.start("s"), at: 5)
+        try suffer(disaster, until: 10)
+        #expect(lost == ["start s"])
+        var again: PublishInput = Stadium.start(id)
+        again.payload = Stadium.start("new").payload
+        #expect(schedule(again, at: 30) == [false] && lost.isEmpty)
+        try suffer(.backup, until: 20)
+        #expect(named == ["revived \(id)"] && lost.isEmpty)
+        advance(to: 30)
+        #expect(site.started == ["aa", "bb"] && site.starts.allSatisfy { $0.has("state-new") })
+    }
+
+    @Test(arguments: Disaster.allCases, [EventKind.update, .end])
+    mutating func aScheduledEventIsKeptWithoutTheStateBeforeIt(disaster: Disaster, kind: EventKind) throws {
+        site.reportToken(of: "aa")
+        site.publish(Stadium.event("now"))
+        site.run()
+        schedule(Stadium.event("later", kind), at: 20)
+        try suffer(disaster, until: 10)
+        site.reportToken(of: "bb")
+        site.run()
+        #expect(site.arrived.isEmpty && lost.isEmpty)
+        advance(to: 20)
+        #expect(site.arrived.map(\.address).sorted() == ["taa", "tbb"])
+        #expect(site.arrived.allSatisfy { $0.has("state-later") })
+    }
+
+    @Test(arguments: Disaster.allCases, [EventKind.update, .end])
+    mutating func anEventThatFellDueIsNamed(disaster: Disaster, kind: EventKind) throws {
+        site.reportToken(of: "aa")
+        schedule(Stadium.event("due", kind), at: 5)
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty && lost == ["\(kind.name) due"])
+        if disaster == .backup { #expect(named == ["lost due"]) }
+        #expect(schedule(Stadium.event("due", kind), at: 5) == [false])
+        site.run()
+        #expect(site.arrived.map(\.address) == ["taa"] && lost.isEmpty)
+    }
+
+    /// A node applies `--restored` to every shard that it adopts later.
+    @Test mutating func aKeptStartStaysOpenOnARestoredNode() {
+        schedule(Stadium.start(), at: 20)
+        advance(to: 21)
+        site.driver.core.retiresBefore = Self.time(10)
+        let keyState: KeyState? = site.driver.core.events.keys.states[CoreDriver.activity()]
+        if let keyState { site.driver.core.cards.resume(keyState, isPartial: false) }
+        site.add([Stadium.fan("cc")])
+        site.run()
+        #expect(site.started == ["aa", "bb", "cc"])
+    }
+
+    @Test(arguments: ["cancelled", "moved", "replaced"])
+    mutating func aChangeStandsAgainstAnOlderFile(change: String) throws {
+        schedule(Stadium.start(), at: 5)
+        let lines: [[UInt8]] = try site.export()
+        if change == "replaced" {
+            schedule(Stadium.start("new"), at: 20)
+        } else {
+            let operation: ScheduleInput.Operation =
+                change == "moved" ? .move(notBeforeMilliseconds: Self.time(20)) : .cancel
+            site.send(.schedule(ScheduleInput(origin: 1, operation, key: CoreDriver.activity(), eventID: nil)))
+        }
+        site.crash()
+        try restore(lines)
+        advance(to: 5)
+        #expect(site.arrived.isEmpty && named.isEmpty && lost.isEmpty)
+        advance(to: 20)
+        #expect(site.started == (change == "cancelled" ? [] : ["aa", "bb"]))
+    }
+
+    @Test mutating func aStartIsLostUntilAnInterruptedImportIsRepeated() throws {
+        schedule(Stadium.start(), at: 5)
+        let lines: [[UInt8]] = try site.export()
+        site = Stadium()
+        try restore(lines, isDryRun: true)
+        #expect(named == ["revived s"])
+        try site.restore(lines, opens: false)
+        #expect(lost == ["start s"])
+        try restore(lines)
+        #expect(named == ["revived s"] && lost.isEmpty)
+        advance(to: 5)
+        #expect(site.started == ["aa", "bb"])
+    }
+}
