@@ -121,6 +121,52 @@ import Wire
         #expect(site.arrived.map(\.address) == ["taa"] && lost.isEmpty)
     }
 
+    /// Publishes an update with entries at these minutes. Returns whether it was a repeat.
+    @discardableResult private mutating func plan(_ id: String, at minutes: [Int64]) -> [Bool] {
+        var event: PublishInput = Stadium.event(id)
+        event.timeline = minutes.map {
+            TimelineEntry(atMilliseconds: Self.time($0), payload: Stadium.event("\($0)").payload)
+        }
+        defer { site.run() }
+        return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
+    }
+
+    @Test(arguments: Disaster.allCases) mutating func aTimelineKeepsItsFutureEntries(disaster: Disaster) throws {
+        site.reportToken(of: "aa")
+        plan("t", at: [5, 20])
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty && lost == ["timeline t~1"])
+        if disaster == .backup { #expect(named == ["lost t~1", "revived t~2"]) }
+        advance(to: 20)
+        #expect(site.arrived.map { $0.has("state-20") } == [true] && lost == ["timeline t~1"])
+        #expect(plan("t", at: [30]) == [false] && plan("t", at: [30]) == [true] && lost.isEmpty)
+        advance(to: 30)
+        #expect(site.arrived.last?.has("state-30") == true)
+    }
+
+    @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
+        site.reportToken(of: "aa")
+        plan("t", at: [5])
+        site.wait(Self.time(5) - site.driver.now.wallMilliseconds)
+        site.send(.report([]))
+        site.inLanes = []
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty && lost == ["timeline t~1"])
+    }
+
+    @Test(arguments: [[], [20]] as [[Int64]])
+    mutating func aChangedTimelineStandsAgainstAnOlderFile(minutes: [Int64]) throws {
+        site.reportToken(of: "aa")
+        plan("old", at: [5])
+        let lines: [[UInt8]] = try site.export()
+        plan("new", at: minutes)
+        try restore(lines)
+        advance(to: 5)
+        advance(to: 20)
+        #expect(named.isEmpty && site.arrived.count == 2 + minutes.count)
+        #expect(!site.arrived.contains { $0.has("state-5") })
+    }
+
     /// A node applies `--restored` to every shard that it adopts later.
     @Test mutating func aKeptStartStaysOpenOnARestoredNode() {
         schedule(Stadium.start(), at: 20)
