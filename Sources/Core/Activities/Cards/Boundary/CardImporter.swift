@@ -71,7 +71,8 @@ package struct CardImporter {
     package func link(_ channel: Key, _ row: ActivityChannelRow, in shard: UInt16, to keyState: KeyState?) {
         context.buffer.write(shard, .activityChannel, Array(channel.nameBytes), row.bytes)
         channels.load(row, of: channel, in: shard)
-        if let keyState, keyState.hasEnded { channels.noteEnd(of: keyState) }
+        guard let keyState, let end = keyState.newest, end.isEnd else { return }
+        channels.noteEnd(of: keyState, at: end.dueAtMilliseconds)
     }
 
     /// Writes what was added in this batch.
