@@ -26,6 +26,8 @@ struct Seat: Sendable {
     var renews = false
     /// The size from which audiences are split; nil for the usual one, which no world reaches.
     var splitThreshold: Int?
+    /// Whether the node starts with `--restored`.
+    var isRestored: Bool = false
 
     /// The apps by index; only the plan `budgets` has more than one.
     static let apps = ["shop", "store"]
@@ -82,7 +84,7 @@ struct Seat: Sendable {
         settings.logEntriesKept = 64
         settings.adoptedRowsPerTurn = 8
         settings.adoptedTokensPerTurn = 2
-        settings.mutant = mutant
+        (settings.mutant, settings.isRestored) = (mutant, isRestored)
         adjustToPlan(&settings)
         return settings
     }
@@ -101,6 +103,7 @@ struct Seat: Sendable {
         case .budgets: (settings.admission, settings.ceilings) = (Self.tightBudgets, Self.tightCeilings)
         case .limits: tightenLimits(&settings.core)
         case .memory: settings.core.activityKeepMilliseconds = World.keepMilliseconds
+        case .futures: break
         case _ where plan.isStory:
             settings.core.cardPolicies[0] = CardPolicy(
                 renewAfterMilliseconds: renews ? Story.renewalMilliseconds : plan == .transfer ? 27_000_000 : 0)

@@ -56,17 +56,20 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     case erasure
     /// The data is exported and imported into a new cluster, which goes on to serve the same phones.
     case transfer
+    /// Starts, updates and timelines are published for later, and changed. A loss, a restore or an import follows.
+    case futures
 
     /// The plans that run a `Story` in the place of the usual producers.
     static let stories: [NemesisPlan] = [.renewal, .lifecycle, .erasure, .transfer]
 
-    var isStory: Bool { Self.stories.contains(self) }
+    var isStory: Bool { Self.stories.contains(self) || self == .futures }
 
     /// Chooses a seed's plan from those possible with this number of nodes.
     static func drawn(seed: UInt64, nodes: Int) -> NemesisPlan {
         // A separate generator keeps this choice from changing the runs of seeds that get no plan.
         var dice = Dice(seed: seed ^ 0x5851_f42d_4c95_7f2d)
         guard dice.chance(perMille: 500) else {
+            if nodes >= 3, seed > 100, seed % 10 == 4 { return .futures }
             // Stories take seeds that have no other plan, so that recorded seeds keep theirs.
             return nodes >= 3 && seed % 5 == 1 ? stories[Int(seed / 5) % stories.count] : .none
         }
@@ -78,7 +81,7 @@ package enum NemesisPlan: String, CaseIterable, Sendable {
     var disturbing: FaultKinds {
         switch self {
         case .none, .clocks, .gaps, .tokens, .budgets, .times, .expiry, .pairs, .fallbacks, .limits, .memory,
-            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer:
+            .followers, .echoes, .audiences, .renewal, .lifecycle, .erasure, .transfer, .futures:
             []
         case .votes, .tails, .voters, .fence, .moves, .drains, .losses, .disks, .links:
             [.cuts, .crashes, .restarts, .pauses, .stalls, .lostDisks, .failingDisks, .aimed]

@@ -18,8 +18,16 @@ extension World {
         guard scheme.lostShards.isEmpty, time < options.chaosMilliseconds - 8_000, isWhole, let leader,
             claimTurn(restMilliseconds: scheme.dice.between(3_000, 12_000))
         else { return }
-        let placement = leader.core.state.placement
-        let shard = shardNumber(ofProducer: scheme.dice.below(producers.count))
+        destroyReplicas(
+            of: shardNumber(ofProducer: scheme.dice.below(producers.count)), in: leader.core.state.placement)
+        let hasProblem = scheme.dice.chance(perMille: 500)
+        plan(
+            .operatorLooks,
+            after: hasProblem
+                ? scheme.dice.between(3_000, 10_000) : options.chaosMilliseconds - time + Self.operatorWaits)
+    }
+
+    mutating func destroyReplicas(of shard: UInt16, in placement: Placement) {
         var victims = placement[shard].replicas
         victims.remove(at: scheme.dice.below(victims.count))
         trace(nil, "plan: more is lost than the copies bear")
@@ -27,11 +35,6 @@ extension World {
             scheme.lostShards.insert(shard)
         }
         for victim in victims { if let node = self.node(withID: victim) { wipe(node) } }
-        let hasProblem = scheme.dice.chance(perMille: 500)
-        plan(
-            .operatorLooks,
-            after: hasProblem
-                ? scheme.dice.between(3_000, 10_000) : options.chaosMilliseconds - time + Self.operatorWaits)
     }
 
     /// The machine comes back with an empty disk.

@@ -36,7 +36,8 @@ extension World {
         case .fallbacks: plotFallbacks()
         case .audiences: plotAudiences()
         case .limits: plotShortage()
-        case .none, .budgets, .times, .expiry, .pairs, .memory, .followers, .renewal, .lifecycle, .erasure, .transfer:
+        case .none, .budgets, .times, .expiry, .pairs, .memory, .followers, .renewal, .lifecycle, .erasure, .transfer,
+            .futures:
             break
         }
     }

@@ -30,6 +30,8 @@ final class Story {
     var clockError: Int64 = 0
     /// From when faults and the backoff that they caused are over.
     var calmAt: Int64 = .max / 2
+    /// In the plan `futures`, it acts in the place of the phones and activities.
+    var futures: Futures?
     private let backupAt: Int64
     private let otherEnvironmentOutage: Range<Int64>
     private let chaosMilliseconds: Int64
@@ -89,6 +91,7 @@ final class Story {
     /// Lets everybody act. `shards` are those that the cluster places.
     func step(shards: [UInt16]) {
         guard !isPaused else { return }
+        if let futures { return futures.step() }
         for phone in phones where dice.chance(perMille: 300) {
             if phone.isActing, phone.role == .isErased, erasedActivity?.isPublishing == true { continue }
             phone.mayReport = now > calmAt

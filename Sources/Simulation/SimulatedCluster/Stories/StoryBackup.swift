@@ -9,6 +9,7 @@ final class StoryBackup {
     private(set) var isComplete: Bool = false
     private(set) var isImporting: Bool = false
     private(set) var isImported: Bool = false
+    private var plans: [(activity: String, plan: ImportedPlan)] = []
     private let client: StoryClient
 
     /// Begins the export. It skips all but `shards`, because most worlds place only a few.
@@ -36,8 +37,8 @@ final class StoryBackup {
         }
     }
 
-    /// Imports the channels, the keys and the devices, and then opens the audiences if `resumes` is set.
-    func restore(resumes: Bool) {
+    /// Imports the channels, the keys and the devices, and then opens the audiences if either flag is set.
+    func restore(resumes: Bool, opensAudiences: Bool = false) {
         isImporting = true
         var options = ImportOptions()
         (options.resumes, options.exportedAt) = (resumes, SimulatedClock.start + beganAt)
@@ -46,10 +47,17 @@ final class StoryBackup {
                 [unowned self] in
                 restore(records(of: "device"), options) { [unowned self] in
                     options.opensAudiences = true
-                    restore(resumes ? records(of: "audience") : [], options) { [unowned self] in isImported = true }
+                    let audiences: [JSONValue] = resumes || opensAudiences ? records(of: "audience") : []
+                    restore(audiences, options) { [unowned self] in isImported = true }
                 }
             }
         }
+    }
+
+    /// What the import has named since the last call.
+    func takePlans() -> [(activity: String, plan: ImportedPlan)] {
+        defer { plans = [] }
+        return plans
     }
 
     private func adopt(_ channels: ArraySlice<JSONValue>, completion: @escaping () -> Void) {
@@ -69,6 +77,7 @@ final class StoryBackup {
         for record in batch { lines.append(Array(record.line.utf8)) }
         send(.restore(lines, options)) { [unowned self] response in
             guard let result = ImportResult(response) else { return }
+            plans += result.plans.map { (batch[$0.line - 1]["activity"]?.string ?? "", $0) }
             restore(result.remaining.map { batch[$0 - 1] }, options, completion: completion)
         }
     }

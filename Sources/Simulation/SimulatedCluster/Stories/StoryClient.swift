@@ -10,7 +10,7 @@ final class StoryClient {
     private struct Call {
         let message: Message
         let isAdmin: Bool
-        let expected: Code?
+        let expected: [Code]
         let completion: (GatewayMessage) -> Void
         var sequence: Int64 = 0
         var retryAt: Int64 = 0
@@ -30,7 +30,12 @@ final class StoryClient {
         isAdmin: Bool = false, expected: Code? = nil, _ message: @escaping Message,
         completion: @escaping (GatewayMessage) -> Void = { _ in }
     ) {
-        calls.append(Call(message: message, isAdmin: isAdmin, expected: expected, completion: completion))
+        calls.append(
+            Call(message: message, isAdmin: isAdmin, expected: expected.map { [$0] } ?? [], completion: completion))
+    }
+
+    func send(expecting codes: [Code], _ message: @escaping Message, completion: @escaping (GatewayMessage) -> Void) {
+        calls.append(Call(message: message, isAdmin: false, expected: codes, completion: completion))
     }
 
     /// Gives each request that is due a new sequence number, and returns those.
@@ -52,7 +57,7 @@ final class StoryClient {
         guard let index = calls.firstIndex(where: { $0.sequence > 0 && $0.sequence == response.sequence }) else {
             return
         }
-        guard let code = Self.refusal(in: response), code != calls[index].expected else {
+        guard let code = Self.refusal(in: response), !calls[index].expected.contains(code) else {
             return calls.remove(at: index).completion(response)
         }
         calls[index].retryAt = now + 300

@@ -28,6 +28,8 @@ struct StoryPush {
     /// The index of the activity, and the number of the event whose state or fallback this is.
     var activity: Int? { field("a", orAlert: "title") }
     var number: Int? { field("n", orAlert: "body") }
+    /// The number in its alert, which may be another event's than its state.
+    var alertNumber: Int? { aps["alert"]?["body"]?.string.flatMap { Int($0) } }
 
     private func field(_ name: String, orAlert part: String) -> Int? {
         if isFallback { return aps["alert"]?[part]?.string.flatMap { Int($0) } }

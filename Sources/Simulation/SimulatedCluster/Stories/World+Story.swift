@@ -11,8 +11,13 @@ extension World {
         let story = Story(scheme.plan, seed: seed, chaosMilliseconds: options.chaosMilliseconds, apple: &apple)
         // A separate generator keeps this choice from changing the other random numbers.
         var own: Dice = Dice(seed: seed ^ 0x510e_527f_ade6_82d1)
-        if options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
+        if scheme.plan != .futures, options.hasAndroid ?? own.chance(perMille: 400) { story.addAndroids(&own) }
         (self.story, storyChecks) = (story, StoryChecks(story: story))
+        if scheme.plan == .futures {
+            storyChecks = nil
+            story.futures = Futures(
+                seed: seed, chaosMilliseconds: options.chaosMilliseconds, client: story.client, apple: &apple)
+        }
         plan(.story, after: 700)
     }
 
@@ -27,9 +32,10 @@ extension World {
         }
     }
 
-    private func setTime(of story: Story) {
+    func setTime(of story: Story) {
         story.client.now = time
         story.clockError = max(story.clockError, 3_000 + scheme.clocksAheadMost + scheme.clocksBehindMost)
+        story.futures?.ledger.clockError = story.clockError
     }
 
     mutating func ask(_ sequence: Int64, of story: Story, _ node: SimulatedNode, _ now: Moment) {
@@ -79,6 +85,11 @@ extension World {
         trace(node, "pushes to \(user) \(address.prefix(8)) \(Self.text(of: [accepted.body]))")
         setTime(of: story)
         if let problem = storyChecks?.problem(with: push) { return fail(problem.0, node, problem.1) }
+        if let futures = story.futures,
+            let text = futures.ledger.problem(with: push, user: futures.user(of: address), now: time)
+        {
+            return fail(.futuresAreKept, node, text)
+        }
         storyChecks?.idlePhones.note(push, priority: accepted.item.priority)
         story.deliver(push, apple: &apple)
         if push.isStart { report.starts += 1 }
@@ -111,6 +122,7 @@ extension World {
     /// Checks the phones, stops all requests, and checks what the cluster has stored.
     mutating func finish(_ story: Story) {
         if let problem = storyChecks?.problemAtRest() { fail(problem.0, nil, problem.1) }
+        if let futures = story.futures { checkAtRest(futures) }
         story.isPaused = true
         wait(for: "a request") { story.client.isIdle }
         advance(to: time + Story.latencyMilliseconds)
@@ -152,7 +164,7 @@ extension World {
     }
 
     /// Only the story, APNs, the time and the run's results carry over.
-    private mutating func replaceCluster(for backup: StoryBackup) {
+    mutating func replaceCluster(for backup: StoryBackup) {
         trace(nil, "a new cluster replaces the old one")
         var shorter: SimulationOptions = options
         (shorter.plan, shorter.chaosMilliseconds) = (scheme.plan, min(options.chaosMilliseconds, 20_000))
@@ -165,7 +177,7 @@ extension World {
         self = next
     }
 
-    private mutating func export(_ story: Story) -> StoryBackup {
+    mutating func export(_ story: Story) -> StoryBackup {
         let backup = StoryBackup(of: shards, client: story.client)
         wait(for: "an export") { backup.isComplete }
         return backup
@@ -176,7 +188,7 @@ extension World {
         if let text { fail(.backupsAreComplete, nil, text) }
     }
 
-    private mutating func wait(for subject: String, until isDone: () -> Bool) {
+    mutating func wait(for subject: String, until isDone: () -> Bool) {
         let end: Int64 = max(time, options.chaosMilliseconds) + 60_000
         while violation == nil, !isDone(), time < end {
             if !isHealed, time >= options.chaosMilliseconds { heal() }

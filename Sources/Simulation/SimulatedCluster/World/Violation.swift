@@ -74,6 +74,8 @@ package struct Violation: Hashable, Sendable {
         case departuresAreFinal = "I36"
         /// An export has what was acknowledged, and an import restores it.
         case backupsAreComplete = "I37"
+        /// Everything that was acknowledged for the future fires once, or was replaced, or was reported as lost.
+        case futuresAreKept = "I38"
         /// Nothing rings twice.
         case alertsOnce = "P5"
         /// A request is answered in the end.

@@ -145,7 +145,8 @@ struct World {
         Seat(
             index: index, nodes: count, zone: zones[index], mutant: options.mutant,
             shards: placesEveryShard ? nil : Set(shards), plan: scheme.plan, replicas: replicas,
-            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true, splitThreshold: splitThreshold)
+            hasSmallPieces: report.seed % 5 == 2, renews: story?.renews == true, splitThreshold: splitThreshold,
+            isRestored: story?.futures?.isRestored == true)
     }
 
     /// Plans are written for three copies. Some worlds without a plan have two, and large ones four or five.
@@ -206,6 +207,7 @@ struct World {
     }
 
     mutating func live() -> SimulationReport {
+        if let story, let futures = story.futures { liveThroughDisaster(story, futures) }
         runToRest()
         if violation == nil, let story, story.plan == .transfer { move(story) }
         report.milliseconds = time
