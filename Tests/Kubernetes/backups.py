@@ -17,6 +17,16 @@ def start_restore_pod(release: Release) -> None:
     run("kubectl", "wait", "--for=jsonpath={.status.ready}=1", "job/restore", "--timeout=2m")
 
 
+def lose_all_volumes(release: Release) -> None:
+    """Takes a release in maintenance, and leaves an empty cluster."""
+    step("lose all data volumes, and restore")
+    run("kubectl", "delete", "pvc", release.selector, "--wait=false")
+    release.delete_pods()
+    release.set("maintenance=false")
+    release.wait_until_healthy(3)
+    assert release.records() == []
+
+
 def backup_and_restore() -> None:
     step("turn on backups in a running release")
     create_volumes(6)
@@ -55,17 +65,13 @@ def backup_and_restore() -> None:
     assert in_restore_pod("ls").split() == kept
     run("kubectl", "delete", "job", "failing", "restore", "--cascade=foreground")
 
-    step("lose all data volumes, and restore")
-    run("kubectl", "delete", "pvc", release.selector, "--wait=false")
-    release.delete_pods()
-    release.set("maintenance=false")
-    release.wait_until_healthy(3)
-    assert release.records() == []
+    lose_all_volumes(release)
     start_restore_pod(release)
     for job in ("empty-1", "empty-2", "empty-3"):
         back_up(release, job)
     last_good, kept = kept[-1], in_restore_pod("ls").split()
     assert len(kept) == 3 and kept[0] == last_good, kept
+    assert "last backup of an earlier cluster" in run("kubectl", "logs", "job/empty-3")
     in_restore_pod("carillon", "import", last_good, "--dry-run")
     in_restore_pod("carillon", "import", last_good)
     assert release.records() == records

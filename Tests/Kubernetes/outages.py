@@ -5,17 +5,16 @@ import json
 from release import Release, container, create_volumes, deliver, refused, run, step, wait_for
 
 
-def lost_quorum() -> None:
-    create_volumes(5)
-    release = Release("carillon-quorum", {})
-    release.upgrade()
-    records = release.fill()
-    release.wait_until_healthy(3)
+def lose_quorum(release: Release) -> None:
     step("lose the volumes of the first two voters")
     run("kubectl", "delete", "pvc", *(f"data-{release.name}-{ordinal}" for ordinal in (0, 1)), "--wait=false")
     release.delete_pods(0, 1)
+
+
+def recover_quorum(release: Release) -> tuple[str, int]:
+    """Returns the output of `shard recover`, and the revision that was in maintenance."""
     wait_for("the empty nodes", lambda: [container(pod).get("started") for pod in release.pods()] == [True] * 3)
-    assert "coordinator-missing" in release.exec("status", "-o", "json", ordinal=2, status=5)
+    wait_for("the diagnosis", lambda: f"survives on {release.name}-2" in release.exec("status", ordinal=2, status=5))
 
     step("stop the nodes, and recover from the third")
     release.set("maintenance=true")
@@ -23,8 +22,19 @@ def lost_quorum() -> None:
     assert json.loads(release.exec("cluster", "recover", "-o", "json", ordinal=2, status=64))["copies"] > 0
     release.exec("cluster", "recover", "--accept-loss", "--stopped", f"{release.name}-0,{release.name}-1", ordinal=2)
     release.set("maintenance=false")
-    release.exec("shard", "recover", "--all", "--accept-loss", ordinal=2)
+    output = release.exec("shard", "recover", "--all", "--accept-loss", ordinal=2)
     release.wait_until_healthy(3)
+    return output, maintenance
+
+
+def lost_quorum() -> None:
+    create_volumes(5)
+    release = Release("carillon-quorum", {})
+    release.upgrade()
+    records = release.fill()
+    release.wait_until_healthy(3)
+    lose_quorum(release)
+    _, maintenance = recover_quorum(release)
     assert release.records() == records
     deliver(release.api(), "after-recovery", *release.simulator)
 

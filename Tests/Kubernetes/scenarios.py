@@ -9,6 +9,7 @@ import traceback
 import alerts
 import backups
 import outages
+import plans
 import production
 import routine
 import setups
@@ -27,6 +28,8 @@ SCENARIOS = {
         backups.lost_namespace,
         outages.lost_quorum,
         outages.out_of_memory,
+        plans.plans_after_lost_quorum,
+        plans.plans_after_restore,
         upgrades.mistyped_settings,
         upgrades.revoked_token,
         upgrades.rollback_when_down,
