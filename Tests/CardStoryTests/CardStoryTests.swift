@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// `CARILLON_STORIES=1..5000` chooses the seeds. A failure prints a short story, and `CARILLON_STORY='…'` plays that
+/// `CARILLON_STORIES=1..50,99` chooses the seeds. A failure prints a short story, and `CARILLON_STORY='…'` plays that
 /// one alone with a trace. `CARILLON_SHRINK` says how many kinds of failure are shortened, and `CARILLON_TRACE=1`
 /// traces whole stories.
 @MainActor @Suite(.serialized) struct CardStoryTests {
@@ -25,8 +25,10 @@ import Testing
     }
 
     @Test(.enabled(if: given == nil)) func everyPhoneShowsTheRightCards() async throws {
-        let bounds = (Self.environment["CARILLON_STORIES"] ?? "1..36").split(separator: "..").compactMap { UInt64($0) }
-        let seeds = try #require(bounds.first)...#require(bounds.last)
+        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,500003..500007").split(separator: ",").flatMap {
+            let bounds = $0.split(separator: "..").compactMap { UInt64($0) }
+            return Array(try #require(bounds.first)...#require(bounds.last))
+        }
         var (tally, failures, kinds) = (Tally(), 0, Set<String?>())
         for seed in seeds {
             let story = StoryWriter.story(seed: seed)
@@ -43,7 +45,7 @@ import Testing
         }
         print("stories: \(failures) of \(seeds.count) failed. \(tally)")
         guard seeds.count >= Self.sampleMin, failures == 0 else { return }
-        for check in Tally.Check.allCases {
+        for check in Tally.Check.allCases where check != .entries || seeds.contains(where: StoryWriter.hasPlans) {
             #expect(tally.checked[check] ?? 0 > 0, "no \(check.rawValue) were checked")
         }
         for excuse in Excuse.allCases {
@@ -52,7 +54,7 @@ import Testing
     }
 
     @Test(.enabled(if: given == nil)) func aPrintedStoryCanBeRead() throws {
-        for story in (1...3).map(StoryWriter.story) { #expect(try Story(text: story.description) == story) }
+        for story in [1, 2, 500_003].map(StoryWriter.story) { #expect(try Story(text: story.description) == story) }
         for text in ["iOS", "iOS 18; phone 1 signs out", "iOS 18; after 3, a1 ends", "iOS 18; a1 explodes"] {
             #expect(throws: Story.Unreadable.self) { try Story(text: text) }
         }

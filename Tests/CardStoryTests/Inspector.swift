@@ -82,6 +82,10 @@
         {
             referee.grant(.unobserved, for: match, until: .at(.max))
         }
+        let numbers = [push.content.state?.number, push.alert?.split(separator: " ").last.flatMap { Int($0) }]
+        for number in numbers.compactMap(\.self) where matches.contains(where: { $0.withheld.contains(number) }) {
+            referee.fail("is sent entry \(number), which is not due or was withdrawn")
+        }
         alerts.checkAccepted(push)
         starts.checkAccepted(push, among: matches)
     }
@@ -140,6 +144,8 @@
                 referee.report(.surplusCard, of: match, text, visible: card.seenAt == nil ? .asleep : nil)
             } else if card.stage == .ended, isOpen {
                 referee.fail("shows an ended card of \(match.name), which still runs")
+            } else if card.stage == .ended, match.isReplaced {
+                referee.fail("still shows the ended card of \(match.name), which was replaced")
             } else if card.stage == .ended, card.number != match.state {
                 referee.fail("shows the final state \(card.number) of \(match.name), not \(match.state)")
             } else if cards.contains(where: { $0.stage == .running && $0.startedAt > card.startedAt }), isOpen {

@@ -18,13 +18,20 @@ final class Match {
     var changedAt: Int64 = 0
     var isOver = false
     var isCancelled = false
+    /// Whether the next run has cut it short, so that no card may stay.
+    var isReplaced = false
+    /// The entries of its timeline that are still to come.
+    var entries: [Plan.Entry] = []
+    var lastEntryAt: Int64 = 0
+    /// The numbers of the entries that are not due yet, or were withdrawn in time.
+    var withheld: Set<Int> = []
     /// The users whose cards the backend has ended, and whether the server surely had a device of theirs to end.
     var endedFor: [String: Bool] = [:]
 
     init(number: Int, name: String) { (self.number, self.name) = (number, name) }
 
     var firstDueAt: Int64 { starts.map(\.dueAt).min() ?? 0 }
-    var idleEnd: Int64 { max(lastEventAt, starts.map(\.dueAt).max() ?? 0) + Self.idleTime }
+    var idleEnd: Int64 { max(lastEventAt, starts.map(\.dueAt).max() ?? 0, entries.last?.at ?? 0) + Self.idleTime }
 
     func isOpen(at time: Int64) -> Bool { !isOver && time < idleEnd }
 
@@ -41,6 +48,7 @@ final class Match {
     /// Whether one of its timers fires so close to this time that either order would be right.
     func hasTimer(near time: Int64) -> Bool {
         !isOver && (-10 * Time.second...2 * Time.minute).contains(time - idleEnd)
+            || (entries.map(\.at) + [lastEntryAt]).contains { abs(time - $0) <= 10 * Time.second }
             || starts.contains {
                 $0.dueAt > changedAt && (-10 * Time.second...Person.settlingTime).contains(time - $0.dueAt)
             }

@@ -11,13 +11,24 @@ struct PinnedStory {
         (self.name, self.settings, self.steps) = (name, settings, steps)
     }
 
-    static let all = accounts + topics + limits
+    static let all = accounts + topics + limits + plans
 
     private static let guestWithCard =
         "phone 0 signs in as a guest; phone 0 taps Allow; phone 0 follows red; a1 starts for topic red"
     private static let aliceFollows = "phone 0 signs in as alice; phone 0 taps Allow; phone 0 follows red"
     private static let fullPhone = ([aliceFollows] + (1...5).map { "a\($0) starts for topic red" }).joined(
         separator: ";")
+
+    private static let plans = [
+        PinnedStory(
+            "a timeline outlasts a crash, the idle time and a renewal, and ends with its run",
+            """
+            \(aliceFollows); a1 starts anew for topic red with alerts every 500 min and an end
+            after 8 h 19 min 59 s, a node crashes; after 5 min, a1 starts anew for user alice
+            a1 plans states every 2 min and an end; after 3 min, a1 plans nothing
+            after 5 min, a1 plans reminders every 2 min and an end; after 9 h, nothing happens
+            """)
+    ]
 
     private static let accounts = [
         PinnedStory(

@@ -47,6 +47,7 @@ struct Tally: CustomStringConvertible {
         case endedCards = "ended cards"
         case waitingCards = "cards that wait on full phones"
         case starts, alerts, fallbacks, reasons, erasures
+        case entries = "timeline entries"
     }
 
     var checked: [Check: Int] = [:]

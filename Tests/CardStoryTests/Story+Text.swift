@@ -128,7 +128,10 @@ extension BackendAction {
                 + (fallback ? " with fallback" : "")
         case .move(let minutes): "is moved to start in \(minutes) min"
         case .cancel: "is cancelled"
+        case .replace(let audience, let plan):
+            "starts anew for \(audience.field) \(audience.name)" + (plan.map { " with \($0.text)" } ?? "")
         case .update(let alerting): "updates" + alerting.text
+        case .plan(let plan): "plans \(plan?.text ?? "nothing")"
         case .updateHourly(let hours): "updates hourly for \(hours) h"
         case .end(let alerting): "ends" + alerting.text
         case .endCard(let user): "is ended for \(user)"
@@ -142,7 +145,9 @@ extension BackendAction {
             .move(toMinutes: number), .cancel, .updateHourly(hours: number), .endCard(user: word),
             .restartCard(user: word),
         ]
-        return starts + others + Alerting.allCases.flatMap { [update($0), end($0)] }
+        let plans: [Plan?] = [nil] + Plan.Style.allCases.map { Plan(style: $0, minutes: number, ends: flag) }
+        let planned: [BackendAction] = plans.flatMap { [plan($0), replace(.topic(word), $0), replace(.user(word), $0)] }
+        return starts + others + planned + Alerting.allCases.flatMap { [update($0), end($0)] }
     }
 }
 

@@ -86,7 +86,11 @@ enum BackendAction: Equatable {
     case start(Audience, inMinutes: Int64, fallback: Bool)
     case move(toMinutes: Int64)
     case cancel
+    /// Starts a new run, whatever has become of the one before.
+    case replace(Audience, Plan?)
     case update(Alerting)
+    /// An update with a timeline, which is empty without a plan.
+    case plan(Plan?)
     case updateHourly(hours: Int64)
     case end(Alerting)
     case endCard(user: String)

@@ -18,6 +18,8 @@ import Foundation
     /// The activities that an erasure may have removed, and that the backend leaves alone.
     private var abandoned: Set<String> = []
     private(set) var erasureCount = 0
+    /// How many timeline entries have been due.
+    private(set) var entryCount = 0
 
     init(_ timeline: Timeline, _ node: StoryNode) { (self.timeline, self.node) = (timeline, node) }
 
@@ -48,6 +50,7 @@ import Foundation
         if case .start(let audience, let minutes, let fallback) = action {
             return start(name, for: audience, in: minutes * Time.minute, fallback: fallback)
         }
+        if case .replace(let audience, let plan) = action { return replace(name, for: audience, plan) }
         guard let match = open(name) else { return }
         let isScheduled = match.firstDueAt > timeline.now
         switch action {
@@ -60,23 +63,41 @@ import Foundation
             post(match, "schedule/cancel", "{}")
             (match.isOver, match.isCancelled) = (true, true)
         case .update(let alerting): publish("update", to: match, alerting)
+        case .plan(let plan) where !isScheduled: publish("update", to: match, .quiet, entries: adopt(plan, for: match))
         case .updateHourly(let hours):
             for hour in 1...hours {
                 timeline.after(hour * Time.hour) { [self] in perform(.update(.quiet), on: name) }
             }
         case .end(let alerting):
             publish("end", to: match, alerting)
-            match.isOver = true
+            (match.isOver, match.entries) = (true, [])
         case .endCard(let user) where !isScheduled: control("end", of: match, for: user)
         case .restartCard(let user) where !isScheduled: control("restart", of: match, for: user)
         default: break
         }
     }
 
-    private func start(_ name: String, for audience: Audience, in delay: Int64, fallback: Bool) {
+    private func mayBeginRun(_ name: String) -> Bool {
+        matches.last { $0.name == name }?.changedAt ?? 0 < timeline.now - Time.minute
+    }
+
+    private func replace(_ name: String, for audience: Audience, _ plan: Plan?) {
+        guard mayBeginRun(name) else { return }
+        let former = open(name)
+        if let former { (former.isOver, former.isReplaced, former.entries) = (true, true, []) }
+        start(name, for: audience, in: 0, fallback: true, replaces: true, plan)
+        guard let former else { return }
+        former.changedAt = timeline.now
+        for holder in holders { holder.inspector.noteChange(of: former) }
+    }
+
+    private func start(
+        _ name: String, for audience: Audience, in delay: Int64, fallback: Bool, replaces: Bool = false,
+        _ plan: Plan? = nil
+    ) {
         let running = open(name)
         guard running?.starts.contains(where: { $0.audience == audience || $0.dueAt > timeline.now }) != true,
-            running != nil || matches.last(where: { $0.name == name })?.changedAt ?? 0 < timeline.now - Time.minute
+            running != nil || mayBeginRun(name)
         else { return }
         let match = running ?? Match(number: matches.count + 1, name: name)
         lastEvent += 1
@@ -93,11 +114,12 @@ import Foundation
         let payload =
             #"{"aps":{"event":"start","attributes-type":"StoryAttributes","attributes":{"run":\#(match.number)},"#
             + #""content-state":{"number":\#(match.state)},"alert":{"title":"\#(start.alert)","body":"Now"}}}"#
-        let schedule = delay > 0 ? "&not_before_ms=\(start.dueAt)" : ""
+        let options = (delay > 0 ? "&not_before_ms=\(start.dueAt)" : "") + (replaces ? "&replace=true" : "")
+        let body = wrap(payload, entries: plan.map { adopt($0, for: match) })
         watch(match)
         let mayConflict = running != nil && mayBeRefused(start, of: match)
         post(
-            match, "events?\(audience.field)=\(audience.name)&fallback=\(fallback)\(schedule)", payload,
+            match, "events?\(audience.field)=\(audience.name)&fallback=\(fallback)\(options)", body,
             mayConflict: mayConflict
         ) {
             [timeline] response in
@@ -134,9 +156,38 @@ import Foundation
         }
     }
 
-    private func publish(_ event: String, to match: Match, _ alerting: Alerting) {
-        lastEvent += 1
-        let title = "\(event) \(match.number) \(lastEvent)"
+    /// Makes the plan the match's timeline, and returns the entries as JSON.
+    private func adopt(_ plan: Plan?, for match: Match) -> [String] {
+        match.entries = plan?.entries(from: timeline.now, after: lastEvent) ?? []
+        lastEvent += match.entries.count
+        for entry in match.entries {
+            match.withheld.insert(entry.number)
+            timeline.after(entry.at - timeline.now) { [self] in
+                if match.entries.first?.number == entry.number { noteDue(entry, of: match) }
+            }
+        }
+        return match.entries.map { $0.json(in: match) }
+    }
+
+    /// The phones must now behave as if the backend had published the entry, even while a node is down.
+    private func noteDue(_ entry: Plan.Entry, of match: Match) {
+        timeline.trace("\(entry.title(in: match)) is due")
+        (match.lastEventAt, entryCount) = (timeline.now, entryCount + 1)
+        match.entries.removeFirst()
+        match.withheld.remove(entry.number)
+        expect(entry.title(in: match), entry.event, of: match, entry.alerting)
+        (match.lastEntryAt, match.changedAt, match.isOver) = (timeline.now, timeline.now, entry.isEnd)
+        if entry.hasState { match.state = entry.number }
+        timeline.after(Person.settlingTime + Time.second) { [self] in
+            for holder in holders where node.isUp { holder.inspector.checkScreen(matches) { nil } }
+        }
+    }
+
+    private func wrap(_ payload: String, entries: [String]?) -> String {
+        entries.map { #"{"payload":\#(payload),"timeline":[\#($0.joined(separator: ","))]}"# } ?? payload
+    }
+
+    private func expect(_ title: String, _ event: String, of match: Match, _ alerting: Alerting) {
         let (fallback, isScheduled) = (alerting == .alertWithFallback, match.firstDueAt > timeline.now)
         for holder in holders {
             holder.inspector.alerts.release(match)
@@ -144,11 +195,16 @@ import Foundation
             holder.inspector.alerts.expect(
                 title, of: match, among: matches, fallback: fallback, isEarlyEnd: isScheduled)
         }
+    }
+
+    private func publish(_ event: String, to match: Match, _ alerting: Alerting, entries: [String]? = nil) {
+        lastEvent += 1
+        let title = "\(event) \(match.number) \(lastEvent)"
+        expect(title, event, of: match, alerting)
         let alert = alerting == .quiet ? "" : #","alert":{"title":"\#(title)","body":"Now"}"#
         (match.state, match.lastEventAt) = (lastEvent, timeline.now)
-        post(
-            match, "events?fallback=\(fallback)",
-            #"{"aps":{"event":"\#(event)","content-state":{"number":\#(lastEvent)}\#(alert)}}"#)
+        let payload = #"{"aps":{"event":"\#(event)","content-state":{"number":\#(lastEvent)}\#(alert)}}"#
+        post(match, "events?fallback=\(alerting == .alertWithFallback)", wrap(payload, entries: entries))
     }
 
     private func control(_ action: String, of match: Match, for user: String) {

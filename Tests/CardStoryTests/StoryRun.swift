@@ -32,6 +32,7 @@ import CarillonPrimitives
         await run.finish()
         outcome.failure = run.timeline.failure
         outcome.tally.checked[.erasures] = run.backend.erasureCount
+        outcome.tally.checked[.entries] = run.backend.entryCount
         for holder in run.holders { outcome.tally.add(holder.inspector.referee.tally) }
         await run.close()
         return outcome

@@ -13,6 +13,9 @@ struct StoryWriter {
     /// The activities that are probably running.
     private var running: [String] = []
 
+    /// The backend uses timelines and `replace` in the second half of each million seeds.
+    static func hasPlans(seed: UInt64) -> Bool { seed % 1_000_000 >= 500_000 }
+
     /// Every fourth story splits its activities, every eighth over three nodes. Every third is crowded.
     static func story(seed: UInt64) -> Story {
         var writer = StoryWriter(random: SplitMix64(seed: seed), story: Story(seed: seed), isCrowded: seed % 3 == 0)
@@ -52,6 +55,7 @@ struct StoryWriter {
     }
 
     private mutating func writeScene() {
+        if Self.hasPlans(seed: story.seed), chance(25) { return writePlan() }
         switch random.below(100) {
         case 0..<3: add(.crash, after: pick([0, 30, 150, pause()]))
         case 3..<6: add(.handOff, after: pick([0, 30, 150, pause()]))
@@ -63,6 +67,26 @@ struct StoryWriter {
             let index = Int(random.below(Int64(story.phones.count)))
             for action in phoneActions() { add(.phone(index, action), after: pause()) }
             if chance(30) { add(.phone(index, .open), after: pause()) }
+        }
+    }
+
+    /// Publishes, replaces or clears a timeline, or starts a name anew. A node may fail as the first entry is due.
+    private mutating func writePlan() {
+        let plan = Plan(style: pick(Plan.Style.allCases), minutes: pick([2, 2, 15, 45, 230, 500]), ends: chance(40))
+        if running.isEmpty || chance(30) {
+            let (name, audience) = (pick(names), pickAudience())
+            add(.backend(name, .replace(audience, chance(60) ? plan : nil)), after: pause())
+            if !running.contains(name) { running.append(name) }
+            return
+        }
+        let name = pick(running)
+        add(.backend(name, .plan(plan)), after: pause())
+        switch random.below(100) {
+        case 0..<15: add(.backend(name, .plan(nil)), after: pause())
+        case 15..<30: add(.backend(name, .plan(Plan(style: .alerts, minutes: 30, ends: false))), after: pause())
+        case 30..<60 where plan.minutes < 60:
+            add(pick([.crash, .handOff]), after: plan.minutes * Time.minute + pick([-3_000, -300, 0, 30, 150]))
+        default: break
         }
     }
 
@@ -108,12 +132,16 @@ struct StoryWriter {
     }
 
     private mutating func start(_ name: String, after delay: Int64, mayWait: Bool = true) {
-        let audience: Audience = chance(55) ? .topic(pick(Self.topics)) : .user(isCrowded ? "alice" : pick(Self.users))
+        let audience = pickAudience()
         let minutes: Int64 = mayWait ? pick([0, 0, 0, 0, 0, 5, 100, 600]) : 0
         add(.backend(name, .start(audience, inMinutes: minutes, fallback: chance(60))), after: delay)
         if minutes > 0, chance(15) { return add(.backend(name, .cancel), after: pause()) }
         if minutes > 0, chance(30) { add(.backend(name, .move(toMinutes: pick([1, 45, 700]))), after: pause()) }
         if !running.contains(name) { running.append(name) }
+    }
+
+    private mutating func pickAudience() -> Audience {
+        chance(55) ? .topic(pick(Self.topics)) : .user(isCrowded ? "alice" : pick(Self.users))
     }
 
     private mutating func phoneActions() -> [PhoneAction] {
