@@ -47,7 +47,7 @@ def misses(output, expected):
 try:
     for commands, expected in blocks:
         output, end = run(commands), time.monotonic() + 10
-        reads_phones = "apns-simulator state" in commands or "android-state" in commands
+        reads_phones = "apns-simulator state" in commands or "android-state" in commands or commands == "cards\n"
         while misses(output, expected) and reads_phones and time.monotonic() < end:
             time.sleep(0.2)
             output = run(commands)
