@@ -47,6 +47,7 @@ enum ActivityCommand {
         if let time = report.endsAtMilliseconds {
             rows.append(["end", "", "", "scheduled", "", "at \(TimeText.utc(milliseconds: time))"].map(cell))
         }
+        rows += report.timeline?.entries.map(Self.row) ?? []
         rows += report.funnel.map(Self.rows) ?? []
         rows += report.starts.map { start in
             let details: [String] = [
@@ -73,6 +74,12 @@ enum ActivityCommand {
         ]).with(rows)
     }
 
+    private static func row(of entry: TimelineView.Entry) -> [Table.Cell] {
+        let what: String = entry.event + (entry.hasAlert ? " with alert" : "")
+        let details: String = "\(entry.id): \(what) at \(TimeText.utc(milliseconds: entry.atMilliseconds))"
+        return ["timeline", "", "", entry.result, "", details].map { (text: String) in Table.Cell(text) }
+    }
+
     private static func rows(of funnel: FunnelView) -> [[Table.Cell]] {
         func row(_ type: String, _ state: String, _ details: String) -> [Table.Cell] {
             [type, "", "", state, "", details].map { (text: String) in Table.Cell(text) }
@@ -87,7 +94,7 @@ enum ActivityCommand {
         [
             "key": .string(report.key.description), "instance": .count(report.key.instance),
             "state": .string(report.state), "event": .string(report.event), "token_count": .count(report.tokenCount),
-            "funnel": report.funnel?.json ?? JSONValue.null,
+            "funnel": report.funnel?.json ?? JSONValue.null, "timeline": report.timeline?.json ?? JSONValue.null,
             "ends_at_ms": report.endsAtMilliseconds.map(JSONValue.integer) ?? JSONValue.null,
             "scheduled_count": .count(report.scheduledCount), "scheduled": .array(report.scheduled.map(\.json)),
             "starts": .array(

@@ -193,6 +193,7 @@ struct ActivityDocuments {
         json.count("tokens", row.tokenCount)
         json.count("on_channel", row.onChannelCount)
         json.count("refused", row.refusedCount)
+        if let time = row.nextEntryAt { json.member("next_entry_at_ms", time) }
         if row.isCancelled { json.member("is_cancelled", true) }
         if let first = row.lostPlans.first {
             json.count("lost_count", row.lostPlans.count)
@@ -235,6 +236,10 @@ struct ActivityDocuments {
         json.tally("start_counts", starts)
         let diagnosis: KeyDiagnosis = core.owner.inspector.diagnosis(of: row.key, now: now)
         devices.write(diagnosis, &json)
+        if let timeline = diagnosis.timeline {
+            json.name("timeline")
+            json.value(timeline.json)
+        }
         if let fault = diagnosis.tokenFaults.keys.max() { json.member("quarantine", fault) }
         if core.owner.inspector.startsOnUnknownChannel(row.key) { json.member("is_input_channel_unknown", true) }
         // The channels of a split activity belong to its partitions.
