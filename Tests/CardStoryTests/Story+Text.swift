@@ -146,7 +146,9 @@ extension BackendAction {
             .restartCard(user: word),
         ]
         let plans: [Plan?] = [nil] + Plan.Style.allCases.map { Plan(style: $0, minutes: number, ends: flag) }
-        let planned: [BackendAction] = plans.flatMap { [plan($0), replace(.topic(word), $0), replace(.user(word), $0)] }
+        let planned: [BackendAction] = plans.flatMap {
+            [plan($0), replace(.topic(word), $0), replace(.user(word), $0)]
+        }
         return starts + others + planned + Alerting.allCases.flatMap { [update($0), end($0)] }
     }
 }

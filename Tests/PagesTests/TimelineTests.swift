@@ -82,7 +82,9 @@ import Testing
     }
 
     @Test func thePageListsEveryEntryAndEscapesIDs() {
-        let entries = [entry(-30, "published"), entry(-9, "alert_late", alert: true), entry(20, "pending", event: "end")]
+        let entries = [
+            entry(-30, "published"), entry(-9, "alert_late", alert: true), entry(20, "pending", event: "end"),
+        ]
         let html: String = TimelineSection(row: KeyRow(key(entries), node: ""), now: Self.now).body.text
         for part in ["&lt;b&gt;~30</bdi></a>", "<mark>published silently", "The end", "in 20 min"] {
             #expect(html.contains(part))
