@@ -9,7 +9,7 @@ package final class EventLayer {
     package let keys: KeyStore
     package let writer: KeyWriter
     package let tokens: UpdateTokens
-    package let idleEnds: IdleEnds = IdleEnds()
+    package let timers: KeyTimers = KeyTimers()
     package let timelines: Timelines
     package let mutes: MuteFilter
     package let envelopes: CardEnvelopes = CardEnvelopes()
@@ -30,7 +30,7 @@ package final class EventLayer {
     package init(context: OwnerContext, registry: DeviceRegistry, admission: AdmissionSettings) {
         keys = KeyStore(context: context)
         writer = keys.writer
-        timelines = Timelines(context: context, timers: idleEnds)
+        timelines = Timelines(context: context, timers: timers)
         tokens = UpdateTokens(context: context, registry: registry)
         mutes = MuteFilter(registry: registry)
         signOutEnds = SignOutEnds(context: context, envelopes: envelopes)
@@ -53,7 +53,7 @@ package final class EventLayer {
         tokenLoader = TokenLoader(
             context: context, keys: keys, tokens: tokens, settler: settler, rejections: rejections)
         recovery = KeyRecovery(
-            context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, idleEnds: idleEnds,
+            context: context, keys: keys, monitor: monitor, scheduler: scheduler, handoff: handoff, timers: timers,
             timelines: timelines, repeats: repeats)
     }
 
@@ -68,7 +68,7 @@ package final class EventLayer {
     package func vacate(_ keyState: KeyState) {
         scheduler.remove(keyState)
         monitor.remove(keyState)
-        idleEnds.remove(keyState)
+        timers.remove(keyState)
         mutes.setTopics([], of: keyState)
         settler.unwatchExpiry(of: keyState)
         keys.remove(keyState)

@@ -108,7 +108,7 @@ package struct CardImporter {
             events.writer.touchRecord(keyState)
             events.writer.touchSettlement(keyState)
         }
-        events.idleEnds.watch(loaded: keyState, now: now)
+        events.timers.watch(loaded: keyState, now: now)
         request.loadedAt = now.wallMilliseconds
         keyState.noteUse(stored: request.dueAt)
         records.store(request)

@@ -132,7 +132,7 @@ package struct ScheduleEditor {
         event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: time))
         guard request.keyState.newest === event else { return }
         events.writer.touchRecord(request.keyState)
-        events.idleEnds.watch(request.keyState)
+        events.timers.watch(request.keyState)
     }
 
     // MARK: Replacing

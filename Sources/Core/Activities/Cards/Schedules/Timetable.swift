@@ -82,7 +82,7 @@ final class Timetable {
         else { return }
         keyState.setIdleEnd(atSeconds: max(former / 1_000, (time + 999) / 1_000 + idle))
         events.writer.touchRecord(keyState)
-        events.idleEnds.watch(keyState)
+        events.timers.watch(keyState)
     }
 
     private func contains(_ request: StartRequest) -> Bool {

@@ -12,9 +12,9 @@ package import Wire
 /// without the other, and an entry is published at most once.
 package final class Timelines {
     private let context: OwnerContext
-    private let timers: IdleEnds
+    private let timers: KeyTimers
 
-    init(context: OwnerContext, timers: IdleEnds) { (self.context, self.timers) = (context, timers) }
+    init(context: OwnerContext, timers: KeyTimers) { (self.context, self.timers) = (context, timers) }
 
     private var now: Int64 { context.now.wallMilliseconds }
 

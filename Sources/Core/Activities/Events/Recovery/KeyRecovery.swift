@@ -18,20 +18,20 @@ package final class KeyRecovery {
     private let monitor: DeliveryMonitor
     private let scheduler: SendScheduler
     private let handoff: EventHandoff
-    private let idleEnds: IdleEnds
+    private let timers: KeyTimers
     private let timelines: Timelines
     private let repeats: PriorityRepeats
 
     init(
         context: OwnerContext, keys: KeyStore, monitor: DeliveryMonitor, scheduler: SendScheduler,
-        handoff: EventHandoff, idleEnds: IdleEnds, timelines: Timelines, repeats: PriorityRepeats
+        handoff: EventHandoff, timers: KeyTimers, timelines: Timelines, repeats: PriorityRepeats
     ) {
         self.context = context
         self.keys = keys
         self.monitor = monitor
         self.scheduler = scheduler
         self.handoff = handoff
-        self.idleEnds = idleEnds
+        self.timers = timers
         self.timelines = timelines
         self.repeats = repeats
     }
@@ -88,7 +88,7 @@ package final class KeyRecovery {
         }
         monitor.noteTokensBehind(keyState)
         monitor.noteChannelBehind(keyState)
-        idleEnds.watch(loaded: keyState, now: now)
+        timers.watch(loaded: keyState, now: now)
         repeats.noteAdoption(of: keyState)
         scheduler.requestTurn(keyState)
     }

@@ -152,9 +152,9 @@ package final class Publisher {
 
     /// Publishes the timeline entries and automatic ends that are due. A key that takes no event now is retried.
     package func publishDue() {
-        for keyState in events.idleEnds.takeDue(now: now, atMost: Self.timersPerTurn) {
+        for keyState in events.timers.takeDue(now: now, atMost: Self.timersPerTurn) {
             let pause: Int64 = keyState.hasPendingEntry ? publishEntry(of: keyState) : endIdle(keyState)
-            events.idleEnds.watch(keyState, notBefore: now.wallMilliseconds + pause)
+            events.timers.watch(keyState, notBefore: now.wallMilliseconds + pause)
         }
     }
 
@@ -190,7 +190,7 @@ package final class Publisher {
             keyState.setIdleEnd(atSeconds: seconds)
             events.writer.touchRecord(keyState)
         }
-        events.idleEnds.watch(keyState)
+        events.timers.watch(keyState)
     }
 
     private func accept(_ event: PublishInput, _ keyState: KeyState, instance: UInt32) -> Acknowledgement {

@@ -7,7 +7,7 @@ import Wire
 
 /// One timer for each key, for its next timeline entry or else its `end_after_idle_s`. Rows store both times, so every
 /// owner can set the timer.
-package final class IdleEnds {
+package final class KeyTimers {
     /// How long a loaded key waits at most for events that producers could not publish while it had no owner.
     private static let graceMilliseconds: Int64 = 60_000
 
