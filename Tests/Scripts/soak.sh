@@ -6,7 +6,7 @@
 #   --seeds N     how many seeds
 #   --first N     the first seed, to repeat a run; else it is new each time
 #   --stories N   instead, so many generated stories of phones and their cards
-#   --scenarios   instead, the long scenarios on real nodes: faults, sabotage, load, Kubernetes and the Debian package
+#   --scenarios   instead, the long scenarios on real nodes: faults, sabotage, load, retention, Kubernetes and packaging
 # CARILLON_BINARY names the program, otherwise a release build is made.
 source "$(dirname "${BASH_SOURCE[0]}")/../../Deploy/install.sh"
 
