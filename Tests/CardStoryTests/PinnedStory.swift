@@ -147,6 +147,13 @@ struct PinnedStory {
             \((1...6).map { "a\($0) updates hourly for 9 h" }.joined(separator: ";")); after 9 h, a1 ends
             """),
         PinnedStory(
+            "a new owner knows that an end has made room on a full phone", on: ["iOS 17"],
+            """
+            \(aliceFollows); \((1...5).map { "a\($0) starts for user alice" }.joined(separator: ";"))
+            a1 is restarted for alice; after 30 ms, a node hands off
+            a2 is ended for alice; after 30 ms, a node hands off; a6 starts for user alice
+            """),
+        PinnedStory(
             "muting counts towards the hourly limit", on: ["iOS 18"],
             "\(aliceFollows); a1 starts for topic red;"
                 + String(repeating: "phone 0 mutes red; phone 0 unmutes red;", count: 6)),

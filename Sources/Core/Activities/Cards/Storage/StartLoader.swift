@@ -183,7 +183,11 @@ struct StartLoader {
 
     /// A record's own row has no marks, so they follow from its state.
     private static func status(of start: DeviceStart) -> StoredStatus {
-        let marks = CardMarks(rawValue: start.state.impliedMarks)
+        var marks = CardMarks(rawValue: start.state.impliedMarks)
+        // Most retired cards had a token, and a full phone's next start would otherwise wait for the app.
+        if let card = start.card?.card, card.isRetired, card.generation > 0, !card.isOnChannel {
+            if start.state == .pending || start.state == .ended { marks.insert(.tokenReported) }
+        }
         return StoredStatus(
             state: start.state, marks: marks, reason: start.reason, since: start.sinceMilliseconds)
     }
