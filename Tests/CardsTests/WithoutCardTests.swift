@@ -29,6 +29,10 @@ import Wire
             $0.apply(.restarted)
         }
         row("the app has started it", CardDecision(.adopt, .shown)) { $0.seen.startedItself = true }
+        row("but a later list lacks it", alerting) {
+            ($0.seen.startedItself, $0.seen.tokenSince) = (true, now - hour)
+            $0.list([:])
+        }
     }
 
     @Test func aPausedStartIsRetried() {

@@ -15,7 +15,7 @@ extension CardRules {
             let failure: StartFailure? = awaitsRoom ? nil : sent.phase.failure
             return .wait(hasActivitiesOff ? .activitiesOff : failure?.reason ?? .tooLate)
         }
-        if seen.startedItself { return CardDecision(.adopt, .shown) }
+        if seen.startedItself, !lacksOwnCard { return CardDecision(.adopt, .shown) }
         if let obstacle, wanted.isFirstPass || obstacle != sent.phase.failure, !keepsWaitingForRoom {
             return CardDecision(.fail(obstacle), obstacle.reason)
         }
@@ -32,6 +32,11 @@ extension CardRules {
 
     /// A card that waits for room keeps that record, and its fallbacks, while the hourly limit holds it back.
     var keepsWaitingForRoom: Bool { awaitsRoom && obstacle == .limited }
+
+    /// Whether a list has shown that the card of the update token is gone.
+    private var lacksOwnCard: Bool {
+        Sighting(CardRecord(.showing(.token), card: Card(sentAt: seen.tokenSince ?? now)), seen) == .missing
+    }
 
     private var awaitsRoom: Bool { sent.phase.failure == .phoneFull }
     private var startAge: Int64 { now - wanted.dueAt }
