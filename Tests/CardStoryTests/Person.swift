@@ -29,6 +29,8 @@ final class Person {
     private(set) var swiped: Set<Int> = []
     /// Matches for which the story allows both, such as a swiped one after a new installation.
     private var open: Set<Int> = []
+    /// Matches whose topic was ended, while the server may not know that. It then ignores a swipe of the ended card.
+    private var ending: Set<Int> = []
 
     var audiences: Set<Audience> { Set(topics.map(Audience.topic) + (user.map { [.user($0)] } ?? [])) }
 
@@ -64,7 +66,7 @@ final class Person {
 
     func settle(at time: Int64) {
         (settledSince, knownSince) = (settledSince ?? time, knownSince ?? time)
-        (possibleAudiences, leftTopics) = (audiences, [])
+        (possibleAudiences, leftTopics, ending) = (audiences, [], [])
     }
 
     /// Call it when a start becomes due, and when a topic is left.
@@ -82,13 +84,13 @@ final class Person {
         leftTopics.remove(.topic(topic))
         for match in matches where match.starts.contains(where: { $0.audience == .topic(topic) }) {
             if match.starts.count == 1 { kept.remove(match.number) }
-            if swiped.contains(match.number) { leaveOpen(match.number) }
+            if swiped.contains(match.number) { leaveOpen(match.number) } else { ending.insert(match.number) }
         }
     }
 
     func swipe(_ match: Int) {
         swiped.insert(match)
-        open.remove(match)
+        if ending.contains(match) { open.insert(match) } else { open.remove(match) }
     }
 
     func restart(_ match: Int) { swiped.remove(match) }
