@@ -10,7 +10,9 @@ extension World {
     // MARK: Requests
 
     mutating func arrive(_ push: PushUnderWay) {
-        guard appleWeather.isReached(by: push.node, at: time) || push.losesResponse else { return }
+        guard appleWeather.isReached(by: push.node, at: time) || push.losesResponse else {
+            return traceLoss(of: push, "an outage")
+        }
         checkCeiling(push)
         let isChannel = push.destination.kind == .channel
         guard !isChannel || !checks.channels.isForeign(push.destination.address) else {
@@ -20,7 +22,10 @@ extension World {
         var push = push
         push.isReset = appleWeather.resetsUntil > time
         // The node does not learn whether its request was carried out.
-        if push.isReset, dice.chance(perMille: 500) { return reset(push) }
+        if push.isReset, dice.chance(perMille: 500) {
+            traceLoss(of: push, "a reset")
+            return reset(push)
+        }
         guard !isThrottled(push.destination) else { return refuse(push, 429, "TooManyRequests") }
         guard !isPutOff(push.destination) else { return refuse(push, 503, "ServiceUnavailable") }
         if story?.isUnavailable(String(decoding: push.destination.address, as: UTF8.self)) == true {
@@ -43,6 +48,7 @@ extension World {
         if push.destination.kind == .startToken || push.destination.kind == .ordinaryToken {
             scheme.startsSufferedAt.append(time)
         }
+        traceLoss(of: push, "a connection that \(sickness)")
         switch sickness {
         case .swallows: break
         case .responds500: refuse(push, 500, "InternalServerError")
@@ -50,6 +56,11 @@ extension World {
         case .refuses:
             respondToPush(push, .reset(connection: push.appleConnection, stream: push.stream, isRefused: true))
         }
+    }
+
+    private func traceLoss(of push: PushUnderWay, _ cause: @autoclosure () -> String) {
+        var address: String { String(decoding: push.destination.address.prefix(8), as: UTF8.self) }
+        trace(nodes[push.node], "loses to \(cause()): \(address) \(String(decoding: push.body, as: UTF8.self))")
     }
 
     private mutating func refuse(_ push: PushUnderWay, _ status: Int, _ reason: String) {
