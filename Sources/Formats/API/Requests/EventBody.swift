@@ -20,14 +20,12 @@ package enum EventBody {
     /// Whether the body of a single event is `{"payload":…,"timeline":…}` instead of the payload, which has `aps`.
     static func isWrapped(_ body: [UInt8]) -> Bool {
         if body.starts(with: #"{"aps""#.utf8) { return false }
-        var (hasAps, hasWrapperField): (Bool, Bool) = (false, false)
+        var (hasAps, hasTimeline): (Bool, Bool) = (false, false)
         try? JSONScanner.forEachMember(body.span, limits: JSONLimits(bytesMax: bytesMax)) { member in
             if member.isNamed("aps", in: body.span) { hasAps = true }
-            if member.isNamed("payload", in: body.span) || member.isNamed("timeline", in: body.span) {
-                hasWrapperField = true
-            }
+            if member.isNamed("timeline", in: body.span) { hasTimeline = true }
         }
-        return hasWrapperField && !hasAps
+        return hasTimeline && !hasAps
     }
 
     /// Copies the `known` fields and the timeline into the header, and returns the payload frames, byte for byte.
