@@ -36,6 +36,10 @@ import Wire
         return site.send(.publish(event)).acknowledgements.map(\.isRepeated)
     }
 
+    private mutating func register(_ token: String) {
+        site.send(.register(RegisterInput(origin: 1, key: CoreDriver.activity(), destination: CoreDriver.token(token))))
+    }
+
     private mutating func advance(to minute: Int64) {
         site.wait(Self.time(minute) - site.driver.now.wallMilliseconds)
         site.run()
@@ -96,29 +100,29 @@ import Wire
 
     @Test(arguments: Disaster.allCases, [EventKind.update, .end])
     mutating func aScheduledEventIsKeptWithoutTheStateBeforeIt(disaster: Disaster, kind: EventKind) throws {
-        site.reportToken(of: "aa")
+        register("0a")
         site.publish(Stadium.event("now"))
         site.run()
         schedule(Stadium.event("later", kind), at: 20)
         try suffer(disaster, until: 10)
-        site.reportToken(of: "bb")
+        register("0b")
         site.run()
         #expect(site.arrived.isEmpty && lost.isEmpty)
         advance(to: 20)
-        #expect(site.arrived.map(\.address).sorted() == ["taa", "tbb"])
+        #expect(site.arrived.map(\.address).sorted() == ["0a", "0b"])
         #expect(site.arrived.allSatisfy { $0.has("state-later") })
     }
 
     @Test(arguments: Disaster.allCases, [EventKind.update, .end])
     mutating func anEventThatFellDueIsNamed(disaster: Disaster, kind: EventKind) throws {
-        site.reportToken(of: "aa")
+        register("0a")
         schedule(Stadium.event("due", kind), at: 5)
         try suffer(disaster, until: 10)
         #expect(site.arrived.isEmpty && lost == ["\(kind.name) due"])
         if disaster == .backup { #expect(named == ["lost due"]) }
         #expect(schedule(Stadium.event("due", kind), at: 5) == [false])
         site.run()
-        #expect(site.arrived.map(\.address) == ["taa"] && lost.isEmpty)
+        #expect(site.arrived.map(\.address) == ["0a"] && lost.isEmpty)
     }
 
     /// Publishes an update with entries at these minutes. Returns whether it was a repeat.
@@ -132,7 +136,7 @@ import Wire
     }
 
     @Test(arguments: Disaster.allCases) mutating func aTimelineKeepsItsFutureEntries(disaster: Disaster) throws {
-        site.reportToken(of: "aa")
+        register("0a")
         plan("t", at: [5, 20])
         try suffer(disaster, until: 10)
         #expect(site.arrived.isEmpty && lost == ["timeline t~1"])
@@ -145,7 +149,7 @@ import Wire
     }
 
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
-        site.reportToken(of: "aa")
+        register("0a")
         plan("t", at: [5])
         site.wait(Self.time(5) - site.driver.now.wallMilliseconds)
         site.send(.report([]))
@@ -156,7 +160,7 @@ import Wire
 
     @Test(arguments: [[], [20]] as [[Int64]])
     mutating func aChangedTimelineStandsAgainstAnOlderFile(minutes: [Int64]) throws {
-        site.reportToken(of: "aa")
+        register("0a")
         plan("old", at: [5])
         let lines: [[UInt8]] = try site.export()
         plan("new", at: minutes)

@@ -56,8 +56,7 @@ enum ShardRecoverCommand {
             return .unhealthy
         }
         program.console.say("Recovery complete: \(Self.count(shards.count)) available with the remaining data.")
-        let readable: Set<Int64> = Set(0..<Int64(Shard.count)).subtracting(unserved.subtracting(shards))
-        lost = reportPlans(in: shard == nil ? readable : shards, program, invocation)
+        lost = reportPlans(program, invocation)
         program.console.say(
             "Next: register the tokens of running activities again, republish their latest states, and replace or "
                 + "remove the lost nodes (carillon node remove).")
@@ -72,43 +71,31 @@ enum ShardRecoverCommand {
         return .array(groups)
     }
 
-    /// Says what has become of the plans in these shards, and returns the lost ones.
-    private static func reportPlans(in shards: Set<Int64>, _ program: Program, _ invocation: Invocation) -> PlanList {
+    /// Says what has become of the plans, and returns the lost ones. A listing needs every shard to be available.
+    private static func reportPlans(_ program: Program, _ invocation: Invocation) -> PlanList {
         program.console.say(
             "Plans that are not due yet were kept, as the remaining replicas had them. Check them with carillon "
                 + "activity list --status scheduled, and publish any that are missing again.")
-        var lost: PlanList = PlanList()
         do throws(Fault) {
+            let circle = try NodeCircle(program, invocation, asksAll: true)
+            defer { circle.close() }
+            let responses = circle.ask(.shards(of: nil))
+            guard ShardView(responses, try responses.documents())?.stuck?.isEmpty != false else {
+                throw Fault(.shardMoves)
+            }
             let apps: [String] = try program.appNames(invocation)
-            let order: [UInt16] = shards.map { UInt16($0) }.filter { $0 < Shard.count }.sorted()
-            lost = try program.ask(invocation) { client throws(Refusal) in
-                try await lostPlans(of: apps, in: order, client)
+            let lost: PlanList = try program.ask(invocation) { client throws(Refusal) in
+                try await PlanList(lostIn: apps, client)
             }
             if lost.isEmpty { program.console.say("No stored plan fell due in the meantime.") }
             lost.show(on: program.console)
+            return lost
         } catch {
             program.console.say(
-                "The lost plans could not be listed (\(error.code.slug)). Run carillon activity list --status lost.")
+                "The lost plans cannot be listed yet (\(error.code.slug)). Once all shards are available, run carillon "
+                    + "activity list --status lost.")
+            return PlanList()
         }
-        return lost
-    }
-
-    /// Skips other shards, which may still be stuck.
-    private static func lostPlans(
-        of apps: [String], in shards: [UInt16], _ client: CarillonProducer
-    ) async throws(Refusal) -> PlanList {
-        var lost: PlanList = PlanList()
-        for app in apps {
-            var cursor: ActivityListing.Cursor = ActivityListing.Cursor(shard: 0)
-            while let shard = shards.first(where: { $0 >= cursor.shard }) {
-                cursor = max(cursor, ActivityListing.Cursor(shard: shard))
-                let page: ActivityList = try await client.activities(
-                    app: app, status: .lost, cursor: cursor.text, limit: DeviceRequest.pageMax)
-                for entry in page.activities { lost.add(lostOf: entry, app: app) }
-                cursor = page.next.flatMap { ActivityListing.Cursor($0) } ?? .end
-            }
-        }
-        return lost
     }
 
     /// Waits until each shard in question is stuck or was seen served, and returns those that were not seen served. A

@@ -1,3 +1,4 @@
+internal import CarillonClient
 internal import CarillonTerminal
 internal import Codes
 internal import LiveActivity
@@ -19,6 +20,21 @@ struct PlanList: Sendable {
     private(set) var unnamedCount: Int = 0
     private var isLost: [Row: Bool] = [:]
 
+    init() {}
+
+    /// Lists what the cluster has lost.
+    init(lostIn apps: [String], _ client: CarillonProducer) async throws(Refusal) {
+        for app in apps {
+            var cursor: String?
+            repeat {
+                let page: ActivityList = try await client.activities(
+                    app: app, status: .lost, cursor: cursor, limit: DeviceRequest.pageMax)
+                for entry in page.activities { add(lostOf: entry, app: app) }
+                cursor = page.next
+            } while cursor != nil
+        }
+    }
+
     var isEmpty: Bool { isLost.isEmpty }
 
     /// A plan that is named more than once, as by the parts of a split activity, is lost if any part has lost it.
@@ -27,7 +43,7 @@ struct PlanList: Sendable {
         isLost[row] = imported.isLost || isLost[row] == true
     }
 
-    mutating func add(lostOf entry: ActivityList.Entry, app: String) {
+    private mutating func add(lostOf entry: ActivityList.Entry, app: String) {
         for plan in entry.lost {
             isLost[Row(app: app, name: entry.activity, isChannel: entry.isChannel, plan: plan)] = true
         }
