@@ -113,8 +113,9 @@ package struct CardRequests {
         let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
         // A user's restart lifts the end for devices without a record too, so those need none.
         let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.place(of: facts.name) != nil)
-        // The card then returns when the device follows its topic again.
-        let wasRefused: Bool = facts.sent.phase.isClosed && facts.sent.card != nil
+        // The card then returns when the device follows its topic again. Until then, no list changes its record.
+        var wasRefused: Bool = facts.sent.phase.isClosed && facts.sent.card != nil
+        if facts.sent.phase.mayHaveCard, case .closed = Sighting(facts.sent, facts.seen) { wasRefused = true }
         guard isReachable || needsRecord || wasRefused, !isRevoked || !input.producer.isOfPhones else { return false }
         editor.apply(.restarted, at: place(of: facts, in: plan), in: plan)
         return isReachable
