@@ -128,10 +128,11 @@ import Wire
     @Test func bothWaitForEveryMember() throws {
         var replacing = try event(nil, Self.start)
         replacing.replace = true
-        for publish in [try event([entry(600)]), try event([]), replacing] {
-            let node = LoneNode()
-            let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
-            _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        let node = LoneNode()
+        let scores = Visitor(user: "scores", credential: "scores#key", role: .producer)
+        _ = node.take(.hello(Hello(sequence: 1, client: "test")), scores)
+        for (index, var publish) in [replacing, try event([entry(600)]), try event([])].enumerated() {
+            publish.id = try #require(EventID("e\(index)"))
             #expect(node.take(beforeUpgrade: .publish(publish), level: .release04) == ["1/2 upgrade-incomplete"])
             #expect(node.take(beforeUpgrade: .publish(publish), level: .release05) == ["1/2 ack"])
         }
