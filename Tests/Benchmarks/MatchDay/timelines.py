@@ -32,11 +32,11 @@ PROBE_PAUSE_SECONDS = 0.1
 
 
 class Parking:
-    """Activities with one token each, on three nodes. A round is one update to each, which its serials identify."""
+    """Activities with one token each. A round is one update to each, which its serials identify."""
 
-    def __init__(self, stack: contextlib.ExitStack, binary: Path, count: int) -> None:
+    def __init__(self, stack: contextlib.ExitStack, binary: Path, count: int, nodes: int) -> None:
         self._apns: MockAPNs = MockAPNs(stack)
-        self.nodes: Nodes = Nodes(stack, binary, self._apns, {})
+        self.nodes: Nodes = Nodes(stack, binary, self._apns, {}, nodes)
         self.nodes.wait_until_balanced()
         self.longest_query: float = 0
         self._producer: Producer = Producer(stack, self.nodes)
@@ -124,14 +124,16 @@ def measure(parking: Parking, count: int, report: Report) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="Deploy/bench.sh timelines", description=__doc__)
     parser.add_argument("--activities", type=int, default=100_000, help="100 to 140,000 (default: 100,000)")
-    count = parser.parse_args().activities
+    parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="the size of the cluster (default: 3)")
+    arguments = parser.parse_args()
+    count = arguments.activities
     if not 100 <= count <= 140_000:
         parser.error("--activities must be 100 to 140,000")
     if not os.access(os.environ.get("CARILLON_BINARY", ""), os.X_OK):
         parser.error("CARILLON_BINARY must name an executable")
     report = Report()
     with contextlib.ExitStack() as stack:
-        measure(Parking(stack, Path(os.environ["CARILLON_BINARY"]), count), count, report)
+        measure(Parking(stack, Path(os.environ["CARILLON_BINARY"]), count, arguments.nodes), count, report)
     report.show()
     return 0 if report.all_met else 1
 
