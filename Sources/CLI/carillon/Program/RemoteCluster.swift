@@ -83,7 +83,7 @@ struct RemoteCluster: Sendable {
                 let response = try await endpoint.post(body, timeoutMilliseconds: deadline - Clock.bootMilliseconds())
                 let reply = try decode(response)
                 guard case .nack(let nack) = reply else { return reply }
-                refusal = Refusal(nack)
+                refusal = Self.explain(nack, of: message)
             } catch {
                 guard error.code != .noAnswer || Clock.bootMilliseconds() < deadline - Self.retryMilliseconds else {
                     // The last attempt had only the time that was left, so an earlier refusal says more. An event is
@@ -100,6 +100,16 @@ struct RemoteCluster: Sendable {
             else { throw refusal }
             do { try await Task.sleep(for: .milliseconds(wait)) } catch { throw refusal }
         }
+    }
+
+    /// Without a session there are no capabilities, so a node that predates timelines shows only by its refusal.
+    static func explain(_ nack: Nack, of message: ProducerMessage) -> Refusal {
+        guard case .publish(let event) = message, event.timeline != nil || event.replace else { return Refusal(nack) }
+        let isUnknownField: Bool = nack.known == .badField && nack.text.contains("`\(nack.field)`: unknown field")
+        guard isUnknownField || nack.known == .malformed && nack.text.contains("no payload frame") else {
+            return Refusal(nack)
+        }
+        return Refusal(Fault(.unsupportedVersion, "this node supports neither timelines nor `replace`; upgrade it"))
     }
 
     private func decode(_ response: HTTPEndpoint.Response) throws(Fault) -> GatewayMessage {
