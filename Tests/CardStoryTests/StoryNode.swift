@@ -64,7 +64,7 @@ import Wire
         if hasSettled { return true }
         let cores = members.compactMap(\.core)
         guard cores.count == members.count, cores.allSatisfy(\.owner.knowsDevices),
-            cores.allSatisfy({ $0.run?.failover.hasWork == false }),
+            cores.allSatisfy({ $0.run?.loader.activated.isEmpty == true }),
             cores.contains(where: { $0.run?.leadership.coordinator?.isAtRest == true }),
             Set(cores.map(\.state.placement.version)).count == 1
         else { return false }
