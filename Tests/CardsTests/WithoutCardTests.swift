@@ -164,6 +164,7 @@ import Wire
         row("a card that was restarted since", false)
         row("signed out", true) { $0.apply(.signedOut) }
         row("and then restarted", false) { for event in [CardEvent.signedOut, .restarted] { $0.apply(event) } }
+        decisions(row.usual)("which is recorded", .record(.revoked(.user), .endedByProducer)) { $0.apply(.signedOut) }
         row("waiting for room", false) { $0.apply(.dropped) }
         row("signed out while it waited", true) {
             $0.apply(.dropped)

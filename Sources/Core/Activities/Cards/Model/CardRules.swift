@@ -24,6 +24,8 @@ struct CardRules {
 
     /// The decision about the card itself, whether the activity has ended or not.
     func decideApartFromEnd() -> CardDecision {
+        // The registry forgets a sign-out, so the record has to remember that the end covers it.
+        if isRevoked, !sent.phase.isRevoked, sent.card != nil { return .record(.revoked(.user), .endedByProducer) }
         if isRevoked { return .wait(.endedByProducer) }
         if sent.phase == .sending || isStartInLane { return .wait(.starting, until: now + 1_000) }
         var decision: CardDecision =
