@@ -10,7 +10,7 @@
     private let app: StoryApp
     private let backend: StoryBackend
     private let wakesForChannels: Bool
-    /// The matches whose cards went without the app running since, and when those cards began.
+    /// The matches whose cards went without the app running since, and from when that can be misread.
     private var unobserved: [Int: Int64] = [:]
     /// The cards whose tokens the backend has registered for the user in the phone's last step.
     private var mergedCards: [Handset.Card] = []
@@ -64,9 +64,7 @@
 
     /// A swipe looks like the eight-hour limit once the card would have reached it.
     private func noteAppRuns() {
-        for (match, startedAt) in unobserved where timeline.now > startedAt + Handset.lifetime - 10 * Time.minute {
-            excuseUnobserved(match)
-        }
+        for (match, time) in unobserved where timeline.now > time { excuseUnobserved(match) }
         if hasFormerName { inspector.starts.forget() }
         (unobserved, hasFormerName) = ([:], false)
     }
@@ -156,9 +154,10 @@
         inspector.disturb(isChoice: true)
         handset.remove(card)
         person.swipe(match.number)
-        if let token = card.token { inspector.noteSwipe(of: match, token: token) }
         if !isClear || app.hasNewSession { person.leaveOpen(match.number) }
-        unobserved[match.number] = card.startedAt
+        // On a full phone, the server ends a card with a token when its renewal is due, which looks like a swipe too.
+        let isEndedEarly = card.token != nil && inspector.starts.wasListedFull
+        unobserved[match.number] = card.startedAt + (isEndedEarly ? 449 : 470) * Time.minute
         // A card that the app has never seen looks like a start that never arrived.
         if card.seenAt == nil { excuseUnobserved(match.number) }
         if app.process?.isAwake == true { noteAppRuns() }

@@ -11,8 +11,6 @@
     private var held: [Int: ShownCard.Link] = [:]
     /// When the phone made the last report that has had time to take effect.
     private var settledReportAt: Int64 = 0
-    /// The matches of the cards that were swiped away, by update token.
-    private var swiped: [String: Int] = [:]
 
     init(_ timeline: Timeline, _ screen: any Screen, _ person: Person, nodeCount: Int) {
         (self.timeline, self.screen, self.person) = (timeline, screen, person)
@@ -36,8 +34,6 @@
         alerts.release(match)
         starts.allowOne(of: match)
     }
-
-    func noteSwipe(of match: Match, token: String) { swiped[token] = match.number }
 
     /// Call it before the person signs in.
     func noteSignIn(_ user: String) {
@@ -76,16 +72,6 @@
     func noteHandoff() { reasons.ownerChangedAt = timeline.now }
 
     func checkAccepted(_ push: Push, among matches: [Match]) {
-        // An unreported swipe looks like the end with which a full phone's card makes room for its successor.
-        if push.content.event == "end", starts.wasListedFull, person.knownSince == nil,
-            let match = swiped[push.address]
-        {
-            referee.grant(.unobserved, for: match, until: .at(.max))
-        }
-        let numbers = [push.content.state?.number, push.alert?.split(separator: " ").last.flatMap { Int($0) }]
-        for number in numbers.compactMap(\.self) where matches.contains(where: { $0.withheld.contains(number) }) {
-            referee.fail("is sent entry \(number), which is not due or was withdrawn")
-        }
         alerts.checkAccepted(push)
         starts.checkAccepted(push, among: matches)
     }
