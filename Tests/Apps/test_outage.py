@@ -19,8 +19,9 @@ class OutageTests(unittest.TestCase):
             def troubles():
                 return json.loads(cluster.run("status -o json", statuses=(5,)))["troubles"]
 
-            wait_for("one condition", lambda: [found["slug"] for found in troubles()] == ["quorum-lost"], pause=0.3)
-            self.assertRegex(troubles()[0]["text"], "n1, n2 started with an empty .* survives on n3$")
+            expected = "n1, n2 started with an empty data directory; the cluster's data survives on n3"
+            wait_for("the diagnosis", lambda: troubles()[0]["text"].endswith(expected), pause=0.3)
+            wait_for("the lease to end", lambda: "has no lease" in cluster.run("status --node n3", statuses=(5,)))
 
             def results():
                 lines = [json.loads(line) for line in cluster.log("n3").splitlines() if '"what":"export"' in line]

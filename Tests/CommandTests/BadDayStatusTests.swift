@@ -1,4 +1,5 @@
 import CarillonOverview
+import CarillonTerminal
 import Codes
 import LiveActivity
 import Testing
@@ -37,13 +38,16 @@ import Testing
     }
 
     /// A cluster without a coordinator. The `empty` nodes have new IDs, which the others may not have met yet.
-    private func leaderless(empty: [String], haveMet: Bool = true, stopped: [String] = []) -> ClusterHealth {
-        let missing: JSONValue = [SampleResponses.condition(.coordinatorMissing, about: "", "there is no coordinator")]
+    private func leaderless(empty: [String], haveMet: Bool = true, stopped: [String] = []) -> ClusterText {
+        let missing: JSONValue = [
+            SampleResponses.condition(.coordinatorMissing, about: "", "there is no coordinator"),
+            SampleResponses.condition(.nodeStranded, about: "n3", "n3 cannot replicate its writes"),
+        ]
         let newcomers: [JSONValue] = (haveMet ? empty : []).map { name in
             SampleResponses.member(name).with("id", value: .string(name)).with("is_voter", value: false)
         }
         let members: JSONValue = .array(SampleResponses.names.map(SampleResponses.member) + newcomers)
-        return ClusterHealth(
+        return ClusterText(
             SampleResponses.status { name, well in
                 guard !stopped.contains(name) else { return JSONValue?.none }
                 let document = well.with("cluster", "coordinator", value: .null).with("members", value: members)
@@ -56,7 +60,10 @@ import Testing
     @Test(arguments: [true, false]) func aLostQuorumNamesTheEmptyVotersAndTheSurvivor(haveMet: Bool) {
         let expected =
             "the quorum is lost: n1, n2 started with an empty data directory; the cluster's data survives on n3"
-        #expect(leaderless(empty: ["n1", "n2"], haveMet: haveMet).reasons == [expected])
+        let text = leaderless(empty: ["n1", "n2"], haveMet: haveMet)
+        #expect(text.health.reasons == [expected])
+        let rows = text.text(wide: false, painter: Painter(isOn: false)).split(separator: "\n")
+        #expect(!haveMet || rows.contains { $0.hasPrefix("n1") && $0.contains("learner") }, "\(rows)")
     }
 
     @Test func noRecoveryIsAdvisedWhileAnElectionCanSucceed() {
@@ -64,8 +71,8 @@ import Testing
             leaderless(empty: []), leaderless(empty: ["n1"]), leaderless(empty: ["n1"], stopped: ["n2"]),
             leaderless(empty: SampleResponses.names),
         ]
-        for health in waiting {
-            let codes = health.conditions.map(\.code)
+        for text in waiting {
+            let codes = text.health.conditions.map(\.code)
             #expect(codes.contains(.coordinatorMissing) && !codes.contains(.copiesMissing), "\(codes)")
         }
     }

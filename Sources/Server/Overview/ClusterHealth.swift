@@ -248,10 +248,14 @@ public struct ClusterHealth: Sendable {
         conditions.removeAll { $0.code == .shardsUnserved }
     }
 
-    /// Reports a lost quorum instead of the conditions whose advice is to start nodes or to wait.
+    /// Reports a lost quorum instead of the conditions whose advice cannot help.
     private mutating func checkQuorum(_ responses: [NodeResponse]) {
         guard let lost = LostQuorum.condition(responses) else { return }
-        let results: [Code] = [.coordinatorMissing, .clusterUnmade, .leaseMissing, .shardsUnserved, .copiesMissing]
+        // A survivor cannot reach the voters' former identities, which looks like a fault of the network.
+        let results: [Code] = [
+            .coordinatorMissing, .clusterUnmade, .leaseMissing, .shardsUnserved, .copiesMissing, .nodeStranded,
+            .linkSick, .linkMissing,
+        ]
         conditions = [lost] + conditions.filter { !results.contains($0.code) }
     }
 

@@ -155,7 +155,9 @@ struct ClusterText {
             return [.init(response.name), .init("no response", .red)]
         }
         let cluster = document["cluster"]
-        let own = document["members"]?.array?.first { $0["name"]?.string == response.name }
+        // After the loss of its disk, a node also lists its former identity.
+        let namesakes: [JSONValue] = document["members"]?.array?.filter { $0["name"]?.string == response.name } ?? []
+        let own = namesakes.first { $0["id"]?.string == cluster?["node"]?["id"]?.string } ?? namesakes.first
         func metric(_ name: String) -> Table.Cell {
             .init(document["shards"]?[name]?.integer.map { Humanised.count($0) } ?? "")
         }
