@@ -2,7 +2,6 @@
 
 import json
 import threading
-import time
 from datetime import UTC, datetime, timedelta, timezone
 
 import zmq
@@ -53,7 +52,7 @@ class Timelines(Case):
         client.update(name, {"step": 2}, timeline=[reminder, at(later, {"step": 9}, end=True)])
         self.shows(phone, android, {"step": 3, "eta": 1790000000 - 978307200})
         self.assertGreaterEqual(client.state(name).stored_at_ms, int(due.timestamp() * 1000))
-        self.assertAlmostEqual(nodes.card(phone)["stale_at_ms"] / 1000, time.time() + 600, delta=90)
+        self.assertAlmostEqual(nodes.card(phone)["stale_at_ms"] / 1000, later.timestamp() + 600, delta=1)
         self.assertEqual((nodes.card(phone)["rings"], results(client, name)), (2, ["published", "pending"]))
 
         client.update(name, {"step": 4}, timeline=[])
