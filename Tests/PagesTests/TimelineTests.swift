@@ -81,6 +81,11 @@ import Testing
         #expect(KeyListPage.state(of: KeyRow(key, node: "")).plain == "end scheduled (2027-01-15 09:00:00 UTC)")
     }
 
+    @Test func aScheduledEndIsNotBlamedForAnEarlierFailure() {
+        let key: JSONValue = ["name": "parking", "event": "end", "outcome": "expired", "ends_at_ms": time(60)]
+        #expect(searches(key)[0].text.hasPrefix("The latest update of parking was not delivered"))
+    }
+
     @Test func thePageListsEveryEntryAndEscapesIDs() {
         let entries = [
             entry(-30, "published"), entry(-9, "alert_late", alert: true), entry(20, "pending", event: "end"),

@@ -59,7 +59,7 @@ extension Finding {
         if key.event == "end", key.unsent == nil {
             return Finding(
                 isCause: false, fact: end(of: key),
-                advice: "To use the name again, publish with `begin=true`.")
+                advice: "To use the name again, publish a start with `replace=true` or an update with `begin=true`.")
         }
         if key.event == "start", key.unsent == nil, let pending = starts(of: key, in: "pending"), pending.isCause {
             return Finding(isCause: false, fact: pending.fact, advice: pending.advice)

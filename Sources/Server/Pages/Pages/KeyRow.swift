@@ -109,7 +109,11 @@ struct KeyRow {
     var isMissMinor: Bool { missesOnlyBadTokens && isFew(max(1, details.metric("refused"))) }
 
     /// What to call the latest event in a sentence.
-    var latest: String { event == "start" || event == "end" ? event : "latest update" }
+    var latest: String {
+        // A scheduled end has not been sent, so a failure is that of the state before it.
+        let isAboutEarlierState: Bool = endsAt != nil && miss != nil
+        return event == "start" || event == "end" && !isAboutEarlierState ? event : "latest update"
+    }
 
     /// Why it waits, to be read after a colon.
     var wait: String {
