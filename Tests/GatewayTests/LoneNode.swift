@@ -91,6 +91,8 @@ final class LoneNode {
         carryOut()
     }
 
+    func setClockAhead(milliseconds: Int64) { now.wallMilliseconds += milliseconds }
+
     /// Lets time pass without any turn.
     func standStill(milliseconds: Int64) {
         gateway.noteTime(now)

@@ -46,6 +46,7 @@ import Wire
             AudienceSplit(id: 5, shards: [4_095], residents: [9]), [EventReference(mark: 7)]
         )
         feed.changes = [ActivityChange(ScheduleInput(origin: 0, .cancel, key: key, eventID: nil))]
+        feed.hasPendingEntry = true
         (report.position, report.totals.tokenFaults) = (.zero, ["wrong-topic": 2])
         report.results = [EventReference(mark: 7): EventResult(.active, .deferred)]
         let message = PartitionMessage(for: key, splitID: 5, feed: feed, report: report)

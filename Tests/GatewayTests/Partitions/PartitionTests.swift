@@ -53,6 +53,29 @@ import Wire
         #expect(try cluster.report()?.timeline?.entries.map(\.result) == ["published"])
     }
 
+    @Test func aPendingEntryKeepsEveryPartRenewing() throws {
+        let hour: Int64 = 3_600_000
+        let cluster = try SplitCluster { $0.cardPolicies[0] = CardPolicy(renewAfterMilliseconds: 73 * hour) }
+        try cluster.addFollowers(0..<40)
+        let payloads: [String] = [
+            #"{"aps":{"event":"start","content-state":{},"alert":{"title":"a","body":"b"},"#
+                + #""attributes-type":"T","attributes":{}}}"#,
+            #"{"aps":{"event":"end"}}"#,
+        ]
+        let header: String =
+            #"{"seq":1,"app":"shop","command":"publish","activity":"match","id":"e","topics":["t"],"#
+            + #""timeline":[{"at_ms":\#(cluster.node.wallMilliseconds + 100 * hour)}]}"#
+        _ = cluster.node.take(try ProducerMessage.decode((["CRL1", header] + payloads).map { Array($0.utf8) }).get())
+        cluster.wait(milliseconds: 1_500)
+        try #require(cluster.split != nil && cluster.takePushes(.start).count == 40)
+        let lines: [String] = cluster.tokenLines(0..<40).map { $0.dropLast() + #","generation":1}"# }
+        try cluster.ask(#""devices","action":"tokens","activity":"match""#, lines: lines)
+        cluster.node.setClockAhead(milliseconds: 73 * hour)
+        cluster.moveAll()
+        for _ in 0..<60 { cluster.node.turn(milliseconds: 250) }
+        #expect(cluster.takePushes(.start) == tokens(0..<40, "bb"))
+    }
+
     @Test func aSmallAudienceStaysWhole() throws {
         try cluster.addFollowers(0..<19)
         try cluster.publish("start", toTopic)

@@ -17,6 +17,8 @@ package struct PartitionMessage: Hashable, Sendable {
         package var otherTokenCount: Int = 0
         /// Whether the partition is to forget the activity.
         package var isOver: Bool = false
+        /// Whether the activity's timeline has an entry to come. Never true while a node of 0.4 is a member.
+        package var hasPendingEntry: Bool = false
 
         package init() {}
     }
@@ -84,7 +86,10 @@ package struct PartitionMessage: Hashable, Sendable {
             }
             coder.field(&feed.instance)
             coder.count(&feed.otherTokenCount)
-            coder.field(&feed.isOver)
+            var flags: UInt8 = (feed.isOver ? 1 : 0) | (feed.hasPendingEntry ? 2 : 0)
+            coder.field(&flags)
+            coder.require(flags < 4)
+            (feed.isOver, feed.hasPendingEntry) = (flags & 1 != 0, flags & 2 != 0)
         }
         coder.optional(&report, blank: Report()) { report, coder in
             coder.optional(&report.position, blank: .zero) { $0.code(&$1) }

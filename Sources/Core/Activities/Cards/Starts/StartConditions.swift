@@ -141,7 +141,12 @@ final class StartConditions {
         guard let newest = plan.keyState.newest?.record else { return true }
         let last: Int64 = max(newest.dueAtMilliseconds, plan.lastScheduledAt)
         return now.wallMilliseconds - last > Self.idleMillisecondsMax && timetable.count(of: plan.keyState) == 0
-            && !plan.keyState.hasPendingEntry
+            && !plan.keyState.hasPendingEntry && plan.keyState.share?.hasPendingEntry != true
+    }
+
+    /// A partition that was just loaded has yet to hear whether its activity has a timeline.
+    func isSurelyAbandoned(_ plan: StartPlan) -> Bool {
+        isAbandoned(plan) && (!plan.keyState.stem.isOfPartition || plan.keyState.share?.hasPendingEntry != nil)
     }
 
     /// Asks for the channel without alerts, and returns whether it is worth waiting for.

@@ -147,7 +147,7 @@ final class StartReconciler {
     /// Sends starts to devices that have a record. If they have to wait, it returns for how many milliseconds.
     func send(_ due: [(place: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
         guard conditions.mayStartAgain(request) else {
-            return conditions.isAbandoned(request.plan) ? 3_600_000 : 10_000
+            return conditions.isSurelyAbandoned(request.plan) ? 3_600_000 : 10_000
         }
         if awaitsChannel(for: due.map(\.facts.name), of: request) { return 200 }
         let choices: [StartChoice] = due.compactMap { selector.begin($0.decision, $0.facts, at: $0.place) }

@@ -7,6 +7,8 @@ package final class AudienceShare {
     package let part: UInt16?
     /// The other parts as last reported. A partition learns only their token count.
     package var others: AudienceTotals = AudienceTotals()
+    /// For a partition: whether its activity's timeline has an entry to come. Nil until the activity has said so.
+    package var hasPendingEntry: Bool?
     /// The results of settled events, whose counts a key does not keep.
     package private(set) var results: [EventReference: EventResult] = [:]
     /// Whether the key is among `SplitTable.takeChanged`.

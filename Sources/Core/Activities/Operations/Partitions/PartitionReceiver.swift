@@ -76,6 +76,7 @@ final class PartitionReceiver {
         (partition.isRelayed, partition.heardAt, partition.reportAt) = (message.isRelayed, now, now)
         partitions.updateValue(partition, forKey: keyState)
         keyState.share?.others.tokenCount = feed.otherTokenCount
+        keyState.share?.hasPendingEntry = feed.hasPendingEntry
         keyState.share?.keepResults(of: feed.questions)
         deadline = now
     }
