@@ -61,6 +61,32 @@ import Wire
         #expect(stadium.states == ["d!", "late"])
     }
 
+    @Test mutating func anEntryTakesTheStateOfAStartThatWasNotCancelled() {
+        stadium.deliver(start("a", user: "bb", at: 100).carrying(.at(200, alert: "Soon")))
+        stadium.deliver(start("b", at: 100))
+        stadium.send(.schedule(ScheduleInput(origin: 1, .cancel, key: CoreDriver.activity(), eventID: [97])))
+        stadium.visit(100)
+        stadium.report("aa", 1)
+        stadium.visit(110, 200)
+        #expect(stadium.states == ["b!", "b!"] && stadium.entryResults == ["published"])
+    }
+
+    @Test mutating func aReplacedStartStaysBeforeTheTimelinesEnd() {
+        stadium.deliver(start("a").carrying(.at(100, "x"), .at(300, ends: true)))
+        #expect(stadium.publish(start("b", user: "bb", at: 200)).isEmpty)
+        #expect(stadium.publish(start("c", user: "bb", at: 300)) == ["bad-field"])
+        #expect(stadium.publish(start("c", user: "bb", at: 250)).isEmpty)
+    }
+
+    @Test mutating func aStartThatIsBroughtForwardStaysFreshUntilTheNextEntry() {
+        var early: PublishInput = start("a", at: 9_000).carrying(.at(10_000, "x"))
+        early.lifecycle.staleAfterSeconds = 60
+        stadium.deliver(early)
+        #expect(change(.move(notBeforeMilliseconds: CoreDriver.start + 100_000)).isEmpty)
+        stadium.visit(100)
+        #expect(stadium.starts.map { $0.has(#""stale-date":\#(CoreDriver.start / 1_000 + 10_060)"#) } == [true])
+    }
+
     @Test mutating func aCardIsRenewedUntilItsLastEntry() {
         stadium.deliver(start("a").carrying(.at(100 * 3_600, "over", ends: true)))
         for generation in 1...13 as ClosedRange<UInt16> {

@@ -97,6 +97,12 @@ extension CardLayer {
 
     package func hasScheduledStart(_ keyState: KeyState) -> Bool { schedules.count(of: keyState) > 0 }
 
+    /// The newest record, or if that is a cancelled start, the latest start that still stands.
+    package func latestState(of keyState: KeyState) -> StoredEvent? {
+        guard keyState.newest?.isCancelled == true, let plan = records[keyState] else { return keyState.newest }
+        return plan.requests.all.map(\.value.storedEvent).filter { !$0.isRetired }.max { $0.born < $1.born }
+    }
+
     // MARK: Changes
 
     /// Adds an accepted start to the plan of its instance.

@@ -101,9 +101,12 @@ package struct ScheduleEditor {
             throw Fault(.badField, detail, at: "not_before_ms")
         }
         if let fault = endFault(of: request.keyState, startingAt: time) { throw fault }
-        if let end = request.keyState.timeline?.endMilliseconds, end <= time {
-            throw Fault(.badField, "is not before the end in the activity's timeline (\(end))", at: "not_before_ms")
-        }
+        if let fault = timelineFault(of: request.keyState, startingAt: time) { throw fault }
+    }
+
+    private func timelineFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
+        guard let end = keyState.timeline?.endMilliseconds, end <= time else { return nil }
+        return Fault(.badField, "is not before the end in the activity's timeline (\(end))", at: "not_before_ms")
     }
 
     private func endFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
@@ -129,7 +132,9 @@ package struct ScheduleEditor {
 
     private func reschedule(_ request: StartRequest, to time: Int64) {
         let event: StoredEvent = request.storedEvent
-        event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: time))
+        // The stale date counts from the next timeline entry, which does not move forward with the start.
+        let since: Int64 = request.keyState.hasPendingEntry ? max(time, request.dueAt) : time
+        event.reschedule(to: time, payload: StaleDate.payload(of: event.record, countingFrom: since))
         guard request.keyState.newest === event else { return }
         events.writer.touchRecord(request.keyState)
         events.timers.watch(request.keyState)
@@ -155,7 +160,11 @@ package struct ScheduleEditor {
         if let revision = start.revision, let stored = former.storedEvent.record.revision, revision < stored {
             return Fault(.superseded, "revision \(revision) is lower than the scheduled start's revision \(stored)")
         }
-        return endFault(of: former.keyState, startingAt: start.notBeforeMilliseconds ?? now)
+        let (keyState, time): (KeyState, Int64) = (former.keyState, start.notBeforeMilliseconds ?? now)
+        if let fault = timelineFault(of: keyState, startingAt: time), !replacesState(start, in: keyState) {
+            return fault
+        }
+        return endFault(of: keyState, startingAt: time)
     }
 
     /// Cancels the start that an accepted one replaces. Returns `replacesState`.

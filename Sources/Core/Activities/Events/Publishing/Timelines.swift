@@ -49,8 +49,9 @@ package final class Timelines {
         return !context.mayPublish(keyState, timeline.producer)
     }
 
-    /// Takes the due entries off the timeline. The caller must accept the event in this turn.
-    package func takeDue(of keyState: KeyState) -> PublishInput? {
+    /// Takes the due entries off the timeline. The caller must accept the event in this turn. `state` is the event
+    /// whose state an entry takes if it has none.
+    package func takeDue(of keyState: KeyState, after state: StoredEvent?) -> PublishInput? {
         guard var timeline = keyState.timeline else { return nil }
         defer { set(timeline, of: keyState) }
         guard !keyState.hasEnded else {
@@ -61,7 +62,7 @@ package final class Timelines {
             timeline.passAll(dueBy: now - KeyHolds.withheldMilliseconds, .notAllowed, now: now)
             return nil
         }
-        let newest: EventRecord? = keyState.newest.flatMap { $0.isRetired ? nil : $0.record }
+        let newest: EventRecord? = state.flatMap { $0.isRetired ? nil : $0.record }
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
         else { return nil }
         var event: PublishInput = PublishInput(

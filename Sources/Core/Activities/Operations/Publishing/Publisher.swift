@@ -163,7 +163,7 @@ package final class Publisher {
         guard checks.takesEntry(keyState), !events.timelines.awaitsRights(keyState) else {
             return Self.retryMilliseconds
         }
-        if let event = events.timelines.takeDue(of: keyState) {
+        if let event = events.timelines.takeDue(of: keyState, after: cards.latestState(of: keyState)) {
             _ = accept(event, keyState, instance: keyState.instance)
         }
         return 0
