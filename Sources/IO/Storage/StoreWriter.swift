@@ -20,7 +20,7 @@ struct StoreWriter {
     /// How long the last two commits took, in microseconds.
     private var earlierCommits: (Int64, Int64) = (0, 0)
     /// Bytes that a sweep has to read to keep ahead of the commits.
-    private var owedBytes = 0
+    private var sweepBacklogBytes = 0
     /// Sweeps pause after a failure, because a new sweep would reread all newer batches and hit the same corrupt one.
     private var sweepsRestUntil = Int64.min
     /// Free bytes on the volume as of some seconds ago; nil if unknown.
@@ -112,9 +112,9 @@ struct StoreWriter {
 
     /// Sweeps four times what came in, so that a sweep ends however fast batches are written.
     private mutating func keepUp(with bytes: Int) {
-        owedBytes = isSweepDue || file.isRewriting ? owedBytes + 4 * bytes : 0
-        while owedBytes >= settings.sliceBytes, isSweepDue || file.isRewriting, !resting {
-            owedBytes -= settings.sliceBytes
+        sweepBacklogBytes = isSweepDue || file.isRewriting ? sweepBacklogBytes + 4 * bytes : 0
+        while sweepBacklogBytes >= settings.sliceBytes, isSweepDue || file.isRewriting, !resting {
+            sweepBacklogBytes -= settings.sliceBytes
             if file.isRewriting { rewrite() } else { sweep() }
         }
     }

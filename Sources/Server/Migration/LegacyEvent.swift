@@ -9,13 +9,15 @@ struct LegacyEvent {
     private(set) var isPushToStart: Bool = false
     private var event: TransferRecord.Event = TransferRecord.Event()
     /// The event's first version, by which intents name it.
-    private var born: UInt64 = 0
+    private var originalSequence: UInt64 = 0
 
     init(_ row: inout Coder) {
         let layout = row.byte()
         row.require(layout == 3 || layout == 4)
         row.skip(8)
-        (event.version, born, event.instance, event.timestamp) = (row.read(), row.read(), row.read(), row.read())
+        (event.version, originalSequence, event.instance, event.timestamp) = (
+            row.read(), row.read(), row.read(), row.read()
+        )
         // The kind of event and the payload's layout are skipped, because the import derives them.
         row.skip(1)
         (event.important, event.mayBeSent, event.priority) = (row.byte() != 0, row.byte() != 0, row.byte())
@@ -52,7 +54,7 @@ struct LegacyEvent {
         if let entry = recent.first(where: { $0.version == event.version }) {
             (event.outcome, event.reason) = (entry.outcome, entry.reason)
         }
-        event.mayBeSent = event.mayBeSent || intended >= born
+        event.mayBeSent = event.mayBeSent || intended >= originalSequence
         return event
     }
 

@@ -189,7 +189,7 @@ struct SubscriberWorld {
         // An event that found no subscriber stays open for the first one that comes.
         let open = acknowledged.filter { outcomes[$0] == nil && !($0 == last && keyState.audience(of: newest).isEmpty) }
         if !open.isEmpty { problems.append("\(open) have no outcome") }
-        if driver.core.status.waitingCount > 0 || !keyState.owed.isEmpty {
+        if driver.core.status.waitingCount > 0 || !keyState.pendingSubscribers.isEmpty {
             problems.append("the name does not come to rest")
         }
         guard !mayExpire.contains(last) else { return }

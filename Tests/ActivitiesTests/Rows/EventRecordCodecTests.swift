@@ -16,9 +16,10 @@ import Wire
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let payload = (0..<Int(dice.below(200))).map { _ in UInt8(truncatingIfNeeded: dice.next()) }
         let cut = UInt16(dice.below(Int64(payload.count) + 1))
-        let born = dice.next() >> 2
+        let originalSequence = dice.next() >> 2
         return EventRecordFields(
-            version: Version(epoch: dice.next(), sequence: born + UInt64(dice.below(9))), born: born,
+            version: Version(epoch: dice.next(), sequence: originalSequence + UInt64(dice.below(9))),
+            originalSequence: originalSequence,
             instance: UInt32(dice.between(1, 9)), timestampSeconds: dice.between(0, 1 << 32),
             event: EventKind.allCases[Int(dice.below(3))], important: dice.chance(percent: 50),
             priority: 10, revision: dice.chance(percent: 50) ? dice.below(99) : nil,
@@ -93,7 +94,7 @@ import Wire
             let row = SmallRows.encodeSettlement(recent)
             let back = SmallRows.decodeSettlement(row)
             #expect(back?.map(\.sequence) == recent.entries.filter(\.outcome.isFinal).map(\.sequence))
-            #expect(SmallRows.decodeIntent(SmallRows.encodeIntent(born: 9)) == 9)
+            #expect(SmallRows.decodeIntent(SmallRows.encodeIntent(originalSequence: 9)) == 9)
             let noise = (0..<Int(dice.below(40))).map { _ in UInt8(truncatingIfNeeded: dice.below(4)) }
             _ = SmallRows.decodeSettlement(noise)
             _ = SmallRows.decodeIntent(noise)

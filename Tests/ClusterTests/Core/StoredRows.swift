@@ -119,7 +119,8 @@ enum StoredRows {
         let signOut = SignOut(stopsUpTo: 6, endsUpTo: 5).row(of: device, app: "cricket")
         let rows: [(String, StoredKind, [UInt8], [UInt8]?)] = [
             ("record", .record, name, record(.update)), ("record-start", .record, name, record(.start)),
-            ("beside", .beside, name, record(.end)), ("intent", .intent, name, SmallRows.encodeIntent(born: 4)),
+            ("beside", .beside, name, record(.end)),
+            ("intent", .intent, name, SmallRows.encodeIntent(originalSequence: 4)),
             ("settlement", .settlement, name, SmallRows.encodeSettlement(recent)),
             ("token", .token, TokenRow.key(token, app: "cricket"), row.bytes),
             ("behind", .behind, TokenRow.key(token, app: "cricket"), []),
@@ -232,7 +233,7 @@ enum StoredRows {
     private static func record(_ event: EventKind) -> [UInt8] {
         let audience = StartAudience(user: [7], device: [8], attributesType: [65], followsChannel: true, fallback: true)
         let fields = EventRecordFields(
-            version: Version(epoch: 2, sequence: 4), born: 4, instance: 2, timestampSeconds: 1_800_000_000,
+            version: Version(epoch: 2, sequence: 4), originalSequence: 4, instance: 2, timestampSeconds: 1_800_000_000,
             event: event,
             important: true, priority: 5, revision: 6, notBeforeMilliseconds: 7,
             expiresAtMilliseconds: 8, acceptedAtMilliseconds: 9, eventID: [2, 3], producer: [4],

@@ -111,7 +111,7 @@ package final class ShardHandoff {
         }
         guard context.shards[shard].putBack <= context.shards[shard].committed else { return false }
         return events.keys.states(in: shard).allSatisfy {
-            !$0.awaitsReports && !$0.settlementIsDirty && $0.owedBeforeHandoff == nil
+            !$0.awaitsReports && !$0.settlementIsDirty && $0.pendingBeforeHandoff == nil
         }
     }
 

@@ -30,7 +30,7 @@ package struct EventRecord: Hashable, Sendable {
     package var version: Version { Version(epoch: number(at: place(.epoch)), sequence: number(at: place(.sequence))) }
     /// Sequence of the first version of this event: stays when a fresh timestamp is given, so that an alert's intent is
     /// found again.
-    package var born: UInt64 { number(at: place(.born)) }
+    package var originalSequence: UInt64 { number(at: place(.originalSequence)) }
     /// Which instance of the name it belongs to, from 1.
     package var instance: UInt32 { number(at: place(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
@@ -93,7 +93,8 @@ package struct EventRecord: Hashable, Sendable {
     package var fields: EventRecordFields {
         get {
             EventRecordFields(
-                version: version, born: born, instance: instance, timestampSeconds: timestampSeconds, event: event,
+                version: version, originalSequence: originalSequence, instance: instance,
+                timestampSeconds: timestampSeconds, event: event,
                 important: important, flags: flags, priority: priority, revision: revision,
                 notBeforeMilliseconds: notBeforeMilliseconds, expiresAtMilliseconds: expiresAtMilliseconds,
                 acceptedAtMilliseconds: acceptedAtMilliseconds, eventID: eventID, producer: producer,

@@ -36,7 +36,7 @@ package struct EventRecordFields: Hashable {
     }
 
     package var version = Version(epoch: 0, sequence: 0)
-    package var born: UInt64 = 0
+    package var originalSequence: UInt64 = 0
     package var instance: UInt32 = 0
     package var timestampSeconds: Int64 = 0
     package var event = EventKind.update
@@ -55,7 +55,7 @@ package struct EventRecordFields: Hashable {
     package var lifecycle: StoredLifecycle?
 
     package init(
-        version: Version = Version(epoch: 0, sequence: 0), born: UInt64 = 0, instance: UInt32 = 0,
+        version: Version = Version(epoch: 0, sequence: 0), originalSequence: UInt64 = 0, instance: UInt32 = 0,
         timestampSeconds: Int64 = 0, event: EventKind = EventKind.update, important: Bool = false, flags: Flags = [],
         priority: UInt8 = 0, revision: Int64? = nil, notBeforeMilliseconds: Int64? = nil,
         expiresAtMilliseconds: Int64? = nil, acceptedAtMilliseconds: Int64 = 0, eventID: [UInt8] = [],
@@ -64,7 +64,7 @@ package struct EventRecordFields: Hashable {
         payload: [UInt8] = [], lifecycle: StoredLifecycle? = nil
     ) {
         self.version = version
-        self.born = born
+        self.originalSequence = originalSequence
         self.instance = instance
         self.timestampSeconds = timestampSeconds
         self.event = event
@@ -92,8 +92,8 @@ package struct EventRecordFields: Hashable {
         coder.require(form >= Self.layoutVersion && form <= Self.lifecycleLayoutVersion)
         coder.field(&version.epoch)
         coder.field(&version.sequence)
-        coder.field(&born)
-        coder.require(born <= version.sequence && version.sequence <= Version.sequenceMax)
+        coder.field(&originalSequence)
+        coder.require(originalSequence <= version.sequence && version.sequence <= Version.sequenceMax)
         coder.field(&instance)
         coder.require(instance > 0)
         coder.field(&timestampSeconds)
@@ -125,7 +125,8 @@ package struct EventRecordFields: Hashable {
 
     /// Where `code` puts the fields that come before the first one of a varying length.
     enum Offset: Int {
-        case epoch = 1, sequence = 9, born = 17, instance = 25, timestamp = 29, event = 37, important = 38, flags = 39
+        case epoch = 1, sequence = 9, originalSequence = 17, instance = 25, timestamp = 29, event = 37, important = 38,
+            flags = 39
         case priority = 40, revision = 41
     }
 

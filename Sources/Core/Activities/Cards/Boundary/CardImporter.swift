@@ -40,8 +40,8 @@ package struct CardImporter {
     ) {
         let known: StartRequest? = request(for: audience, of: keyState)
         var fields: EventRecordFields = fields
-        fields.born = known?.storedEvent.born ?? freeSequence(for: audience.event, in: keyState)
-        fields.version.sequence = fields.born
+        fields.originalSequence = known?.storedEvent.originalSequence ?? freeSequence(for: audience.event, in: keyState)
+        fields.version.sequence = fields.originalSequence
         let request: StartRequest = StartRequest(
             StoredEvent(loaded: EventRecord(fields), ticket: keyState.tickets.current), options: options,
             targets: StartTargets(audience), in: records.plan(of: keyState))
@@ -90,7 +90,7 @@ package struct CardImporter {
         let isOwn: Bool =
             keyState.recent.find(id: event.id, instance: event.instance)?.sequence == event.version
             || keyState.recent.items.allSatisfy { $0.sequence > event.version }
-        if isOwn, records[keyState]?.anchor == nil, keyState.storedEvent(born: event.version) == nil {
+        if isOwn, records[keyState]?.anchor == nil, keyState.storedEvent(originalSequence: event.version) == nil {
             return event.version
         }
         return keyState.nextSequence()

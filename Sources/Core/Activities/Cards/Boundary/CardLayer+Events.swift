@@ -100,7 +100,9 @@ extension CardLayer {
     /// The newest record, or if that is a cancelled start, the latest start that still stands.
     package func latestState(of keyState: KeyState) -> StoredEvent? {
         guard keyState.newest?.isCancelled == true, let plan = records[keyState] else { return keyState.newest }
-        return plan.requests.all.map(\.value.storedEvent).filter { !$0.isRetired }.max { $0.born < $1.born }
+        return plan.requests.all.map(\.value.storedEvent).filter { !$0.isRetired }.max {
+            $0.originalSequence < $1.originalSequence
+        }
     }
 
     // MARK: Changes
@@ -118,7 +120,8 @@ extension CardLayer {
         records.store(request)
         if let former {
             records.store(former)
-            context.buffer.write(keyState, .startPlan, StartRowKey(plan, .anchor, former.storedEvent.born).bytes, nil)
+            context.buffer.write(
+                keyState, .startPlan, StartRowKey(plan, .anchor, former.storedEvent.originalSequence).bytes, nil)
         }
         reconciler.open(request)
     }

@@ -32,7 +32,9 @@ extension CardLayer {
 
     /// Up to `count` of the instance's starts, the latest last.
     package func startEvents(of keyState: KeyState, atMost count: Int) -> [StoredEvent] {
-        (records[keyState]?.requests.last(count).map(\.value.storedEvent) ?? []).sorted { $0.born < $1.born }
+        (records[keyState]?.requests.last(count).map(\.value.storedEvent) ?? []).sorted {
+            $0.originalSequence < $1.originalSequence
+        }
     }
 
     /// The funnel's counts, in a time that depends on neither devices nor starts.

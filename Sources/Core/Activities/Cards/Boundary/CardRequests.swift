@@ -151,7 +151,7 @@ package struct CardRequests {
         guard last.isReleased, !last.isStart, !last.isRetired else { return .unknown }
         return .released(
             isEnd: last.isEnd, isExpired: last.isExpired(now: context.now),
-            awaitsOlder: keyState.unsettled.contains { $0.born < last.born && !$0.isStart })
+            awaitsOlder: keyState.unsettled.contains { $0.originalSequence < last.originalSequence && !$0.isStart })
     }
 }
 

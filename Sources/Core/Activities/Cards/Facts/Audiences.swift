@@ -90,7 +90,7 @@ final class Audiences {
                 index.requests(topic: $0, app: name.app)
             }
         func rank(_ request: StartRequest) -> (Int, Int64, UInt64) {
-            (request.closure == nil ? 0 : 1, request.dueAt, request.storedEvent.born)
+            (request.closure == nil ? 0 : 1, request.dueAt, request.storedEvent.originalSequence)
         }
         return (followed + index.requests(naming: name) + open.requests(naming: name)).filter { $0.plan === plan }.min {
             rank($0) < rank($1)

@@ -73,7 +73,7 @@ final class FallbackSender {
     /// Offers a notification once everything that its shard has written so far is committed.
     func offer(_ item: PushItem, to tokens: [Destination], for event: FallbackEvent) {
         var item: PushItem = item
-        item.offer.event = event.storedEvent.born
+        item.offer.event = event.storedEvent.originalSequence
         for token in tokens {
             inFlight.add(item, token, event)
             event.open()

@@ -22,7 +22,9 @@ struct LostStarts {
     func replaced(by start: PublishInput, in plan: StartPlan) -> [StartRequest] {
         guard !marks.isEmpty, let targets = start.targets ?? start.audience.map(StartTargets.init) else { return [] }
         let candidates: Set<UInt64> = (marks[Self.hash(of: targets)] ?? []).union([EventID.mark(of: start.eventID)])
-        return Self.requests(candidates, in: plan).sorted { $0.storedEvent.born < $1.storedEvent.born }
+        return Self.requests(candidates, in: plan).sorted {
+            $0.storedEvent.originalSequence < $1.storedEvent.originalSequence
+        }
     }
 
     private static func requests(_ marks: some Sequence<UInt64>, in plan: StartPlan) -> [StartRequest] {

@@ -25,7 +25,7 @@ final class Timetable {
     func requests(of keyState: KeyState, atMost count: Int) -> [StartRequest] {
         var earliest: [(rank: (Int64, UInt64), request: StartRequest)] = []
         for request in (waiting[keyState] ?? [:]).values {
-            let rank: (Int64, UInt64) = (request.dueAt, request.storedEvent.born)
+            let rank: (Int64, UInt64) = (request.dueAt, request.storedEvent.originalSequence)
             let index: Int = earliest.lastIndex { $0.rank < rank }.map { $0 + 1 } ?? 0
             guard index < count else { continue }
             earliest.insert((rank, request), at: index)

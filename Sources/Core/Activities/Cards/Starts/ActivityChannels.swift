@@ -115,7 +115,7 @@ final class ActivityChannels {
         var done: Set<KeyState> = []
         while let (keyState, last) = repeats.takeDue(now.bootMilliseconds) {
             if !done.contains(keyState) { repeating.remove(keyState) }
-            if keyState.isUsed, keyState.current?.born ?? .max <= last, done.insert(keyState).inserted {
+            if keyState.isUsed, keyState.current?.originalSequence ?? .max <= last, done.insert(keyState).inserted {
                 repeatBroadcast(of: keyState)
             }
         }

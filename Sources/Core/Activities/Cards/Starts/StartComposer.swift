@@ -58,7 +58,8 @@ struct StartComposer {
                 return nil
             }
             // An older event that the channel still waits for would take the phone back, so the phone gets a token.
-            let isBehind: Bool = keyState.protected.map { $0.born < update?.born ?? 0 && own.lacks($0) } ?? false
+            let isBehind: Bool =
+                keyState.protected.map { $0.originalSequence < update?.originalSequence ?? 0 && own.lacks($0) } ?? false
             return isBehind ? nil : own.destination.address
         }
         channels = (channel(isMuted: false), channel(isMuted: true))
@@ -104,7 +105,7 @@ struct StartComposer {
         item.quiet = variant.isQuiet && (built == nil || variant.provider.deduplicates)
         item.collapseID = SipHash.hash(
             request.keyState.key.with(instance: record.instance).bytes[...], seed: (UInt64(variant.generation), 0))
-        let state = (merged == nil ? nil : update?.born) ?? record.born
+        let state = (merged == nil ? nil : update?.originalSequence) ?? record.originalSequence
         request.keyState.noteStart(carrying: state, omitting: merged == nil ? update : nil, now: now)
         if variant.subscription == .token || variant.subscription == .neither { return (item, state, false) }
         guard case .channel = variant.subscription else { return (item, state, request.options.followsChannel) }

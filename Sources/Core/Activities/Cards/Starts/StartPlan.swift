@@ -13,7 +13,7 @@ final class StartPlan {
         let offer: UInt64
         /// When it was offered, in milliseconds since boot.
         let offeredAt: Int64
-        /// `StoredEvent.born` of the event whose state it carries.
+        /// `StoredEvent.originalSequence` of the event whose state it carries.
         let state: UInt64
         /// Whether it is no longer wanted, because its token was removed or the device has the activity already.
         var isObsolete: Bool = false

@@ -72,7 +72,7 @@ final class StartSender {
         for (variant, group) in groups.all {
             let built = composer.start(variant)
             var item = built.item
-            item.offer = Offer(event: event.born, number: keyState.offerCount, counts: counts)
+            item.offer = Offer(event: event.originalSequence, number: keyState.offerCount, counts: counts)
             item.isBulk = choices.count > Self.smallChunkMax || plan.attempts.count > Self.smallChunkMax
             if context.settings.traces, counts, event.tally.offered == 0 {
                 context.outbox.emit(.stage(TraceID(event, of: keyState), .admitted))
@@ -147,7 +147,9 @@ final class StartSender {
         let plan = request.plan
         plan.ticket = item.ticket
         busy.updateValue(plan, forKey: item.ticket)
-        if state != request.storedEvent.born { plan.keyState.storedEvent(born: state)?.noteSentToOthers() }
+        if state != request.storedEvent.originalSequence {
+            plan.keyState.storedEvent(originalSequence: state)?.noteSentToOthers()
+        }
         for choice in group {
             let attempt = StartPlan.Attempt(
                 request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
@@ -229,7 +231,9 @@ final class StartSender {
         let effects: CardEffects = editor.apply(
             .answered(answer, attempt.purpose, subscribes: attempt.card != nil), at: place, in: plan,
             attributesType: request.options.attributesType)
-        if effects.contains(.checkBroadcast), let current = plan.keyState.current, current.born != attempt.state {
+        if effects.contains(.checkBroadcast), let current = plan.keyState.current,
+            current.originalSequence != attempt.state
+        {
             plan.hasMissedBroadcast = plan.hasMissedBroadcast || current.isReleased
         }
         if effects.contains(.considerFallback) || context.mutant == .fallbackAfterLostAnswer && answer == .unknown {

@@ -30,11 +30,11 @@ struct StartSubscriptions {
             let newest = plan.keyState.newest, !newest.isStart
         else { return }
         // A phone that has had the card may know the start's timestamp with an older state, and then drops the start's.
-        guard newest.born != attempt.state || !newest.isReleased || address.generation > 1 else {
+        guard newest.originalSequence != attempt.state || !newest.isReleased || address.generation > 1 else {
             return plan.keyState.catchUp(token, hasSettled: true)
         }
         // No other message can have brought the alert of an event that came after the start.
-        if !wasSubscribed, newest.born != attempt.state, newest.record.acceptedAtMilliseconds >= sentAt {
+        if !wasSubscribed, newest.originalSequence != attempt.state, newest.record.acceptedAtMilliseconds >= sentAt {
             token.allowAlerts()
         }
         events.settler.welcome(token)

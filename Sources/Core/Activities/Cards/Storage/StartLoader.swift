@@ -158,7 +158,7 @@ struct StartLoader {
             return false
         }
         let event =
-            plan.keyState.storedEvent(born: record.born)
+            plan.keyState.storedEvent(originalSequence: record.originalSequence)
             ?? StoredEvent(loaded: record, ticket: plan.keyState.tickets.current)
         if record.expiresAtMilliseconds != event.record.expiresAtMilliseconds { event.expire() }
         guard let request = open(event, row.targets, row.outcome, in: plan, isAnchor: isAnchor) else { return false }

@@ -14,7 +14,7 @@ struct StartRowKey: Hashable {
     var activity: [UInt8] = []
     var plan: UInt64 = 0
     var part: Part = .anchor
-    /// `StoredEvent.born` of a request, or the number of a page.
+    /// `StoredEvent.originalSequence` of a request, or the number of a page.
     var number: UInt64 = 0
 
     var bytes: [UInt8] {
@@ -41,7 +41,8 @@ extension StartRowKey {
     }
 
     init(_ request: StartRequest) {
-        self.init(request.plan, request === request.plan.anchor ? .anchor : .request, request.storedEvent.born)
+        self.init(
+            request.plan, request === request.plan.anchor ? .anchor : .request, request.storedEvent.originalSequence)
     }
 }
 

@@ -96,10 +96,10 @@ package final class Dispatcher {
                 settler.dropProtected(keyState)
             }
         }
-        if let protected = keyState.protected { serveOwed(protected, of: keyState) }
+        if let protected = keyState.protected { servePendingSubscribers(protected, of: keyState) }
         guard let newest = keyState.newest else { return nil }
         if releasesNewest, keyState.waiting === newest { return newest }
-        serveOwed(newest, of: keyState)
+        servePendingSubscribers(newest, of: keyState)
         return nil
     }
 
@@ -117,8 +117,8 @@ package final class Dispatcher {
         if !keys.channels.isAwaited(by: keyState) { keyState.clearUnsent() }
     }
 
-    private func serveOwed(_ event: StoredEvent, of keyState: KeyState) {
-        let subscribers = keyState.takeOwed(event, now: now)
+    private func servePendingSubscribers(_ event: StoredEvent, of keyState: KeyState) {
+        let subscribers = keyState.takePendingSubscribers(event, now: now)
         guard !subscribers.isEmpty else { return }
         // An event that found no subscriber is settled by the answers of the first ones that come.
         if event.isUnoffered { keyState.release(event, now: now) }
@@ -146,9 +146,9 @@ package final class Dispatcher {
 
     /// Offers a record that cannot be put back, because it may have reached a device, to the subscribers that lack it.
     private func finishGivenBack(_ keyState: KeyState) {
-        guard keyState.recordToPutBack == nil, let event = keyState.owedBeforeHandoff, !withhold(keyState) else {
+        guard keyState.recordToPutBack == nil, let event = keyState.pendingBeforeHandoff, !withhold(keyState) else {
             return
         }
-        serveOwed(event, of: keyState)
+        servePendingSubscribers(event, of: keyState)
     }
 }

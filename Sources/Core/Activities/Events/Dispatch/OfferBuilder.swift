@@ -128,7 +128,7 @@ final class OfferBuilder {
             let own = treatment.isChannel && !keyState.isChannel ? keyState.subscribers.channel(destinations[0]) : nil
             item.expirationSeconds =
                 own.flatMap { $0 as? ChannelSubscriber }?.account.scope == .channelUnstored ? 0 : expiration
-            item.offer = Offer(event: event.born, number: keyState.offerCount, counts: treatment.counts)
+            item.offer = Offer(event: event.originalSequence, number: keyState.offerCount, counts: treatment.counts)
             context.buffer.after(keyState.shard, batch, .offer(item, destinations))
         }
     }
@@ -142,9 +142,10 @@ final class OfferBuilder {
         let (alerts, isLow): (Bool, Bool) = (event.record.layout.hasAlert, event.record.priority != 10)
         let topics: Set<[UInt8]> = alerts ? mutes.topics(of: keyState) : []
         for subscriber in subscribers {
-            let isRepeat: Bool = subscriber.isOwedAgain(event)
+            let isRepeat: Bool = subscriber.needsRepeat(event)
             let treatment = Treatment(
-                isQuiet: subscriber.sent >= event.born || alerts && mutes.isMuted(subscriber, topics: topics),
+                isQuiet: subscriber.sent >= event.originalSequence
+                    || alerts && mutes.isMuted(subscriber, topics: topics),
                 counts: !isRepeat && event.counts(subscriber),
                 registrant: subscriber.registrant, isChannel: subscriber.destination.kind == .channel,
                 isDemoted: isDemoted(subscriber, by: excess), isRepeat: isRepeat,
@@ -180,7 +181,7 @@ final class OfferBuilder {
         let cause = scheduler.admission.lastDeferral(of: keyState.tickets.first)
         let id = TraceID(event, of: keyState)
         context.outbox.emit(.stage(id, cause.map { TraceStage.admittedAfter($0) } ?? TraceStage.admitted))
-        if event.sequence != event.born { context.outbox.emit(.stage(id, .timestampRenewed)) }
+        if event.sequence != event.originalSequence { context.outbox.emit(.stage(id, .timestampRenewed)) }
         return ByProvider { _ in id.event }
     }
 }

@@ -17,7 +17,7 @@ package final class PriorityRepeats {
     /// Looking up so many devices is cheaper than a timer. Larger audiences are looked at only when a repeat is due.
     private static let lookupsMax: Int = 4
 
-    /// The event that each key has last offered at priority 5, by `StoredEvent.born`.
+    /// The event that each key has last offered at priority 5, by `StoredEvent.originalSequence`.
     private var offered: LargeMap<KeyState, UInt64> = LargeMap()
     /// One for each entry of `offered`.
     private var checks: TimeLine<KeyState> = TimeLine()
@@ -43,7 +43,7 @@ package final class PriorityRepeats {
     func noteOffer(of event: StoredEvent, _ keyState: KeyState, to subscribers: [Subscriber]) {
         guard registry.table.hasDevicesWithSeveralCards,
             subscribers.count > Self.lookupsMax || subscribers.contains(where: { tokenToRepeat($0) != nil }),
-            offered.updateValue(event.born, forKey: keyState) == nil
+            offered.updateValue(event.originalSequence, forKey: keyState) == nil
         else { return }
         scheduleCheck(of: keyState)
     }
@@ -72,12 +72,13 @@ package final class PriorityRepeats {
         var left: Int = context.settings.subscribersPerTurn
         for _ in 0..<context.settings.releasesPerTurn {
             guard left > 0, let keyState = checks.takeDue(now) else { return }
-            guard let born = offered.removeValue(forKey: keyState), keyState.isUsed, let state = keyState.current,
-                state.born == born, !state.isExpired(now: context.now)
+            guard let originalSequence = offered.removeValue(forKey: keyState), keyState.isUsed,
+                let state = keyState.current,
+                state.originalSequence == originalSequence, !state.isExpired(now: context.now)
             else { continue }
             left -= keyState.subscribers.count(of: state.record.instance)
             if repeatState(state, of: keyState) { continue }
-            offered.updateValue(born, forKey: keyState)
+            offered.updateValue(originalSequence, forKey: keyState)
             scheduleCheck(of: keyState)
         }
     }

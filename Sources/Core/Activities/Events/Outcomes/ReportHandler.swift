@@ -96,7 +96,7 @@ package final class ReportHandler {
 
     /// What a response means for the subscriber's row and for the key's status, whether or not it counts for a receipt.
     private func noteResponse(_ report: LaneReport, of subscriber: Subscriber, _ keyState: KeyState) {
-        let isNewest = report.offer.event == keyState.newest?.born
+        let isNewest = report.offer.event == keyState.newest?.originalSequence
         switch report.outcome {
         case .accepted:
             monitor.clearMiss(keyState, upTo: report.sequence)
@@ -104,7 +104,7 @@ package final class ReportHandler {
             // An event that failed because APNs did not know its channel is sent again when there is one.
             guard keyState.isChannel else { break }
             // The event may have got a new version for another channel while this request was out.
-            let sequence = keyState.storedEvent(born: report.offer.event)?.sequence ?? report.sequence
+            let sequence = keyState.storedEvent(originalSequence: report.offer.event)?.sequence ?? report.sequence
             guard keyState.recent.outcome(ofSequence: sequence)?.isFailure == true else { break }
             keyState.correctOutcome(of: sequence, .apnsAccepted)
             keys.writer.touchSettlement(keyState)

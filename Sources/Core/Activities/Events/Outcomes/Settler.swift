@@ -51,7 +51,7 @@ package final class Settler {
                 monitor.noteUnsent(keyState, since: now.bootMilliseconds)
             }
         }
-        keyState.owe(token, now: now)
+        keyState.markPending(token, now: now)
         scheduler.requestTurn(keyState)
     }
 

@@ -90,7 +90,7 @@ package final class EventHandoff {
 
     private func takeBackRelease(of event: StoredEvent, _ keyState: KeyState) {
         keyState.takeBackRelease(of: event, now: now)
-        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: keyState.intended))
+        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: keyState.intended))
         context.shards.notePutBack(in: keyState.shard, batch: context.buffer.batchNumber)
         guard event === keyState.protected else { return }
         // An end waits for nothing that APNs has put off.
@@ -140,10 +140,10 @@ package final class EventHandoff {
     /// Writes the row of a token that a passed-on alert has not reached, unless a lane still has the alert for it.
     func noteUnalerted(_ subscriber: Subscriber, of keyState: KeyState) {
         let alerts = keyState.passedOnAlerts
-        guard let alert = alerts.first(where: { subscriber.sent < $0.born && subscriber.lacks($0) }),
+        guard let alert = alerts.first(where: { subscriber.sent < $0.originalSequence && subscriber.lacks($0) }),
             let last = alerts.last, let token = tokens.active[subscriber.destination], token.doubt == nil
         else { return }
-        subscriber.markSent(upTo: last.born)
+        subscriber.markSent(upTo: last.originalSequence)
         keyState.setBehind(subscriber, true)
         let epoch = alert === keyState.protected ? context.shards[keyState.shard].epoch : 0
         let row = UnalertedRow(alert.record, wasServed: token.wasServed, protectedIn: epoch)
@@ -175,7 +175,7 @@ package final class EventHandoff {
                 context.buffer.write(keyState, .behind, tokens.tokenKey(subscriber.destination), [1])
                 tokens.active[subscriber.destination]?.setServed(rows[subscriber.destination]?.wasServed == true)
                 subscriber.allowAlerts()
-                keyState.owe(subscriber, now: now)
+                keyState.markPending(subscriber, now: now)
             }
             if context.mutant == .passedOnAlertRingsForAll, !unalerted.isEmpty {
                 for subscriber in keyState.audience(of: alert) { subscriber.allowAlerts() }

@@ -44,9 +44,9 @@ package final class KeyRecovery {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
             for (sequence, outcome) in outcomes { keyState.restore(outcome, ofSequence: sequence) }
         }
-        for (shard, rowKey, born) in rows.intents {
+        for (shard, rowKey, originalSequence) in rows.intents {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }
-            keyState.restore(intent: born)
+            keyState.restore(intent: originalSequence)
         }
         for (shard, rowKey, record) in rows.besides {
             guard let keyState = keys.keyState(stored: rowKey, in: shard) else { continue }

@@ -7,7 +7,7 @@ package import Wire
 /// Rows that can be applied only after all records are loaded, each with the shard it came from.
 package struct StagedRows: Sendable {
     var besides: [(shard: UInt16, key: [UInt8], record: EventRecord)] = []
-    var intents: [(shard: UInt16, key: [UInt8], born: UInt64)] = []
+    var intents: [(shard: UInt16, key: [UInt8], originalSequence: UInt64)] = []
     var settlements: [(shard: UInt16, key: [UInt8], outcomes: [(sequence: UInt64, outcome: EventOutcome)])] = []
     var timelines: [(shard: UInt16, row: RowContent)] = []
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
@@ -28,8 +28,8 @@ package struct StagedRows: Sendable {
             guard let record = EventRecord.decode(stored)?.record else { return false }
             besides.append((shard, key, record))
         case .intent:
-            guard let born = SmallRows.decodeIntent(value) else { return false }
-            intents.append((shard, key, born))
+            guard let originalSequence = SmallRows.decodeIntent(value) else { return false }
+            intents.append((shard, key, originalSequence))
         case .settlement:
             guard let outcomes = SmallRows.decodeSettlement(value) else { return false }
             settlements.append((shard, key, outcomes))

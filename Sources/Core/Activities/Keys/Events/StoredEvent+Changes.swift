@@ -87,7 +87,7 @@ extension StoredEvent {
     package var isLost: Bool { record.isLost }
 
     /// Frees the ID of a start for one that is published in its place.
-    package func giveUpID() { record.fields.eventID = Array("carillon-lost-\(born)".utf8) }
+    package func giveUpID() { record.fields.eventID = Array("carillon-lost-\(originalSequence)".utf8) }
 
     // MARK: Handoff
 

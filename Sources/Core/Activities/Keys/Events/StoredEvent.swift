@@ -84,7 +84,7 @@ package final class StoredEvent {
     }
 
     /// Numbers the event within its name. Unlike its version, this survives a fresh timestamp.
-    package var born: UInt64 { record.born }
+    package var originalSequence: UInt64 { record.originalSequence }
     package var sequence: UInt64 { record.version.sequence }
     package var isStart: Bool { record.event == .start }
     /// Whether `CardLayer` sends and settles it. To its name it counts as released from the beginning.

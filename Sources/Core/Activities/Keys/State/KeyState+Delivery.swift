@@ -76,14 +76,14 @@ extension KeyState {
         return event === newest ? max(0, count - heldCount) : count
     }
 
-    private var owedCount: Int { owed.count - dismissedCount }
+    private var pendingSubscriberCount: Int { pendingSubscribers.count - dismissedCount }
 
     private var newestIsUrgent: Bool { newest.map { !$0.isReleased && ($0.record.important || $0.isEnd) } ?? false }
 
     /// The turn that the key needs; nil if it has nothing to send.
     package func nextTurn(now: Moment) -> Turn? {
-        guard let waiting, owed.isEmpty || waiting === protected || waiting.isDue(now: now) else {
-            return turnForOwed
+        guard let waiting, pendingSubscribers.isEmpty || waiting === protected || waiting.isDue(now: now) else {
+            return turnForPendingSubscribers
         }
         let takers = takerCount(of: waiting)
         let isNewest = waiting === newest
@@ -91,7 +91,7 @@ extension KeyState {
             notBefore: isNewest && waiting.dueAtMilliseconds > .min ? waiting.dueAtMilliseconds : nil,
             releases: true,
             isUrgent: !isNewest && waiting.isImportant || newestIsUrgent,
-            cost: Int32(clamping: isNewest && !isChannel ? takers + owedCount : takers))
+            cost: Int32(clamping: isNewest && !isChannel ? takers + pendingSubscriberCount : takers))
     }
 
     /// Notes the turn that is asked for. Returns false if that was asked for already.
@@ -106,11 +106,11 @@ extension KeyState {
     /// Changes the budgets that the key's turns are charged to.
     package func charge(to budgets: Account) { account = budgets }
 
-    /// The turn that serves the subscribers in `owed`; nil if there are none.
-    var turnForOwed: Turn? {
-        guard !owed.isEmpty else { return nil }
+    /// The turn that serves the subscribers in `pendingSubscribers`; nil if there are none.
+    var turnForPendingSubscribers: Turn? {
+        guard !pendingSubscribers.isEmpty else { return nil }
         let isUrgent = [protected, newest].contains { $0.map { $0.isImportant && $0.waitingCount > 0 } ?? false }
-        return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: owedCount))
+        return Turn(notBefore: nil, releases: false, isUrgent: isUrgent, cost: Int32(clamping: pendingSubscriberCount))
     }
 
     /// Releases a record to its audience, and returns the subscribers that can take it now. The others are held by the
@@ -125,15 +125,15 @@ extension KeyState {
     }
 
     /// Removes and returns the subscribers that are owed this record. Those that are owed nothing are dropped too.
-    @discardableResult package func takeOwed(_ event: StoredEvent?, now: Moment) -> [Subscriber] {
-        guard !owed.isEmpty else { return [] }
+    @discardableResult package func takePendingSubscribers(_ event: StoredEvent?, now: Moment) -> [Subscriber] {
+        guard !pendingSubscribers.isEmpty else { return [] }
         dismissedCount = 0
         var taken: [Subscriber] = []
-        owed = owed.filter { subscriber in
+        pendingSubscribers = pendingSubscribers.filter { subscriber in
             let next = next(for: subscriber, now: now)
             if next != nil, next === event { taken.append(subscriber) }
-            subscriber.isOwed = next != nil && next !== event
-            return subscriber.isOwed
+            subscriber.isPending = next != nil && next !== event
+            return subscriber.isPending
         }
         return taken
     }
@@ -143,9 +143,9 @@ extension KeyState {
     /// Applies a lane's report. `subscriber` is nil if the destination has left since the offer. Returns the event that
     /// the report is about, unless that is settled and replaced.
     package func take(_ report: LaneReport, from subscriber: Subscriber?, now: Moment) -> StoredEvent? {
-        let event = storedEvent(born: report.offer.event)
+        let event = storedEvent(originalSequence: report.offer.event)
         let awaiting = subscriber?.awaits(report.offer) == true ? subscriber : nil
-        defer { if let subscriber { owe(subscriber, now: now) } }
+        defer { if let subscriber { markPending(subscriber, now: now) } }
         if report.mayHaveArrived { event?.mayHaveArrived = true }
         guard report.isFinal else {
             if report.givesWay { awaiting?.giveWay() }
@@ -157,7 +157,7 @@ extension KeyState {
         if report.outcome == .stale, event?.sequence == report.sequence { event?.isTooOld = true }
         // A subscriber whose offer was given back still lacks the record, and nothing is counted yet.
         if report.isGivenBack, let awaiting, let event, isWanted(event, by: awaiting, now: now) { return event }
-        if let subscriber { subscriber.has = max(subscriber.has, report.offer.event) }
+        if let subscriber { subscriber.settledThrough = max(subscriber.settledThrough, report.offer.event) }
         if report.isGivenBack, subscriber?.hasLeft ?? true {
             counted?.tally.gone += 1
             return event
@@ -167,9 +167,10 @@ extension KeyState {
     }
 
     /// One of the two records, or a replaced event that is not settled.
-    package func storedEvent(born: UInt64) -> StoredEvent? {
-        if newest?.born == born { return newest }
-        return protected?.born == born ? protected : unsettled.first { $0.born == born }
+    package func storedEvent(originalSequence: UInt64) -> StoredEvent? {
+        if newest?.originalSequence == originalSequence { return newest }
+        return protected?.originalSequence == originalSequence
+            ? protected : unsettled.first { $0.originalSequence == originalSequence }
     }
 }
 

@@ -25,7 +25,7 @@ extension KeyState {
     /// The put-off record that has reached no device, unless a later record has been offered since.
     package var recordToPutBack: StoredEvent? {
         unsettled.first {
-            ($0 === newest || $0 === protected) && intended <= $0.born && $0.tally.outstanding > 0
+            ($0 === newest || $0 === protected) && intended <= $0.originalSequence && $0.tally.outstanding > 0
                 && $0.tally.accepted == 0 && $0.tally.unknown == 0 && !$0.mayHaveArrived
                 && isPutOffForOnlySubscriber($0)
         }
@@ -44,8 +44,8 @@ extension KeyState {
     package func takeBackRelease(of event: StoredEvent, now: Moment) {
         (event.release, event.tally) = (nil, Tally())
         event.isStored = event === protected
-        intended = min(intended, event.born - 1)
-        takeOwed(nil, now: now)
+        intended = min(intended, event.originalSequence - 1)
+        takePendingSubscribers(nil, now: now)
     }
 
     /// The records that were recalled for the next owner to ring, the older one first.
@@ -56,9 +56,9 @@ extension KeyState {
     package var isLeavingWithAlert: Bool { newest.map { $0.isPassedOn && $0.isImportant } ?? false }
 
     /// Whether a record was passed on that is newer than this event.
-    package func hasPassedOn(after born: UInt64) -> Bool {
-        newest.map { $0.isPassedOn && $0.born > born } == true
-            || protected.map { $0.isPassedOn && $0.born > born } == true
+    package func hasPassedOn(after originalSequence: UInt64) -> Bool {
+        newest.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
+            || protected.map { $0.isPassedOn && $0.originalSequence > originalSequence } == true
     }
 
     /// Whether a record is an alert for tokens that may have begun to leave, and is the newest or holds that back.
@@ -73,8 +73,8 @@ extension KeyState {
     /// Releases the loaded protected event to these tokens alone, because any other may show a newer state.
     /// Tokens that register from now on are latecomers, and skip it.
     package func releaseLoaded(_ older: StoredEvent, onlyTo unalerted: [Subscriber], now: Moment) {
-        for subscriber in audience(of: older) { subscriber.has = older.born }
-        for subscriber in unalerted { subscriber.has = 0 }
+        for subscriber in audience(of: older) { subscriber.settledThrough = older.originalSequence }
+        for subscriber in unalerted { subscriber.settledThrough = 0 }
         release(older, now: now)
         for subscriber in audience(of: older) { catchUp(subscriber, hasSettled: false) }
     }

@@ -75,8 +75,8 @@ extension KeyState {
     package var hasOffersUnderWay: Bool { awaitsReports || subscribers.all.contains { $0.underWay != nil } }
 
     /// The recalled record that a lane has given back, and that is yet to be offered again.
-    package var owedBeforeHandoff: StoredEvent? {
-        owed.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
+    package var pendingBeforeHandoff: StoredEvent? {
+        pendingSubscribers.isEmpty ? nil : unsettled.first { $0.isRecalled && !$0.isPassedOn && $0.waitingCount > 0 }
     }
 
     // MARK: The unsent mark

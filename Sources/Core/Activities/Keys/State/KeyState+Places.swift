@@ -31,15 +31,15 @@ extension KeyState {
     /// Whether the place is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
         guard let protected, protected.isEnd else { return false }
-        return protected.isUnsent || protected.inLanes > 0 || isOwedToLateTokens(protected, now: now)
+        return protected.isUnsent || protected.inLanes > 0 || isPendingForLateTokens(protected, now: now)
             || now.isWithin(Self.lateTokensMilliseconds, ofStored: protected.record.acceptedAtMilliseconds)
     }
 
     /// Whether an end has yet to reach tokens that do not count for its receipt. Against the next end it yields once
     /// their lanes have it, so that one token cannot hold up every further instance.
-    private func isOwedToLateTokens(_ end: StoredEvent, now: Moment) -> Bool {
+    private func isPendingForLateTokens(_ end: StoredEvent, now: Moment) -> Bool {
         guard subscribers.hasTokensBehind(end.record.instance) else { return false }
-        return end.heldSubscribers > 0 && !hasEnded || owed.contains { next(for: $0, now: now) === end }
+        return end.heldSubscribers > 0 && !hasEnded || pendingSubscribers.contains { next(for: $0, now: now) === end }
     }
 
     /// Whether the record in the place has yet to be handed to a lane for some subscriber.
@@ -106,7 +106,7 @@ extension KeyState {
         let held = heldCount > 0 ? protected : nil
         protected = nil
         guard let held else { return }
-        for subscriber in audience(of: held) { owe(subscriber, now: now) }
+        for subscriber in audience(of: held) { markPending(subscriber, now: now) }
     }
 
     /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the

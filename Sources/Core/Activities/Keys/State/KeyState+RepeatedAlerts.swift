@@ -33,8 +33,10 @@ extension KeyState {
     package func repeatLoaded(_ alert: StoredEvent, to subscribers: [Subscriber], now: Moment) {
         releaseLoaded(alert, onlyTo: subscribers, now: now)
         alert.noteSentToOthers()
-        for subscriber in subscribers { subscriber.markSent(upTo: alert.hasFirstTimestamp ? 0 : alert.born) }
-        for subscriber in audience(of: alert) { owe(subscriber, now: now) }
+        for subscriber in subscribers {
+            subscriber.markSent(upTo: alert.hasFirstTimestamp ? 0 : alert.originalSequence)
+        }
+        for subscriber in audience(of: alert) { markPending(subscriber, now: now) }
     }
 
     /// Whether an alert that these subscribers are owed has to keep its timestamp, by which their phones know it.
@@ -45,5 +47,5 @@ extension KeyState {
 }
 
 extension StoredEvent {
-    fileprivate var hasFirstTimestamp: Bool { sequence == born }
+    fileprivate var hasFirstTimestamp: Bool { sequence == originalSequence }
 }

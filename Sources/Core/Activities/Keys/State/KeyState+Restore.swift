@@ -18,7 +18,7 @@ extension KeyState {
         lastSequence = recent.items.reduce(lastSequence) { max($0, $1.sequence) }
     }
 
-    package func restore(intent born: UInt64) { intended = born }
+    package func restore(intent originalSequence: UInt64) { intended = originalSequence }
 
     private func restore(_ record: EventRecord, recent: RecentEvents) {
         newest = StoredEvent(loaded: record, ticket: tickets.current)
@@ -97,7 +97,7 @@ extension KeyState {
             return isOpen || subscribers.hasTokensBehind(protected.record.instance)
         }
         return isOpen && protected.sequence < newest.sequence
-            && (protected.isEnd ? intended <= protected.born : !hasIntent(for: protected))
+            && (protected.isEnd ? intended <= protected.originalSequence : !hasIntent(for: protected))
     }
 
     /// The loaded protected event, if its alert may have begun to leave and it has no outcome.
@@ -143,7 +143,7 @@ extension KeyState {
         var behind = 0
         for subscriber in subscribers.all {
             catchUp(subscriber, hasSettled: !sendsAgain && !subscriber.isBehind)
-            owe(subscriber, now: now)
+            markPending(subscriber, now: now)
             guard subscriber.isBehind else { continue }
             if [protected, newest].contains(where: { $0.map(subscriber.follows) ?? false }) {
                 behind += 1

@@ -9,23 +9,23 @@ extension KeyState {
     /// answered.
     package func catchUp(_ subscriber: Subscriber, hasSettled: Bool) {
         for case let event? in [protected, newest] where subscriber.follows(event) {
-            if event.isReleased || hasIntent(for: event) { subscriber.sent = event.born }
+            if event.isReleased || hasIntent(for: event) { subscriber.sent = event.originalSequence }
             guard event.isReleased else { return }
-            if hasSettled { subscriber.has = event.born }
+            if hasSettled { subscriber.settledThrough = event.originalSequence }
         }
     }
 
     /// Notes that a subscriber may have something to get.
-    package func owe(_ subscriber: Subscriber, now: Moment) {
-        guard !subscriber.isOwed, next(for: subscriber, now: now) != nil else { return }
-        subscriber.isOwed = true
-        owed.append(subscriber)
+    package func markPending(_ subscriber: Subscriber, now: Moment) {
+        guard !subscriber.isPending, next(for: subscriber, now: now) != nil else { return }
+        subscriber.isPending = true
+        pendingSubscribers.append(subscriber)
     }
 
     /// Owes a settled event to a subscriber that has had it.
     package func oweAgain(_ event: StoredEvent, to subscriber: Subscriber, now: Moment) {
         subscriber.rewind(toRepeat: event)
-        owe(subscriber, now: now)
+        markPending(subscriber, now: now)
     }
 
     /// Takes a subscriber out of use. Events that it was still waiting for count it as gone.
@@ -34,11 +34,11 @@ extension KeyState {
             if isWanted(event, by: subscriber, now: now), !subscriber.hasUnderWay(event) { event.tally.gone += 1 }
         }
         subscriber.finishOffer(mayHaveArrived: true)
-        subscriber.has = .max
-        guard subscriber.isOwed else { return }
+        subscriber.settledThrough = .max
+        guard subscriber.isPending else { return }
         // Subscribers that have left must not fill the list while the key waits for its turn.
         dismissedCount += 1
-        if 2 * dismissedCount > owed.count { takeOwed(nil, now: now) }
+        if 2 * dismissedCount > pendingSubscribers.count { takePendingSubscribers(nil, now: now) }
     }
 
     // MARK: Tokens
@@ -96,7 +96,7 @@ extension KeyState {
             let channel = Subscriber(destination, instance: nil, since: offerCount)
             catchUp(channel, hasSettled: false)
             if alerts { channel.sent = 0 }
-            owe(channel, now: now)
+            markPending(channel, now: now)
             return channel
         }
     }
@@ -111,7 +111,7 @@ extension KeyState {
                 return known
             }
             catchUp(fresh, hasSettled: false)
-            owe(fresh, now: now)
+            markPending(fresh, now: now)
             return fresh
         }
         for channel in former where !kept.contains(where: { $0 === channel }) { dismiss(channel, now: now) }

@@ -19,7 +19,7 @@ extension KeyState {
         recent.append(
             id: event.eventID, content: content ^ event.timelineHash, sequence: stored.sequence, instance: instance,
             isEntry: event.isEntry)
-        if wasOwed { takeOwed(nil, now: now) }
+        if wasOwed { takePendingSubscribers(nil, now: now) }
         return stored
     }
 
@@ -40,7 +40,7 @@ extension KeyState {
         if event.wantsFallback { flags.insert(.fallback) }
         if event.replaces || instance == self.instance && hasReplacedEarlierRuns { flags.insert(.replacement) }
         let fields = EventRecordFields(
-            version: version, born: version.sequence, instance: instance, timestampSeconds: timestamp,
+            version: version, originalSequence: version.sequence, instance: instance, timestampSeconds: timestamp,
             event: event.event,
             important: event.important, flags: flags, priority: priority,
             revision: event.revision ?? lastRevision, notBeforeMilliseconds: event.notBeforeMilliseconds,
@@ -92,7 +92,7 @@ extension KeyState {
     package func noteStart(carrying carried: UInt64, omitting omitted: StoredEvent?, now: Moment) {
         let timestamp: Int64 = timestamps.issue(startRule, clockSeconds: now.wallSeconds)
         for case let event? in [protected, newest] where event.record.timestampSeconds <= timestamp && !event.isStart {
-            if event.born > carried || !event.isReleased || event === omitted { event.isTooOld = true }
+            if event.originalSequence > carried || !event.isReleased || event === omitted { event.isTooOld = true }
         }
     }
 
@@ -106,5 +106,5 @@ extension KeyState {
     }
 
     /// Whether the intent to send the record was written, so that its alert may have rung.
-    package func hasIntent(for event: StoredEvent) -> Bool { intended >= event.born }
+    package func hasIntent(for event: StoredEvent) -> Bool { intended >= event.originalSequence }
 }

@@ -46,7 +46,7 @@ package final class KeyState {
 
     package internal(set) var subscribers = Subscribers()
     /// The subscribers that may have a `next`, so that a turn need not look at all of them.
-    package internal(set) var owed: [Subscriber] = []
+    package internal(set) var pendingSubscribers: [Subscriber] = []
     /// How many offers and releases the key has numbered.
     package internal(set) var offerCount: UInt64 = 0
     /// When the newest record was last released, in milliseconds since 1970.
@@ -139,7 +139,7 @@ package final class KeyState {
     /// Drops the key's records. Its tokens stay until their rows are deleted, which may take many turns.
     package func vacate() {
         isUsed = false
-        (newest, protected, unsettled, owed, asked) = (nil, nil, UnsettledEvents(), [], nil)
+        (newest, protected, unsettled, pendingSubscribers, asked) = (nil, nil, UnsettledEvents(), [], nil)
         // Queues may hold a vacated key for hours, and it must not hold its last payload.
         stem.unshare()
         (recent, timelineRow) = (RecentEvents(), nil)
@@ -154,7 +154,7 @@ package final class KeyState {
         set { madeRare().formerRepeatsUntil = newValue }
     }
 
-    /// How many of the subscribers in `owed` have left.
+    /// How many of the subscribers in `pendingSubscribers` have left.
     var dismissedCount: Int {
         get { Int(rare?.dismissedCount ?? 0) }
         set { (newValue == 0 ? rare : madeRare())?.dismissedCount = Int32(clamping: newValue) }

@@ -42,8 +42,8 @@ package final class KeyWriter {
 
     /// Records that the event may have left.
     package func writeIntent(for event: StoredEvent, of keyState: KeyState) {
-        keyState.intended = event.born
-        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(born: event.born))
+        keyState.intended = event.originalSequence
+        context.buffer.writeKeyRow(keyState, .intent, SmallRows.encodeIntent(originalSequence: event.originalSequence))
     }
 
     /// The outcomes of a key are to be written with the next batch, or after `settlementMilliseconds` at the latest.

@@ -46,7 +46,7 @@ extension KeyState {
 
     /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
     package func channelCharge(of turn: Turn) -> ChannelCharge {
-        guard turn.releases else { return subscribers.channels.contains(where: \.isOwed) ? .broadcast : .free }
+        guard turn.releases else { return subscribers.channels.contains(where: \.isPending) ? .broadcast : .free }
         return waiting?.keepsPlace == true ? .broadcast : .routineBroadcast
     }
 }

@@ -2,7 +2,7 @@ import CarillonActivityTypes
 package import CarillonDelivery
 
 /// One destination of a name, and how far it has come: a channel or an update token.
-/// Events are named by `StoredEvent.born`, which grows within a name.
+/// Events are named by `StoredEvent.originalSequence`, which grows within a name.
 ///
 /// Every token is one, so the fields are ordered to leave no padding (`InstanceSizeTests`).
 /// Members are final, so that other modules use them without dynamic dispatch.
@@ -35,7 +35,7 @@ package class Subscriber {
     /// The name's `offerCount` when it joined.
     package let since: UInt64
     /// The subscriber needs no event up to this one: APNs has given a final answer, or a newer event has overtaken it.
-    package internal(set) final var has: UInt64 = 0
+    package internal(set) final var settledThrough: UInt64 = 0
     /// Events up to this one may have arrived, so they never ring here again, and no older one may follow.
     package internal(set) final var sent: UInt64 = 0
     private var flight: Flight?
@@ -47,8 +47,8 @@ package class Subscriber {
     package let instance: UInt32?
     /// Whether `flight` counts in `StoredEvent.heldSubscribers`.
     private var holds = false
-    /// Whether it is in `KeyState.owed`.
-    var isOwed = false
+    /// Whether it is in `KeyState.pendingSubscribers`.
+    var isPending = false
     /// Whether a row says that the token has had no state since it registered, or that it lacks a passed-on alert. A
     /// settled record means that all other subscribers have it.
     package internal(set) final var isBehind = false
@@ -60,7 +60,7 @@ package class Subscriber {
     }
 
     /// Whether it was taken out of use by `KeyState.dismiss`.
-    var hasLeft: Bool { has == .max }
+    var hasLeft: Bool { settledThrough == .max }
 
     /// Whether the record is meant for this subscriber at all.
     package final func follows(_ event: StoredEvent) -> Bool {
@@ -68,9 +68,11 @@ package class Subscriber {
     }
 
     /// Whether it has not had the record, and would not go back to an older state by getting it.
-    package final func lacks(_ event: StoredEvent) -> Bool { has < event.born && sent <= event.born && follows(event) }
+    package final func lacks(_ event: StoredEvent) -> Bool {
+        settledThrough < event.originalSequence && sent <= event.originalSequence && follows(event)
+    }
 
-    package final func skip(upTo event: UInt64) { has = event }
+    package final func skip(upTo event: UInt64) { settledThrough = event }
 
     package final func markSent(upTo event: UInt64) { sent = event }
 
@@ -87,7 +89,9 @@ package class Subscriber {
     /// Whether its latest offer had priority 5.
     package final var hadLowPriority: Bool { marks.contains(.hadLowPriority) }
 
-    package final func isOwedAgain(_ event: StoredEvent) -> Bool { marks.contains(.repeats) && sent == event.born }
+    package final func needsRepeat(_ event: StoredEvent) -> Bool {
+        marks.contains(.repeats) && sent == event.originalSequence
+    }
 
     /// Call it for every offer.
     package final func notePriority(isLow: Bool, isRepeat: Bool) {
@@ -98,7 +102,7 @@ package class Subscriber {
 
     /// Makes it lack an event that it has had, and that must not ring again.
     func rewind(toRepeat event: StoredEvent) {
-        (has, sent) = (event.born - 1, event.born)
+        (settledThrough, sent) = (event.originalSequence - 1, event.originalSequence)
         notePriority(isLow: false, isRepeat: true)
     }
 
@@ -114,8 +118,8 @@ package class Subscriber {
 
     /// Whether no earlier offer can have delivered this record or a newer one.
     package final func isNew(to event: StoredEvent) -> Bool {
-        guard let flight, flight.storedEvent === event else { return sent < event.born }
-        return flight.sentBefore < event.born
+        guard let flight, flight.storedEvent === event else { return sent < event.originalSequence }
+        return flight.sentBefore < event.originalSequence
     }
 
     /// Whether a report is about the latest offer.
@@ -128,7 +132,7 @@ package class Subscriber {
         flight = shared
         holds = true
         event.heldSubscribers += 1
-        sent = event.born
+        sent = event.originalSequence
     }
 
     /// Lets newer records be offered although the lane still has this one.

@@ -60,7 +60,7 @@ final class PartitionFeed {
 
     /// The events that still need a receipt, and whose producers have their acknowledgement.
     var acknowledgedEvents: [StoredEvent] {
-        events.owedEvents.filter { event in !held.contains { $0.origin == event.origin } }
+        events.eventsAwaitingReceipt.filter { event in !held.contains { $0.origin == event.origin } }
     }
 
     func append(_ change: ActivityChange) {

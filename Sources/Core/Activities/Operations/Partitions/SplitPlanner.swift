@@ -54,7 +54,7 @@ struct SplitPlanner {
             return ActivityChange(.event, record)
         }
         let all: [ActivityChange] = (cards.changes(startsOf: keyState) + states).sorted {
-            $0.record?.born ?? 0 < $1.record?.born ?? 0
+            $0.record?.originalSequence ?? 0 < $1.record?.originalSequence ?? 0
         }
         // The first event opens the instance. The partition reads the whole message before it starts anybody.
         return Array(all.prefix(1)) + revocations(in: keyState) + all.dropFirst()

@@ -14,7 +14,7 @@ final class SummedEvents {
         /// Partitions that lack this change know nothing of the event yet.
         let position: Version
         /// Set while the event's receipt is still to be given.
-        var owed: StoredEvent?
+        var awaitingReceipt: StoredEvent?
         /// What it means if a partition does not know the event.
         var ifAbsent: EventResult = EventResult(.absent)
         var partitions: [EventResult?]
@@ -41,14 +41,14 @@ final class SummedEvents {
 
     var questions: [EventReference] { entries.map(\.reference) }
 
-    var owedEvents: [StoredEvent] { entries.compactMap(\.owed) }
+    var eventsAwaitingReceipt: [StoredEvent] { entries.compactMap(\.awaitingReceipt) }
 
     subscript(reference: EventReference) -> EventResult? { entries.last { $0.reference == reference }?.sum }
 
     /// Watches an event that has just become the change at `position`.
     func watch(_ event: StoredEvent, at position: Version) {
         let entry: Entry = add(EventReference(event.record), at: position)
-        (entry.owed, entry.ifAbsent) = (event, EventResult(.active, .unknown))
+        (entry.awaitingReceipt, entry.ifAbsent) = (event, EventResult(.active, .unknown))
     }
 
     /// Watches the events that the activity had before it was split or loaded.
@@ -59,7 +59,9 @@ final class SummedEvents {
             EventReference(mark: $0.mark, instance: $0.instance)
         }
         for reference in recent + stored.map({ EventReference($0.record) }) {
-            add(reference, at: position).owed = stored.last { !$0.isSettled && EventReference($0.record) == reference }
+            add(reference, at: position).awaitingReceipt = stored.last {
+                !$0.isSettled && EventReference($0.record) == reference
+            }
         }
     }
 
@@ -104,7 +106,7 @@ final class SummedEvents {
 
     /// Gives the last receipts of an activity that is being forgotten.
     func finish() {
-        for entry in entries where entry.owed != nil {
+        for entry in entries where entry.awaitingReceipt != nil {
             let isIdle: Bool = entry.sum.standing == .idle
             entry.sum.outcome = entry.sum.tally.accepted > 0 ? .apnsAccepted : isIdle ? .superseded : .unknown
             announce(entry)
@@ -116,7 +118,7 @@ final class SummedEvents {
         entries.removeAll { $0.reference == reference }
         if entries.count == PartitionMessage.questionsMax {
             let oldest: Int = entries.firstIndex { $0.sum.outcome.isFinal } ?? 0
-            if entries.remove(at: oldest).owed != nil { context.outbox.counters.followingDropped += 1 }
+            if entries.remove(at: oldest).awaitingReceipt != nil { context.outbox.counters.followingDropped += 1 }
         }
         let entry = Entry(reference, position: position, partitionCount: keyState.share?.split.shards.count ?? 0)
         entries.append(entry)
@@ -140,13 +142,13 @@ final class SummedEvents {
     }
 
     private func announce(_ entry: Entry) {
-        guard let event = entry.owed else { return }
+        guard let event = entry.awaitingReceipt else { return }
         let (outcome, writer): (EventOutcome, KeyWriter) = (entry.sum.outcome, inspector.events.writer)
         var receipt: Receipt = keyState.receipt(for: event, outcome)
         (receipt.tally, receipt.isDemoted, receipt.mayHaveArrived) = (entry.sum.tally, entry.sum.isDemoted, true)
         if event.wantsReceipts { writer.afterWrites(of: keyState, .receipt(receipt)) }
         guard outcome.isFinal else { return }
-        entry.owed = nil
+        entry.awaitingReceipt = nil
         if context.feedback(on: outcome, of: event, keyState) != nil {
             writer.afterWrites(of: keyState, .notice(.feedback(.eventFailed(receipt))))
         }

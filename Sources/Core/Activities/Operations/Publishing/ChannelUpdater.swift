@@ -39,7 +39,7 @@ package struct ChannelUpdater {
         let destinations = events.keys.channels.destinations(of: key, app: app)
         keyState.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
         if context.mutant == .newChannelLacksNothing {
-            for channel in keyState.owed { channel.skip(upTo: keyState.lastSequence) }
+            for channel in keyState.pendingSubscribers { channel.skip(upTo: keyState.lastSequence) }
         }
         // A channel that has left the catalogue has no followers to be late for.
         if entry == nil { keyState.clearUnsent() }

@@ -246,7 +246,8 @@ package final class Registrar {
             context.settings.isInOtherEnvironment(former) != context.settings.isInOtherEnvironment(known.destination)
         retention.noteUse(keyState)
         let last = known.instance == keyState.instance ? keyState.newest : keyState.protected
-        let lacksEnd = last.map { $0.isEnd && known.has >= $0.born && !$0.isExpired(now: now) } ?? false
+        let lacksEnd =
+            last.map { $0.isEnd && known.settledThrough >= $0.originalSequence && !$0.isExpired(now: now) } ?? false
         var row = known.row
         // A token has its latest name, so that a sign-out finds it.
         let old: DeviceName = row.deviceName(app: input.destination.app)

@@ -9,21 +9,21 @@ package enum SmallRows {
 
     package typealias Settled = (sequence: UInt64, outcome: EventOutcome)
 
-    /// An intent: alerts of events up to `born` may have been handed to APNs.
-    package static func encodeIntent(born: UInt64) -> [UInt8] {
-        var born = born
-        return Coder.encode { codeIntent(&born, &$0) }
+    /// An intent: alerts of events up to `originalSequence` may have been handed to APNs.
+    package static func encodeIntent(originalSequence: UInt64) -> [UInt8] {
+        var originalSequence = originalSequence
+        return Coder.encode { codeIntent(&originalSequence, &$0) }
     }
 
     /// Decodes an intent; nil if the bytes are invalid.
     package static func decodeIntent(_ bytes: [UInt8]) -> UInt64? {
-        var born: UInt64 = 0
-        return Coder.decode(bytes) { codeIntent(&born, &$0) } ? born : nil
+        var originalSequence: UInt64 = 0
+        return Coder.decode(bytes) { codeIntent(&originalSequence, &$0) } ? originalSequence : nil
     }
 
-    private static func codeIntent(_ born: inout UInt64, _ coder: inout Coder) {
+    private static func codeIntent(_ originalSequence: inout UInt64, _ coder: inout Coder) {
         coder.version(layoutVersion)
-        coder.field(&born)
+        coder.field(&originalSequence)
     }
 
     /// The final outcomes among the recent events, by sequence. Those that the row of `record` has are left out, unless

@@ -9,8 +9,8 @@ package struct UnalertedRow: Hashable, Sendable {
     /// First byte of the stored form. The plain mark has 1, and a `TokenDoubt` 2.
     static let layoutVersion: UInt8 = 3
 
-    private var born: UInt64 = 0
-    /// A forgotten name numbers its events anew, so `born` alone could be that of another event.
+    private var originalSequence: UInt64 = 0
+    /// A forgotten name numbers its events anew, so `originalSequence` alone could be that of another event.
     private var acceptedAtMilliseconds: Int64 = 0
     /// Whether APNs had accepted a push for the token before.
     package private(set) var wasServed = false
@@ -19,12 +19,12 @@ package struct UnalertedRow: Hashable, Sendable {
 
     package init(_ record: EventRecord, wasServed: Bool, protectedIn epoch: UInt64 = 0) {
         self.epoch = epoch
-        (born, acceptedAtMilliseconds) = (record.born, record.acceptedAtMilliseconds)
+        (originalSequence, acceptedAtMilliseconds) = (record.originalSequence, record.acceptedAtMilliseconds)
         self.wasServed = wasServed
     }
 
     package func isAbout(_ record: EventRecord) -> Bool {
-        born == record.born && acceptedAtMilliseconds == record.acceptedAtMilliseconds
+        originalSequence == record.originalSequence && acceptedAtMilliseconds == record.acceptedAtMilliseconds
     }
 
     /// Whether the token has certainly been sent no newer state either. Only the very next owner can know that: one in
@@ -43,7 +43,7 @@ package struct UnalertedRow: Hashable, Sendable {
 
     private mutating func code(_ coder: inout Coder) {
         coder.version(Self.layoutVersion)
-        coder.field(&born)
+        coder.field(&originalSequence)
         coder.time(&acceptedAtMilliseconds)
         coder.field(&wasServed)
         coder.field(&epoch)

@@ -28,7 +28,8 @@ struct ImportedEvent {
         if event.isUnstored { flags.insert(.unstored) }
         if event.fallback, kind != .start { flags.insert(.fallback) }
         fields = EventRecordFields(
-            version: Version(epoch: epoch, sequence: event.version), born: event.version, instance: event.instance,
+            version: Version(epoch: epoch, sequence: event.version), originalSequence: event.version,
+            instance: event.instance,
             timestampSeconds: event.timestamp, event: kind, important: event.important, flags: flags,
             priority: event.priority, revision: event.revision, notBeforeMilliseconds: event.notBefore,
             expiresAtMilliseconds: event.expiresAt, acceptedAtMilliseconds: event.acceptedAt, eventID: event.id,

@@ -98,7 +98,7 @@ extension RecordImporter {
         guard let keyState else { return true }
         for subscriber in keyState.channels(of: link.instance) where subscriber.key == channel {
             keyState.catchUp(subscriber, hasSettled: !lacksState(of: keyState, isBehind: link.isBehind))
-            keyState.owe(subscriber, now: now)
+            keyState.markPending(subscriber, now: now)
         }
         events.settler.review(keyState)
         return true

@@ -101,7 +101,9 @@ struct RecordImporter {
             keyState.restoreProtected(EventRecord(imported[0].fields))
             events.writer.writeProtected(keyState)
         }
-        if let sent = imported.last(where: \.mayBeSent).flatMap({ keyState.storedEvent(born: $0.fields.born) }) {
+        if let sent = imported.last(where: \.mayBeSent).flatMap({
+            keyState.storedEvent(originalSequence: $0.fields.originalSequence)
+        }) {
             events.writer.writeIntent(for: sent, of: keyState)
         }
         // The key is now treated as after a restart.
@@ -125,7 +127,7 @@ struct RecordImporter {
         }
         var previous = try ImportedEvent(event, of: state.key, epoch: epoch)
         // An end that got a fresh timestamp may have a higher version than the next instance's first event.
-        previous.fields.born = min(previous.sequence, newest.sequence - 1)
+        previous.fields.originalSequence = min(previous.sequence, newest.sequence - 1)
         if !options.resumes { previous.retire() }
         return isAlive && previous.fields.event != .start ? [previous, newest] : [newest]
     }
