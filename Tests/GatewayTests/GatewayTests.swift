@@ -374,7 +374,7 @@ import Wire
         node.makesChannels = false
         _ = node.take(hello(), scores)
         #expect(node.take(try event(2, kind: .channel)) == [])
-        node.turn(milliseconds: NewChannels.patienceMilliseconds)
+        node.turn(milliseconds: NewChannels.timeoutMilliseconds)
         #expect(node.responses() == ["1/2 channel-failed"])
     }
 

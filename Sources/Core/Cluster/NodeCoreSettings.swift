@@ -61,7 +61,7 @@ package struct NodeCoreSettings: Sendable {
     /// restored nodes are then ignored, and the restored records are not sent again.
     package var isRestored = false
     /// How long writes must fail before the node reports its disk as sick, in milliseconds.
-    package var sickMilliseconds: Int64 = 2_000
+    package var degradedAfterMilliseconds: Int64 = 2_000
     /// How long a write may be under way before the disk counts as one that hangs, in milliseconds.
     package var hangMilliseconds: Int64 = 5_000
     /// How long APNs or the disk must work again before the node reports that it can own shards, in milliseconds.

@@ -3,7 +3,7 @@
 struct BallotPace: Hashable, Sendable {
     /// Saves that are faster fit into the usual time-out.
     private static let fastMilliseconds: Int64 = 200
-    private static let patienceMax: Int64 = 10_000
+    private static let extraDelayMax: Int64 = 10_000
 
     /// Since when a ballot waits for the disk, in milliseconds since boot.
     private var waitsSince: Int64?
@@ -19,6 +19,6 @@ struct BallotPace: Hashable, Sendable {
         let milliseconds = now - (waitsSince ?? now)
         let usual = min(milliseconds, lastMilliseconds)
         (waitsSince, lastMilliseconds) = (nil, milliseconds)
-        return usual > Self.fastMilliseconds ? min(2 * usual, Self.patienceMax) : 0
+        return usual > Self.fastMilliseconds ? min(2 * usual, Self.extraDelayMax) : 0
     }
 }

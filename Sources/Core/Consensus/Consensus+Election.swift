@@ -55,9 +55,9 @@ extension Consensus {
 
     /// Extends the election time-out once the ballot is durable, because the vote or vote request is only sent then.
     func beginToWaitForVotes(_ now: Int64) {
-        let patience = ballotPace.saved(now: now)
+        let extraDelay = ballotPace.saved(now: now)
         guard leader == nil, ballot.vote != nil, configuration.voters != [me] else { return }
-        electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + patience
+        electionDeadline = max(electionDeadline, now + settings.electionMilliseconds.lowerBound) + extraDelay
     }
 
     func count(voteOf voter: NodeID, isTrial: Bool, _ now: Int64) {

@@ -76,7 +76,7 @@ package final class Consensus {
     var termStart: UInt64 = 0
     var heartbeatAt: Int64 = 0
     /// Answers to heartbeats sent up to this time do not count towards `hasQuorum`.
-    var doubtedUntil = Int64.min
+    var quorumSuspendedAt = Int64.min
     var succession: Succession?
 
     // Following.
@@ -231,15 +231,15 @@ package final class Consensus {
     /// election time-out ago, and none of them votes for another node within that time.
     package func hasQuorum(now: Int64) -> Bool {
         guard role == .leader, succession?.isAsked != true else { return false }
-        return hasHeardMajority(since: max(doubtedUntil, now - settings.leaseMilliseconds) + 1, now)
+        return hasHeardMajority(since: max(quorumSuspendedAt, now - settings.leaseMilliseconds) + 1, now)
     }
 
     /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,
     /// since another leader may have been elected meanwhile.
-    package func doubtQuorum(now: Int64) {
+    package func suspendQuorum(now: Int64) {
         guard role == .leader, configuration.voters != [me] else { return }
-        doubtedUntil = now
-        // The new heartbeat must be dated after `doubtedUntil`, even if the clock has not advanced.
+        quorumSuspendedAt = now
+        // The new heartbeat must be dated after `quorumSuspendedAt`, even if the clock has not advanced.
         heartbeatAt = now + 1
     }
 

@@ -16,7 +16,7 @@ struct ClockWatch: Sendable {
     private static let memoryMilliseconds: Int64 = 10_000
 
     /// How long to wait for more clocks when unproven clocks disagree without a majority, in milliseconds.
-    private static let patienceMilliseconds: Int64 = 5_000
+    private static let timeoutMilliseconds: Int64 = 5_000
 
     /// The largest disagreement that is then settled by a guess, in milliseconds. A wrong guess about a larger one
     /// would leave stamps far ahead, so no node gets a lease until another clock is known or one is set.
@@ -74,7 +74,7 @@ struct ClockWatch: Sendable {
 
     /// The median of the largest group of clocks that agree. Ties go to the group with more proven clocks, then to the
     /// one with this node's clock. If that group has neither a proven clock nor a majority, the result is nil until
-    /// `patienceMilliseconds` have passed, and for good if they are far apart.
+    /// `timeoutMilliseconds` have passed, and for good if they are far apart.
     private func median(now: Int64) -> Int64? {
         let sorted = clocks.sorted { $0.value.milliseconds < $1.value.milliseconds }
         var best = (first: 0, count: 0, proven: 0, isOwn: false)
@@ -94,15 +94,15 @@ struct ClockWatch: Sendable {
             best = group
         }
         let spread = (sorted.last?.value.milliseconds ?? 0) - (sorted.first?.value.milliseconds ?? 0)
-        let mayGuess = isPatienceOver(now) && spread <= Self.guessMillisecondsMax
+        let mayGuess = hasTimedOut(now) && spread <= Self.guessMillisecondsMax
         // Among others that disagree, this node's own clock may make the majority, so it is waited for.
-        let isProven = best.proven > 0 && (clocks[me] != nil || isPatienceOver(now))
+        let isProven = best.proven > 0 && (clocks[me] != nil || hasTimedOut(now))
         guard isProven || best.count * 2 > sorted.count || mayGuess else { return nil }
         return sorted[best.first + best.count / 2].value.milliseconds
     }
 
-    private func isPatienceOver(_ now: Int64) -> Bool {
-        firstSeenAt.map { now - $0 > Self.patienceMilliseconds } ?? false
+    private func hasTimedOut(_ now: Int64) -> Bool {
+        firstSeenAt.map { now - $0 > Self.timeoutMilliseconds } ?? false
     }
 
     /// What is known of a member's clock; nil when it has not asked lately.

@@ -144,7 +144,7 @@ package struct ClusterState: Hashable, Sendable {
     // MARK: After a lost majority
 
     /// Makes every shard wait for the lost nodes, which may have had newer data, until an operator accepts the loss.
-    package mutating func doubtReplicas(skipping epochs: UInt64) {
+    package mutating func awaitLostReplicas(skipping epochs: UInt64) {
         if members[ShardEntry.lost] == nil {
             let member = Member(
                 id: ShardEntry.lost, incarnation: Incarnation(generation: 0), name: "lost nodes", control: "", data: "")

@@ -8,7 +8,7 @@ extension Coordinator {
     private static let clockNoticeMilliseconds: Int64 = 60_000
 
     /// How long a clock is off before it is reported, in milliseconds.
-    private static let clockDoubtMilliseconds: Int64 = 500
+    private static let clockUncertaintyMilliseconds: Int64 = 500
 
     /// Answers a node's lease request.
     func requested(
@@ -80,7 +80,7 @@ extension Coordinator {
 
     private func noticeClock(of member: Member, _ offset: Int64, _ now: Int64) {
         // A single delayed request looks like a slow clock, so only a lasting offset is reported.
-        guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockDoubtMilliseconds else {
+        guard clocks.clock(of: member.id, now: now)?.offForMilliseconds ?? 0 >= Self.clockUncertaintyMilliseconds else {
             return
         }
         if let last = clockNotices[member.id], now - last < Self.clockNoticeMilliseconds { return }

@@ -7,13 +7,13 @@ package struct LeaseSettings: Hashable, Sendable {
     /// A margin for clock drift that a member subtracts from its lease, in addition to 5 % of the lease.
     package var marginMilliseconds: Int64
     /// How long an unanswered request is believed to be under way before another node is asked.
-    package var patienceMilliseconds: Int64
+    package var timeoutMilliseconds: Int64
 
-    package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, patienceMilliseconds: Int64 = 450)
+    package init(heartbeatMilliseconds: Int64 = 300, marginMilliseconds: Int64 = 50, timeoutMilliseconds: Int64 = 450)
     {
         self.heartbeatMilliseconds = heartbeatMilliseconds
         self.marginMilliseconds = marginMilliseconds
-        self.patienceMilliseconds = patienceMilliseconds
+        self.timeoutMilliseconds = timeoutMilliseconds
     }
 }
 
@@ -56,7 +56,7 @@ package final class LeaseClient {
     private var nextRequest = Int64.min
     private var turn = 0
     /// When to give up on a silent coordinator and ask the voters in turn.
-    private var patientUntil = Int64.min
+    private var coordinatorDeadline = Int64.min
 
     /// The length of the latest lease that was granted, in milliseconds.
     private var length: Int64 = 0
@@ -142,7 +142,7 @@ package final class LeaseClient {
     package func tick(me: Member, voters: [NodeID], wallMilliseconds: Int64, isProven: Bool, now: Int64) {
         guard now >= nextRequest else { return }
         nextRequest = now + settings.heartbeatMilliseconds
-        if coordinator != nil, now >= patientUntil { coordinator = nil }
+        if coordinator != nil, now >= coordinatorDeadline { coordinator = nil }
         guard let node = coordinator ?? nextVoter(of: voters) else { return }
         lastNumber &+= 1
         requests.append(Request(number: lastNumber, sent: now, node: node))
@@ -163,7 +163,7 @@ package final class LeaseClient {
 
     private func follow(_ node: NodeID, now: Int64) {
         coordinator = node
-        patientUntil = now + settings.heartbeatMilliseconds + settings.patienceMilliseconds
+        coordinatorDeadline = now + settings.heartbeatMilliseconds + settings.timeoutMilliseconds
     }
 
     /// Handles an answer. A granted lease becomes valid only through `applied`. Answers that match no request of this

@@ -13,32 +13,32 @@ struct PendingProposals: Sendable {
         case upgrade
     }
 
-    private let patience: Int64
+    private let timeout: Int64
     private var subjects: [Subject: Int64] = [:]
     private var places = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
     private var confirms = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
     private var handoffs = Array(repeating: (epoch: UInt64(0), until: Int64.min), count: Placement.entryCount)
 
     init(settings: CoordinatorSettings = CoordinatorSettings()) {
-        patience = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
+        timeout = settings.mutant == .edgeTriggered ? Int64.max / 2 : settings.proposalMilliseconds
     }
 
     /// Whether to propose this now; from then on it is under way.
     mutating func start(_ subject: Subject, now: Int64) -> Bool {
         if let until = subjects[subject], now < until { return false }
         if subjects.count > 4096 { subjects = subjects.filter { $0.value > now } }
-        subjects[subject] = now &+ patience
+        subjects[subject] = now &+ timeout
         return true
     }
 
     /// Whether to propose an entry of this epoch now.
     mutating func startPlace(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
-        Self.start(&places[Int(shard)], epoch, now, patience)
+        Self.start(&places[Int(shard)], epoch, now, timeout)
     }
 
     /// Whether to propose that this epoch is confirmed now.
     mutating func startConfirm(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
-        Self.start(&confirms[Int(shard)], epoch, now, patience)
+        Self.start(&confirms[Int(shard)], epoch, now, timeout)
     }
 
     /// Whether a confirmation of this epoch was proposed, however long ago.
@@ -46,14 +46,14 @@ struct PendingProposals: Sendable {
 
     /// Whether to ask the owner of this epoch for a handoff now.
     mutating func startHandoff(_ shard: UInt16, epoch: UInt64, now: Int64) -> Bool {
-        Self.start(&handoffs[Int(shard)], epoch, now, patience)
+        Self.start(&handoffs[Int(shard)], epoch, now, timeout)
     }
 
     private static func start(
-        _ item: inout (epoch: UInt64, until: Int64), _ epoch: UInt64, _ now: Int64, _ patience: Int64
+        _ item: inout (epoch: UInt64, until: Int64), _ epoch: UInt64, _ now: Int64, _ timeout: Int64
     ) -> Bool {
         if item.epoch == epoch, now < item.until { return false }
-        item = (epoch, now &+ patience)
+        item = (epoch, now &+ timeout)
         return true
     }
 }

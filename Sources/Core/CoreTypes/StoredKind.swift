@@ -14,7 +14,7 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     /// A channel of the catalogue. Row key: `Key.nameBytes`.
     case channel = 6
     /// Marks a token that has not had the state since it registered, or holds an `UnalertedRow` or a quarantined
-    /// token's `TokenDoubt`. Row key: `TokenRow.key`.
+    /// token's `RejectionRecord`. Row key: `TokenRow.key`.
     case behind = 8
     /// A push-to-start or ordinary token of a device. Row key: `DeviceRows.tokenKey`.
     case deviceToken = 9

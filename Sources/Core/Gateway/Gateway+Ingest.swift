@@ -48,7 +48,7 @@ extension Gateway {
 
     /// Whether a request may have waited through a standstill; `noteTime` says why that matters.
     private func mayBeOutdated(_ session: Session, now: Moment) -> Bool {
-        session.isGreetedByListener ? now.bootMilliseconds < doubtsUntil : session.mustGreet
+        session.isGreetedByListener ? now.bootMilliseconds < staleRequestsUntil : session.mustGreet
     }
 
     private func refusal(ofOutdated sequence: Int64, _ session: Session) -> Nack {

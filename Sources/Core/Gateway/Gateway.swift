@@ -15,7 +15,7 @@ package struct Gateway {
     /// than producers wait before they try another node.
     private static let standstillMilliseconds: Int64 = 2000
     /// How long it takes to read what has waited meanwhile.
-    static let doubtMilliseconds: Int64 = 500
+    static let staleRequestsMilliseconds: Int64 = 500
     /// How long a change may wait on this node before it is routed. Producers try another node after 3 s or more.
     static let waitMillisecondsMax: Int64 = 2500
 
@@ -42,7 +42,7 @@ package struct Gateway {
     var forwardSweepAt: Int64 = 0
     private var notedAt: Int64?
     /// Until when requests are taken to have waited through a standstill, in milliseconds since boot.
-    private(set) var doubtsUntil = Int64.min
+    private(set) var staleRequestsUntil = Int64.min
     /// When the message that is being taken reached this node, in milliseconds since boot.
     var arrivedAt: Int64 = 0
     var effects: [GatewayEffect] = []
@@ -141,7 +141,7 @@ package struct Gateway {
         defer { notedAt = now.bootMilliseconds }
         guard let notedAt, now.bootMilliseconds - notedAt > Self.standstillMilliseconds else { return }
         for serial in sessions.serials { sessions[serial]?.mustGreet = true }
-        doubtsUntil = now.bootMilliseconds + Self.doubtMilliseconds
+        staleRequestsUntil = now.bootMilliseconds + Self.staleRequestsMilliseconds
     }
 
     /// The refusal of a change that has waited here for so long that its caller may have gone on at another node; nil
@@ -156,7 +156,7 @@ package struct Gateway {
     static func outdated(_ sequence: Int64, because reason: String) -> Nack {
         Nack(
             .overloaded, sequence: sequence, detail: "\(reason), so a newer request may have overtaken this one",
-            retryMilliseconds: doubtMilliseconds)
+            retryMilliseconds: staleRequestsMilliseconds)
     }
 
     /// Ends every wait that is over: for a new channel, for another node, and for the copies of this node's own

@@ -11,7 +11,7 @@ import Testing
             deadHosts: ["127.0.0.2", "127.0.0.3"],
             change: {
                 $0.connectTimeoutMilliseconds = 600_000
-                $0.connectPatienceMilliseconds = 600_000
+                $0.firstConnectTimeoutMilliseconds = 600_000
             }
         ) { turn in
             for request in turn.requests { turn.respond(request) }

@@ -88,7 +88,7 @@ import Testing
         let (old, new) = (address("127.0.0.1"), address("127.0.0.2"))
         let script = Lock([failure, old, failure, failure, new, failure])
         let warnings = Lock<[Code]>([])
-        let fallback = Resolver.Fallback(patienceMilliseconds: 600_000) { fault in
+        let fallback = Resolver.Fallback(timeoutMilliseconds: 600_000) { fault in
             warnings.withLock { $0.append(fault.code) }
         }
         let resolver = Resolver(fallback: fallback) { _ in script.withLock { $0.removeFirst() } }
@@ -100,7 +100,7 @@ import Testing
     @Test func aLateResultReplacesTheKnownAddresses() async {
         let (old, new, release) = (address("127.0.0.1"), address("127.0.0.2"), Wakeup())
         let script = Lock([new, old])
-        let resolver = Resolver(fallback: Resolver.Fallback(patienceMilliseconds: 0)) { _ in
+        let resolver = Resolver(fallback: Resolver.Fallback(timeoutMilliseconds: 0)) { _ in
             let result = script.withLock { $0.popLast() }
             if result == new { release.wait(milliseconds: 60_000) }
             return result ?? .failure(Fault(.resolveFailed))
@@ -115,7 +115,7 @@ import Testing
 
     @Test func theLastGoodAnswerStandsInForALookUpThatHangs() async {
         let (known, release, count) = (address("127.0.0.1"), Wakeup(), Lock(0))
-        let resolver = Resolver(fallback: Resolver.Fallback(patienceMilliseconds: 0)) { _ in
+        let resolver = Resolver(fallback: Resolver.Fallback(timeoutMilliseconds: 0)) { _ in
             count.withLock { $0 += 1 }
             guard count.withLock({ $0 }) > 1 else { return known }
             release.wait(milliseconds: 60_000)

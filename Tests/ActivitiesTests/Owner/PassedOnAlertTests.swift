@@ -144,7 +144,7 @@ import Testing
     @Test func aRowThatWasLeftOverSaysNothingOfALaterAlert() throws {
         var driver = try handOff()
         let rows = driver.disk.filter { $0.key.kind == StoredKind.behind.rawValue }
-        #expect(rows.count == 2 && rows.values.allSatisfy { TokenDoubt(bytes: $0) == nil })
+        #expect(rows.count == 2 && rows.values.allSatisfy { RejectionRecord(bytes: $0) == nil })
         driver.restart()
         let first = driver.publishDurably(CoreDriver.event("second", alerts: true))
         #expect(alerting(first + driver.wait(milliseconds: 2_000)).contains("rung"))

@@ -60,12 +60,12 @@ import Wire
         var driver = drivers(users)
         let first = ride("first", &driver, users: users)
         #expect(respond(first, &driver, seconds: 8, outcome) == users)
-        #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == (users < 3 ? 0 : users))
+        #expect(driver.core.status.startTokensMassRefused(app: 0, now: driver.now) == (users < 3 ? 0 : users))
         driver.wait(milliseconds: 37_000)
         let next = ride("next", &driver, users: users)
         #expect(next.count <= 3, "scouts go first")
         #expect(respond(next, &driver, seconds: 8, .accepted) == 2 * users, "the first rides are started too")
-        #expect(driver.core.status.startTokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(driver.core.status.startTokensMassRefused(app: 0, now: driver.now) == 0)
         #expect(respond(ride("last", &driver, users: users), &driver, seconds: 1, .accepted) == users)
     }
 

@@ -92,7 +92,7 @@ import Wire
             let notices = send("b", &driver, Self.dead) + driver.wait(milliseconds: 1_000).notices
             #expect(notices.count { $0 == .tokensDied(app: 0) } == 1)
             #expect(driver.core.status.tokenCount == 0 && driver.core.status.quarantinedCount == 0)
-            #expect(driver.core.status.tokensDoubted(app: 0, now: driver.now) == 10)
+            #expect(driver.core.status.tokensMassRefused(app: 0, now: driver.now) == 10)
             // APNs is not well yet when the first are tried.
             #expect(pass(seconds: 15, &driver, Self.dead) == 3)
             if restarts { driver.restart() }
@@ -151,7 +151,7 @@ import Wire
         driver.wait(milliseconds: 1_000)
         driver.restart()
         _ = pass(seconds: 15, &driver, Self.dead)
-        #expect(driver.core.status.tokensDoubted(app: 0, now: driver.now) == 10)
+        #expect(driver.core.status.tokensMassRefused(app: 0, now: driver.now) == 10)
     }
 
     @Test func tokensThatStayDeadAreForgotten() {
@@ -175,7 +175,8 @@ import Wire
                 driver.report(offer.item, destination, isDead ? Self.dead(driver) : .accepted)
             }
         }
-        #expect(driver.core.status.tokenCount == 8 && driver.core.status.tokensDoubted(app: 0, now: driver.now) == 0)
+        #expect(
+            driver.core.status.tokenCount == 8 && driver.core.status.tokensMassRefused(app: 0, now: driver.now) == 0)
         #expect(pass(seconds: 100, &driver) { _ in .accepted } == 0)
         driver.restart()
         #expect(driver.summary.tokens == 8 && driver.summary.tokensQuarantined == 0)

@@ -156,7 +156,7 @@ import Wire
             Issue.record("no list")
             return
         }
-        #expect(all.map(\.isDoubted) == [true])
+        #expect(all.map(\.isSuspected) == [true])
     }
 
     @Test func oneWrongResponseDoesNotPartDevicesFromTheirChannel() {

@@ -133,8 +133,8 @@ import Wire
         node.append(term: 1, entries: [.test(1, 1)])
         #expect(!hears(4, "n4", at: 1 << 40), "there is a coordinator")
         node.tick(after: 2_000)
-        #expect(!hears(4, "n4", at: LogSpeakers.patienceMilliseconds - 1))
-        #expect(hears(4, "n4", at: LogSpeakers.patienceMilliseconds))
+        #expect(!hears(4, "n4", at: LogSpeakers.timeoutMilliseconds - 1))
+        #expect(hears(4, "n4", at: LogSpeakers.timeoutMilliseconds))
         #expect(!hears(2, "n2", at: 1 << 40, isRemoved: true))
     }
 

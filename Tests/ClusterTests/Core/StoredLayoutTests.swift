@@ -75,7 +75,7 @@ import Wire
                 && TokenRow.destination(key: key, apps: apps) != nil
         case .behind:
             TokenRow.destination(key: key, apps: apps) != nil
-                && (value.count < 2 || TokenDoubt(bytes: value) != nil || UnalertedRow(bytes: value) != nil)
+                && (value.count < 2 || RejectionRecord(bytes: value) != nil || UnalertedRow(bytes: value) != nil)
         case .deviceProfile: DeviceProfile.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .signOut, .erasure: SignOut.decode(RowContent(kind: kind.rawValue, key: key, value: value)) != nil
         case .deviceToken: DeviceRows.decodeToken(key: key, value: value, apps: apps) != nil

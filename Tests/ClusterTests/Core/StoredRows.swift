@@ -109,7 +109,7 @@ enum StoredRows {
         var row = TokenRow(activity: name, instance: 2, registeredAtMilliseconds: 5, user: [7], device: [8, 9])
         row.fault = .wrongTopic
         let start = DeviceStart(name: device, instance: 2, state: .pending, sinceMilliseconds: 6, reason: "why")
-        let doubt = TokenDoubt(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
+        let rejection = RejectionRecord(fault: .wrongTopic, appChecksum: 7, sinceMilliseconds: 8)
         let alert = RowContent(kind: StoredKind.record.rawValue, key: [1], value: record(.update))
         let unalerted = UnalertedRow(EventRecord.decode(alert)!.record, wasServed: true, protectedIn: 3)
         var traits = DeviceTraits()
@@ -138,7 +138,7 @@ enum StoredRows {
             ),
             (
                 "doubt", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [99]), app: "cricket"),
-                doubt.bytes
+                rejection.bytes
             ),
             (
                 "unrung", .behind, TokenRow.key(Destination(kind: .token, app: 0, address: [100]), app: "cricket"),

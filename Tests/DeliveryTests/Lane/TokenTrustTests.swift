@@ -54,7 +54,7 @@ import Testing
     /// The producer's waiting tokens are moved apart too, or they would hold up the new tokens of other producers.
     @Test func whoBringsManyBadTokensTriesHisNextOnesApart() throws {
         var bench = bench()
-        let allowed = TokenTrust.patience.capacity
+        let allowed = TokenTrust.badTokenBudget.capacity
         for number in 0..<2 * allowed { bench.offer(update(1, by: 1), to: token(number)) }
         bench.offer(update(1, by: 2), to: token(1_000))
         for _ in 0...allowed { try refuse(&bench, bench.sent(new).id) }
@@ -62,9 +62,9 @@ import Testing
         #expect(try bench.sent(new).item.registrant == 2)
         #expect(bench.send(new) == nil && bench.table.readyCount(doubtful) == allowed - 1)
         try refuse(&bench, bench.sent(doubtful).id)
-        bench.wait(TokenTrust.doubtMilliseconds)
+        bench.wait(TokenTrust.distrustMilliseconds)
         var late = update(1, by: 1)
-        late.timestampSeconds += TokenTrust.doubtMilliseconds / 1000
+        late.timestampSeconds += TokenTrust.distrustMilliseconds / 1000
         bench.offer(late, to: token(2_000))
         #expect(bench.send(new) != nil, "that is not held against him for ever")
     }

@@ -97,7 +97,7 @@ import Wire
         (.databaseDamaged, "n1", facts { $0.housekeeping = (.sweeping, .storageCorrupt, 61_000, 9) }),
         (.tokensRefused, "shop", facts { $0.tokens = [("news", 0, 10_000), ("shop", 60, 100)] }),
         (.statesMissed, "n1", facts { $0.missed = (3, ["ride/9"]) }),
-        (.tokensDied, "cricket", app { $0.doubted = 24 }),
+        (.tokensDied, "cricket", app { $0.massRefused = 24 }),
         (.fcmFailing, "cricket", app { $0.androidFailure = "FCM answers PERMISSION_DENIED" }),
         (.startsSilent, "cricket Match", app { $0.silentStarts = [("Match", 12, 30)] }),
         (.keysUnreadable, "n1", facts { $0.keysFaults = ["no such directory"] }),

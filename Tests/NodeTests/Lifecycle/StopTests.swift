@@ -37,7 +37,7 @@ extension CoreLoop {
         let (begun, release) = (Wakeup(), Wakeup())
         Task.detached(priority: .high) { [loop = node.loop] in await loop.hang(until: release, begun: begun) }
         #expect(begun.wait(milliseconds: 30_000))
-        #expect(!node.stop(withinMilliseconds: 0, isFinal: false, patience: 300))
+        #expect(!node.stop(withinMilliseconds: 0, isFinal: false, timeout: 300))
         release.signal()
     }
 
@@ -47,7 +47,7 @@ extension CoreLoop {
         let node = try world.start()
         let reports = await node.loop.finishWithAReport()
         node.loop.handle.thread.join()
-        world.patience = 100
+        world.timeout = 100
         var left: [[LaneReport]] = []
         reports.take(into: &left)
         #expect(left.isEmpty)

@@ -32,9 +32,9 @@ import Wire
         var times = PingTimes()
         times.sent(1, to: node(1), now: 0)
         times.sent(2, to: node(1), now: 1)
-        times.answered(1, by: node(1), now: PingTimes.patienceMicroseconds)
+        times.answered(1, by: node(1), now: PingTimes.timeoutMicroseconds)
         #expect(times.roundTrips.count == 0 && times.unanswered == 1)
-        times.answered(2, by: node(1), now: PingTimes.patienceMicroseconds)
+        times.answered(2, by: node(1), now: PingTimes.timeoutMicroseconds)
         #expect(times.roundTrips.count == 1 && times.unanswered == 1)
     }
 

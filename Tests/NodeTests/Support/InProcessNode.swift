@@ -19,7 +19,7 @@ final class InProcessNode {
     private let log: Int32
     private(set) var node: CarillonNode?
     /// How long its threads may take for a response when it is stopped, in milliseconds.
-    var patience = CarillonNode.responseMilliseconds
+    var timeout = CarillonNode.responseMilliseconds
 
     /// `variables`: settings of its own, by their `CARILLON_…` names.
     init(_ variables: [String: String] = [:]) throws {
@@ -66,7 +66,7 @@ final class InProcessNode {
 
     /// Stops the node; the directory stays.
     func stop() {
-        _ = node?.stop(withinMilliseconds: 5000, isFinal: false, patience: patience)
+        _ = node?.stop(withinMilliseconds: 5000, isFinal: false, timeout: timeout)
         node = nil
     }
 

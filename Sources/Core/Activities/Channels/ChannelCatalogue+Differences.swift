@@ -20,12 +20,12 @@ extension ChannelCatalogue {
 
     /// Schedules a check of a live channel that APNs reported unknown during a send. One wrong answer must not cut off
     /// the devices that follow the channel, so the management host is asked before it is replaced.
-    func doubt(_ key: Key, now: Int64) {
-        guard var entry = entries[key], entry.state == .live, lines[entry.app]?.doubted[key] == nil else { return }
-        if entry.lookedAt < now - Self.trustMilliseconds { (entry.doubts, entry.vainReplacements) = (0, 0) }
+    func suspect(_ key: Key, now: Int64) {
+        guard var entry = entries[key], entry.state == .live, lines[entry.app]?.suspected[key] == nil else { return }
+        if entry.lookedAt < now - Self.trustMilliseconds { (entry.suspicions, entry.vainReplacements) = (0, 0) }
         entries[key] = entry
-        let due = entry.doubts == 0 ? now : now + pause(after: entry.doubts - 1)
-        lines[entry.app, default: Line()].doubted[key] = due
+        let due = entry.suspicions == 0 ? now : now + pause(after: entry.suspicions - 1)
+        lines[entry.app, default: Line()].suspected[key] = due
     }
 
     /// The name's entry as `list` and `show` give it, with the doubt that only this coordinator knows of.
@@ -33,20 +33,20 @@ extension ChannelCatalogue {
         guard var entry = entries[key] else { return nil }
         if entry.state == .live, withholdsIDs(app: entry.app) { entry.state = .replacing }
         var summary = entry.summary(of: key)
-        summary.isDoubted = lines[entry.app]?.doubted[key] != nil
+        summary.isSuspected = lines[entry.app]?.suspected[key] != nil
         return summary
     }
 
     /// The next channel to look at.
-    func nextDoubted(_ line: Line, now: Int64) -> Key? {
-        line.doubted.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    func nextSuspected(_ line: Line, now: Int64) -> Key? {
+        line.suspected.filter { $0.value <= now }.keys.min { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
     func looked(_ key: Key, _ response: ChannelAnswer, now: Int64) {
         guard var entry = entries[key] else { return }
-        lines[entry.app]?.doubted[key] = nil
+        lines[entry.app]?.suspected[key] = nil
         guard entry.state == .live else { return }
-        entry.doubts += 1
+        entry.suspicions += 1
         entry.lookedAt = now
         switch response {
         case .policy:
@@ -62,7 +62,7 @@ extension ChannelCatalogue {
             let since = entry.missedAt ?? now
             entry.missedAt = since
             entries[key] = entry
-            lines[entry.app]?.doubted[key] = since + Self.missedMilliseconds
+            lines[entry.app]?.suspected[key] = since + Self.missedMilliseconds
             // If the settings were wrong for a while, a former channel still exists and devices still follow it.
             search(key)
             return
@@ -81,8 +81,8 @@ extension ChannelCatalogue {
             effects.append(.notice(.channelLost(app: entry.app)))
         default:
             entries[key] = entry
-            let due = now + pause(after: entry.doubts - 1)
-            lines[entry.app]?.doubted[key] = due
+            let due = now + pause(after: entry.suspicions - 1)
+            lines[entry.app]?.suspected[key] = due
             return effects.append(.notice(.channelProblem(app: entry.app, reason: reason(response))))
         }
         entries[key] = entry

@@ -103,13 +103,13 @@ extension ChannelCatalogue {
         entry.mayExist = false
         entry.replacements = 0
         entry.missedAt = nil
-        entry.doubts = 0
+        entry.suspicions = 0
         entry.vainReplacements = 0
         entry.revision &+= 1
         let waiters = entry.waiters
         entry.waiters = []
         entries[key] = entry
-        lines[entry.app]?.doubted[key] = nil
+        lines[entry.app]?.suspected[key] = nil
         lines[entry.app]?.refused[key] = nil
         searchAllWithout(entry.app)
         searchSoon(key, app: entry.app, now: now)

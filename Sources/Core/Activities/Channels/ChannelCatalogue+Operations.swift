@@ -22,7 +22,7 @@ extension ChannelCatalogue {
     private func advance(app: UInt16, now: Int64) {
         askAgain(app, now)
         guard let line = lines[app], line.step == nil else { return }
-        let doubted = nextDoubted(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
+        let suspected = nextSuspected(line, now: now).flatMap { entries[$0]?.channelID == nil ? nil : $0 }
         if let due = scopeChecks[app]?.dueAt, due <= now, let scope = settings.channelScopes[app] {
             if line.underWay.isEmpty { ask(.checkingScope(scope), .list, app) }
             return
@@ -30,7 +30,7 @@ extension ChannelCatalogue {
         guard line.underWay.isEmpty else {
             // Start no more creates or deletes while an operation that must run alone is waiting.
             if line.discards.isEmpty, line.comparers.isEmpty, line.restorations.isEmpty, line.adoptions.isEmpty,
-                doubted == nil
+                suspected == nil
             {
                 startNext(app, now)
             }
@@ -48,8 +48,8 @@ extension ChannelCatalogue {
             lines[app]?.adoptions.removeFirst()
             return ask(.adopting(request), .read(channelID: request.channelID), app)
         }
-        if let doubted, let id = entries[doubted]?.channelID {
-            return ask(.looking(doubted), .read(channelID: id), app)
+        if let suspected, let id = entries[suspected]?.channelID {
+            return ask(.looking(suspected), .read(channelID: id), app)
         }
         startNext(app, now)
         // Searches come last because no caller waits for them.

@@ -94,12 +94,12 @@ extension ChannelCatalogue {
             guard let entry = entries[key], entry.takesEvents, let id = entry.channelID else { continue }
             if entry.state == .live, ids.contains(id) { continue }
             guard hasMoved else {
-                doubt(key, now: now)
+                suspect(key, now: now)
                 continue
             }
             entries[key]?.state = .replacing
             entries[key]?.missedAt = nil
-            lines[app]?.doubted[key] = nil
+            lines[app]?.suspected[key] = nil
             let earlier = formers[key]?.channels.map(\.id) ?? []
             for former in earlier { _ = formers[key]?.note(former, isServed: ids.contains(former)) }
             if let known = (earlier + [id]).last(where: ids.contains) {

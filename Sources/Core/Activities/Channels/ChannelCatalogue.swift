@@ -53,7 +53,7 @@ package final class ChannelCatalogue {
         var underWay: [UInt64: Key] = [:]
         /// Names whose channels APNs reported unknown during a send, and when to check them, in milliseconds since
         /// boot.
-        var doubted: [Key: Int64] = [:]
+        var suspected: [Key: Int64] = [:]
         /// Names whose lost channels could not be replaced, and when to retry.
         var refused: [Key: Int64] = [:]
         /// Names that had other channels, and when to look for these.
@@ -140,7 +140,7 @@ package final class ChannelCatalogue {
             let queued = line.queue.isEmpty ? nil : line.notBefore
             let search = line.searches.values.lazy.map(\.dueAt).min()
             let check = scopeChecks[app]?.dueAt
-            return [queued, line.doubted.values.min(), line.refused.values.min(), search, check].compactMap(\.self)
+            return [queued, line.suspected.values.min(), line.refused.values.min(), search, check].compactMap(\.self)
                 .min()
         }.min()
     }
@@ -231,7 +231,7 @@ package final class ChannelCatalogue {
         case .restore(let origin, let app, let key, let channelID):
             restoreChannel(Restoration(origin: origin, key: key.base, channelID: channelID), app: app)
         case .answered(let intent, let response): answered(intent: intent, response, now: now)
-        case .lost(let key): doubt(key.base, now: now)
+        case .lost(let key): suspect(key.base, now: now)
         case .over(let key): deleteEnded(key.base)
         case .wanted(let app, let key, let policy, let producer):
             guard entries[key.base]?.state ?? .failed == .failed else { break }
@@ -336,7 +336,7 @@ package final class ChannelCatalogue {
             entry.state = .deleting
             entries[key] = entry
             guard wasLive else { return }
-            lines[entry.app]?.doubted[key] = nil
+            lines[entry.app]?.suspected[key] = nil
             lines[entry.app, default: Line()].queue.add(key, of: entry.producer)
             effects.append(.write(key, entry.row))
             effects.append(.changed(key))

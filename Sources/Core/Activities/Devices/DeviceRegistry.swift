@@ -228,7 +228,7 @@ package final class DeviceRegistry {
     /// its row was loaded, since settings may have changed; at once if most other tokens were refused too; and
     /// otherwise after growing pauses.
     package func isWorthATrial(_ token: DeviceToken) -> Bool {
-        guard let refusal = token.refusal, !refusal.isDoubted else { return true }
+        guard let refusal = token.refusal, !refusal.isMassRefused else { return true }
         if token.isOfOtherProject, let change = context.projectChangedAt[token.destination.app],
             refusal.triedAt < change.bootMilliseconds
         {
@@ -261,7 +261,7 @@ package final class DeviceRegistry {
 
     /// Keeps a device token from a mass refusal for the next start, unless it has been refused for so long that APNs
     /// must be right.
-    package func doubt(ofDevice destination: Destination) {
+    package func markMassRefused(ofDevice destination: Destination) {
         guard let token = table.token(destination), token.fault != nil, let refusal = token.refusal else {
             return
         }
@@ -269,15 +269,15 @@ package final class DeviceRegistry {
             if token.fault == .dead { mark(destination, nil) }
             return
         }
-        table.change(destination) { $0.refusal?.isDoubted = true }
-        startTrials[destination.app, default: StartTrials()].doubt(destination)
+        table.change(destination) { $0.refusal?.isMassRefused = true }
+        startTrials[destination.app, default: StartTrials()].markMassRefused(destination)
     }
 
     /// Removes a device token a minute after APNs reported it dead, unless the report is in doubt. A token whose row
     /// was loaded again meanwhile stays, because the doubt is not stored.
     package func removeIfStillDead(deviceToken destination: Destination) {
         guard let token = table.token(destination), token.fault == .dead, let refusal = token.refusal,
-            !refusal.isDoubted, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
+            !refusal.isMassRefused, now.bootMilliseconds - refusal.triedAt >= TokenTrials.lookMilliseconds
         else { return }
         mark(destination, nil)
     }
@@ -328,9 +328,9 @@ package final class DeviceRegistry {
 
     package func noteServed(app: UInt16) { startTrials[app]?.noteServed(now: now.bootMilliseconds) }
 
-    package func forgetDoubts(app: UInt16) { startTrials[app]?.forgetDoubts() }
+    package func forgetMassRefusals(app: UInt16) { startTrials[app]?.forgetMassRefusals() }
 
-    package func doubtedCount(app: UInt16) -> Int { startTrials[app]?.doubted.count ?? 0 }
+    package func massRefusedCount(app: UInt16) -> Int { startTrials[app]?.massRefused.count ?? 0 }
 
     // MARK: Loading and following the registry
 

@@ -141,7 +141,7 @@ package final class ShardLoader {
                 cards.resume(keyState, isPartial: adoption.isPartial)
                 events.recovery.resume(keyState, adoption, rows.events.unalerted[adoption.shard] ?? [:], &summary)
                 events.monitor.resumeMiss(keyState)
-                events.keys.resumeChannelDoubt(of: keyState)
+                events.keys.resumeChannelSuspicion(of: keyState)
                 retention.watchAge(keyState)
                 keyState.resumeRepetitions(now: now)
                 partitions.activities.resume(keyState)

@@ -5,7 +5,7 @@ import Wire
 /// learn from another node that a channel exists before this node has applied that entry.
 struct EarlyEvents: Sendable {
     /// How long an event waits for its channel, in milliseconds: some heartbeats of the coordinator.
-    static let patienceMilliseconds: Int64 = 1_000
+    static let timeoutMilliseconds: Int64 = 1_000
     /// Most events that wait; each has some kilobytes.
     static let countMax = 1_000
 
@@ -29,7 +29,7 @@ struct EarlyEvents: Sendable {
     /// Lets an event wait; false when too many do.
     mutating func add(_ event: OwnerInput, now: Int64) -> Bool {
         guard waiting.count < Self.countMax else { return false }
-        waiting.append(Early(keys: event.publishedKeys, until: now + Self.patienceMilliseconds, event: event))
+        waiting.append(Early(keys: event.publishedKeys, until: now + Self.timeoutMilliseconds, event: event))
         keys.formUnion(event.publishedKeys)
         return true
     }

@@ -109,7 +109,7 @@ package struct ClusterRecovery: Sendable {
     private static func writes(_ found: StoredLog.Found, _ state: ClusterState, _ me: NodeID) -> [StoreWrite] {
         var state = state
         let leap = UInt64(state.members[me]?.number ?? 0) % leapsMax + 1
-        state.doubtReplicas(skipping: leap * epochsSkipped)
+        state.awaitLostReplicas(skipping: leap * epochsSkipped)
         let others = state.present.map(\.member.id).filter { $0 != me }
         return found.replacement(
             skippingTerms: leap * termsSkipped, entries: leap * entriesSkipped,

@@ -20,7 +20,7 @@ struct Disk: Sendable {
     /// a longer gap may mean that the process itself was paused.
     private static let lookMilliseconds: Int64 = 500
     /// How many times the delay between retries may double.
-    private static let patienceMax = 2
+    private static let doublingsMax = 2
 
     /// Number of the batch that takes rows now.
     private(set) var openBatch: UInt64 = 1
@@ -158,7 +158,7 @@ struct Disk: Sendable {
             waited = 0
             isHanging = false
         }
-        retryAt = now + retryMilliseconds << Int64(min(failures, Self.patienceMax))
+        retryAt = now + retryMilliseconds << Int64(min(failures, Self.doublingsMax))
         failures += 1
         return true
     }

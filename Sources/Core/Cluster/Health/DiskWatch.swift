@@ -5,7 +5,7 @@ import Wire
 /// One failed write is not enough: the failure must last, or recur before the disk has worked for a while. A recovery
 /// must also last before it is reported.
 struct DiskWatch: Sendable {
-    private let sickMilliseconds: Int64
+    private let degradedAfterMilliseconds: Int64
     private let wellMilliseconds: Int64
     /// When the current trouble began, in milliseconds since boot.
     private(set) var since: Int64?
@@ -19,14 +19,14 @@ struct DiskWatch: Sendable {
     /// `sick` is how long writes must fail before the disk counts as sick, and `well` how long they must succeed before
     /// it counts as well again, both in milliseconds.
     init(sick: Int64, well: Int64) {
-        sickMilliseconds = sick
+        degradedAfterMilliseconds = sick
         wellMilliseconds = well
     }
 
     /// When `advance` is next due, in milliseconds since boot; nil if no change is pending.
     var nextDeadline: Int64? {
         guard let since else { return nil }
-        if hasProblem { return state == .well ? since + sickMilliseconds : nil }
+        if hasProblem { return state == .well ? since + degradedAfterMilliseconds : nil }
         return lastSeen + wellMilliseconds
     }
 
@@ -50,7 +50,7 @@ struct DiskWatch: Sendable {
         guard let since else { return false }
         var next = state
         if hasProblem {
-            if now - since >= sickMilliseconds { next = cause }
+            if now - since >= degradedAfterMilliseconds { next = cause }
         } else if now - lastSeen >= wellMilliseconds {
             self.since = nil
             next = .well

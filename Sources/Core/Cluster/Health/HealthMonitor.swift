@@ -34,7 +34,7 @@ final class HealthMonitor {
         self.links = links
         self.bridge = bridge
         reachWatch = ReachWatch(lost: settings.cutOffMilliseconds, found: settings.foundMilliseconds)
-        diskWatch = DiskWatch(sick: settings.sickMilliseconds, well: settings.foundMilliseconds)
+        diskWatch = DiskWatch(sick: settings.degradedAfterMilliseconds, well: settings.foundMilliseconds)
     }
 
     /// Whether the node is alive but cannot serve its shards, which should then move to other nodes if possible.

@@ -57,7 +57,7 @@ final class LeaseKeeper {
         case .moved(let milliseconds): if milliseconds > 0 { client.shorten(byMilliseconds: milliseconds) }
         case .stepped(let milliseconds):
             client.startAnew()
-            if milliseconds > 0 { log.consensus?.doubtQuorum(now: now.bootMilliseconds) }
+            if milliseconds > 0 { log.consensus?.suspendQuorum(now: now.bootMilliseconds) }
             outbox.counters.clockSteps += 1
             outbox.emit(.clusterNotice(.clockStepped(milliseconds: milliseconds)))
         }

@@ -174,7 +174,7 @@ final class Handoff {
     private func begin(_ shard: UInt16, now: Moment) {
         let awaitsRecalled = owner.handoff.pause(shard)
         bridge.translateOwner(now: now)
-        let patience = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
-        tracker.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + patience)
+        let timeout = health.reachWatch.isCutOff && !awaitsRecalled ? 0 : settings.drainMilliseconds
+        tracker.add(shard, keyCount: owner.keyCount(of: shard), until: now.bootMilliseconds + timeout)
     }
 }

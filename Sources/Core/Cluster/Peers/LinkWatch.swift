@@ -119,8 +119,8 @@ struct LinkWatch: Sendable {
     /// Updates `isStranded` from whether link trouble leaves changes short of replicas. Returns true if it changed.
     mutating func judge(lacksReplicas: Bool, now: Int64) -> Bool {
         guard lacksReplicas else {
-            let patience = Self.wellMilliseconds << min(relapses, Self.doublingsMax)
-            guard isStranded, now - lackedAt >= patience else { return false }
+            let timeout = Self.wellMilliseconds << min(relapses, Self.doublingsMax)
+            guard isStranded, now - lackedAt >= timeout else { return false }
             isStranded = false
             return true
         }

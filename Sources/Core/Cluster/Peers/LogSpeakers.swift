@@ -16,7 +16,7 @@ struct LogSpeakers: Sendable {
 
     /// How long a node with a log goes without a leader before it trusts any member. Its log may be too old to name any
     /// current voter, and votes are not signed, so it cannot tell voters from other members.
-    static let patienceMilliseconds: Int64 = 30_000
+    static let timeoutMilliseconds: Int64 = 30_000
     /// The same wait for a node with an empty log, which has nothing to lose.
     static let newcomerMilliseconds: Int64 = 3_000
     /// The minimum interval at which a non-voter may report a later term than the leader's. A former voter may really
@@ -60,8 +60,8 @@ struct LogSpeakers: Sendable {
         guard !speaker.isRemoved else { return false }
         if consensus.leader == speaker.node || consensus.mayVote(speaker.node) { return true }
         if let name = speaker.name, names.contains(name) { return true }
-        let patience = consensus.lastIndex == 0 ? Self.newcomerMilliseconds : Self.patienceMilliseconds
-        return consensus.leader == nil && now - ledAt >= patience
+        let timeout = consensus.lastIndex == 0 ? Self.newcomerMilliseconds : Self.timeoutMilliseconds
+        return consensus.leader == nil && now - ledAt >= timeout
     }
 
     /// Uses up the one report of a later term that a node has in each interval; returns false if it is used already.

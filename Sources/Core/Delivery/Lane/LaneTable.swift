@@ -186,7 +186,7 @@ public final class LaneTable {
             if failingCount > 0 { noteSuccess(outlet, now) }
         case .dropToken, .channelGone: dropDeadDestination(lane, verdict.response)
         case .fix, .channelLimit: refuse(lane, verdict.response, now)
-        case .unclear: doubt(lane, verdict, now)
+        case .unclear: handleUnclearRefusal(lane, verdict, now)
         case .signAgain, .reconnect, .configuration, .later: postpone(lane, verdict, now)
         }
         finishRequest(lane, now)
@@ -322,7 +322,7 @@ public final class LaneTable {
 
     /// Handles a refusal with an unknown reason. The item may be at fault, so a newer item replaces it. A proxy may be
     /// at fault instead, so the item is retried if it is the newest.
-    private func doubt(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
+    private func handleUnclearRefusal(_ lane: Lane, _ verdict: Verdict, _ now: Moment) {
         guard !lane.isSentOnce, !lane.hasWaiting else { return refuse(lane, verdict.response, now) }
         noteRefused(lane, verdict.response, now)
         lane.current?.refusal = .failed(status: verdict.response.status, reason: verdict.response.text)

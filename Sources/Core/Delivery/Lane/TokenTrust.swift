@@ -8,8 +8,8 @@ import CarillonPrimitives
 final class TokenTrust {
     private struct Registrant {
         /// How many more bad tokens are tolerated from this producer.
-        var patience: TokenBucket
-        var doubtedUntil = Int64.min
+        var badTokenBudget: TokenBucket
+        var distrustedUntil = Int64.min
     }
 
     /// Hashes of accepted tokens, in two generations. A collision merely lets an unproven token use the proven outlet.
@@ -27,9 +27,9 @@ final class TokenTrust {
     }
 
     /// The burst and rate of bad tokens tolerated per producer. Some always go bad between an app's builds.
-    static let patience = Budget(capacity: 20, refillMillitokensPerSecond: 100)
-    /// How long a producer stays doubtful after it last exceeded `patience`, in milliseconds.
-    static let doubtMilliseconds: Int64 = 600_000
+    static let badTokenBudget = Budget(capacity: 20, refillMillitokensPerSecond: 100)
+    /// How long a producer stays doubtful after it last exceeded `badTokenBudget`, in milliseconds.
+    static let distrustMilliseconds: Int64 = 600_000
     static let registrantsMax = 4096
 
     private var provenDeviceTokens = Proven(generationMax: 1 << 19)
@@ -65,7 +65,7 @@ final class TokenTrust {
     private func level(of lane: Lane) -> Outlet.Trust {
         let proven = lane.destination.kind == .token ? provenUpdateTokens : provenDeviceTokens
         if proven.contains(lane.key.mark) { return .proven }
-        return registrants[lane.registrant].map { now < $0.doubtedUntil } ?? false ? .doubtful : .new
+        return registrants[lane.registrant].map { now < $0.distrustedUntil } ?? false ? .doubtful : .new
     }
 
     /// Takes note of what APNs said to a request of a lane.
@@ -89,14 +89,16 @@ final class TokenTrust {
 
     private func refused(by registrant: UInt32) {
         if registrants[registrant] == nil, registrants.count >= Self.registrantsMax {
-            registrants = registrants.filter { now < $0.value.doubtedUntil }
+            registrants = registrants.filter { now < $0.value.distrustedUntil }
         }
-        var account = registrants[registrant] ?? Registrant(patience: TokenBucket(Self.patience, bootMilliseconds: now))
-        account.patience.refill(bootMilliseconds: now)
-        if account.patience.holds(1) {
-            account.patience.take(1)
+        var account =
+            registrants[registrant]
+            ?? Registrant(badTokenBudget: TokenBucket(Self.badTokenBudget, bootMilliseconds: now))
+        account.badTokenBudget.refill(bootMilliseconds: now)
+        if account.badTokenBudget.holds(1) {
+            account.badTokenBudget.take(1)
         } else {
-            account.doubtedUntil = now + Self.doubtMilliseconds
+            account.distrustedUntil = now + Self.distrustMilliseconds
         }
         registrants[registrant] = account
     }

@@ -23,7 +23,7 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     /// How long an address that has not responded is tried before a second attempt starts.
     public static var aloneMilliseconds: Int64 { 250 }
     /// That delay for an address that has responded; also the least time before an attempt may be dropped.
-    public static var patienceMilliseconds: Int64 { 1_000 }
+    public static var timeoutMilliseconds: Int64 { 1_000 }
 
     private var waiting: ArraySlice<Address>
     /// At most two, the older one first.
@@ -40,9 +40,9 @@ public struct AddressRace<Address: Hashable & Sendable>: Sendable {
     public var nextDeadline: Int64? {
         guard !waiting.isEmpty else { return nil }
         guard let last = running.last else { return 0 }
-        let alone = last.isHeard ? Self.patienceMilliseconds : Self.aloneMilliseconds
+        let alone = last.isHeard ? Self.timeoutMilliseconds : Self.aloneMilliseconds
         var due = max(last.since + alone, pausesUntil)
-        if running.count > 1 { due = max(due, running[0].since + Self.patienceMilliseconds) }
+        if running.count > 1 { due = max(due, running[0].since + Self.timeoutMilliseconds) }
         return due
     }
 

@@ -1,7 +1,7 @@
 import CarillonPrimitives
 
 /// Why a connection is replaced although it is still open.
-public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
+public enum Degradation: UInt8, Hashable, Sendable, CaseIterable {
     /// It answers with errors of the server (5xx).
     case serverErrors
     /// It resets the streams of its requests.
@@ -21,7 +21,7 @@ public enum Sickness: UInt8, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The text for when the whole pool has this sickness.
+    /// The text for when the whole pool has this degradation.
     var problem: String {
         switch self {
         case .serverErrors: "APNs returns server errors"
@@ -49,7 +49,7 @@ struct ConnectionHealth: Sendable {
     private var failedSince: Int64 = 0
     /// Requests that were served since the last one that was not.
     private(set) var servedInARow = 0
-    private var cause = Sickness.serverErrors
+    private var cause = Degradation.serverErrors
     /// Expected resets after the peer lowered its stream limit. They do not count as failures (Docs/APNs.md 1.3).
     private var expectedResets = 0
 
@@ -114,21 +114,21 @@ struct ConnectionHealth: Sendable {
         return late == 0
     }
 
-    mutating func fail(_ sickness: Sickness, _ now: Moment, _ settings: PoolSettings) {
+    mutating func fail(_ degradation: Degradation, _ now: Moment, _ settings: PoolSettings) {
         end(now, settings)
-        if sickness == .resets, expectedResets > 0 { return expectedResets -= 1 }
+        if degradation == .resets, expectedResets > 0 { return expectedResets -= 1 }
         if failures == 0 { failedSince = now.bootMilliseconds }
         failures += 1
         failed.now += 1
         servedInARow = 0
-        cause = sickness
+        cause = degradation
     }
 
     /// The peer allows fewer streams than are open: it may reset those above.
     mutating func expectResets(_ resets: Int) { expectedResets = max(0, resets) }
 
     /// What is wrong with the connection, if anything.
-    mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Sickness? {
+    mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Degradation? {
         turn(now, settings)
         if failures >= settings.failuresMax { return cause }
         if failures > 1, failedSince + settings.failingMilliseconds <= now.bootMilliseconds { return cause }

@@ -43,12 +43,12 @@ public final class ConnectionPool {
     private var missedAt: Int64?
     private var hasBeenOpen = false
     private var churn: TokenBucket
-    private var earnNotBefore = Int64.min
+    private var nextRefundAt = Int64.min
     private var isChurnReported = false
     private var circuit = Circuit()
     private var spare: SpareConnection = SpareConnection()
     /// Sick connections replaced since one served well.
-    private var fruitless = 0
+    private var replacementsSinceHealthy = 0
     private var replaceNotBefore = Int64.min
     /// When a request was served last, in milliseconds since boot.
     private var servedAt = Int64.min
@@ -78,7 +78,7 @@ public final class ConnectionPool {
     public var room: Int {
         if circuit.isOpen { return 0 }
         let hasHealthy = hasHealthy
-        let sum = connections.reduce(0) { $0 + (hasHealthy && $1.sickness != nil ? 0 : $1.room(settings)) }
+        let sum = connections.reduce(0) { $0 + (hasHealthy && $1.degradation != nil ? 0 : $1.room(settings)) }
         return circuit.isTrying ? min(sum, max(0, 1 - openInUse)) : sum
     }
 
@@ -92,7 +92,7 @@ public final class ConnectionPool {
 
     /// Sick connections get requests only while there is no other.
     private var hasHealthy: Bool {
-        for connection in connections where connection.isOpen && connection.sickness == nil { return true }
+        for connection in connections where connection.isOpen && connection.degradation == nil { return true }
         return false
     }
 
@@ -135,7 +135,7 @@ public final class ConnectionPool {
         let avoided: Int? = isBulk ? spareIndex : nil
         var best: (load: Int, at: Int)?
         for (at, connection) in connections.enumerated() where connection.room(settings) > 0 {
-            if hasHealthy, connection.sickness != nil { continue }
+            if hasHealthy, connection.degradation != nil { continue }
             let load = at == avoided ? .max : connection.inUse * 2 + (connection.isProven ? 1 : 0)
             if best == nil || load < best!.load { best = (load, at) }
         }
@@ -340,8 +340,8 @@ public final class ConnectionPool {
         if circuit.isTrying { return live == 0 && (waiting > 0 || settings.connectionsMin > 0) }
         if live < settings.connectionsMin { return true }
         guard live < settings.connectionsMax, waiting > room else { return false }
-        // More connections do not cure sickness; `examine` replaces the sick one when its back-off allows.
-        if connections.contains(where: { $0.isOpen && $0.sickness != nil }) { return false }
+        // More connections do not cure degradation; `examine` replaces the sick one when its back-off allows.
+        if connections.contains(where: { $0.isOpen && $0.degradation != nil }) { return false }
         // A connection that is opening, being woken or still unproven may soon have enough room.
         let coming = connections.count {
             $0.isConnecting || $0.isOpen && ($0.wokenAt != nil || !$0.isProven && $0.allowed(settings) > 0)
@@ -387,8 +387,8 @@ public final class ConnectionPool {
         lastID += 1
         counters.connects += 1
         let id = ConnectionID(rawValue: lastID)
-        let patience = settings.connectPatienceMilliseconds << Int64(min(misses, 10))
-        let deadline = now.bootMilliseconds + min(patience, settings.connectTimeoutMilliseconds)
+        let timeout = settings.firstConnectTimeoutMilliseconds << Int64(min(misses, 10))
+        let deadline = now.bootMilliseconds + min(timeout, settings.connectTimeoutMilliseconds)
         connections.append(PooledConnection(id: id, deadline: deadline, now: now, settings: settings))
         noteLoss(now.bootMilliseconds)
         beginDemandPeriod(now)
@@ -482,8 +482,8 @@ public final class ConnectionPool {
     /// A request was served.
     private func noteServed(_ at: Int, _ now: Moment) {
         guard connections[at].serve(now, settings) else { return }
-        if fruitless > 0, connections[at].health.servedInARow >= settings.proofOfHealth {
-            fruitless = 0
+        if replacementsSinceHealthy > 0, connections[at].health.servedInARow >= settings.proofOfHealth {
+            replacementsSinceHealthy = 0
             replaceNotBefore = .min
         }
         servedAt = now.bootMilliseconds
@@ -492,18 +492,18 @@ public final class ConnectionPool {
 
     /// Refunds a rate limit token for a connection that served well: only unused connections look like an attack.
     private func refundOpening(_ at: Int, _ now: Moment) {
-        guard connections[at].claimRefund(settings), now.bootMilliseconds >= earnNotBefore else { return }
-        earnNotBefore = now.bootMilliseconds + settings.earnedAfterMilliseconds
+        guard connections[at].claimRefund(settings), now.bootMilliseconds >= nextRefundAt else { return }
+        nextRefundAt = now.bootMilliseconds + settings.refundIntervalMilliseconds
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         churn.give()
     }
 
     /// A request was not served, for which its connection may be to blame.
-    private func blame(_ at: Int, _ sickness: Sickness, _ response: APNsResponse?, _ now: Moment) {
+    private func blame(_ at: Int, _ degradation: Degradation, _ response: APNsResponse?, _ now: Moment) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
-        connections[at].health.fail(sickness, now, settings)
-        noteProblem(response.map { "APNs answers \($0.named(now: now))" } ?? sickness.problem, now)
+        connections[at].health.fail(degradation, now, settings)
+        noteProblem(response.map { "APNs answers \($0.named(now: now))" } ?? degradation.problem, now)
         examine(at, response?.text, now)
     }
 
@@ -517,23 +517,23 @@ public final class ConnectionPool {
     /// Finds out whether an open connection is sick, and replaces it if another may be opened now.
     private func examine(_ at: Int, _ response: String?, _ now: Moment) {
         guard connections[at].isOpen, !circuit.isOpen, !isShuttingDown else { return }
-        guard let sickness = connections[at].diagnose(now, settings) else { return }
-        noteProblem(problem?.reason ?? sickness.problem, now)
+        guard let degradation = connections[at].diagnose(now, settings) else { return }
+        noteProblem(problem?.reason ?? degradation.problem, now)
         refundOpening(at, now)
         churn.refill(bootMilliseconds: now.bootMilliseconds)
         guard mayReplaceAt <= now.bootMilliseconds else { return }
         pauseReplacement(now)
-        counters.replaced[Int(sickness.rawValue)] += 1
-        effects.append(.report(.replaced(connections[at].id, sickness, response: response)))
+        counters.replaced[Int(degradation.rawValue)] += 1
+        effects.append(.report(.replaced(connections[at].id, degradation, response: response)))
         connections[at].givenUpAt = now.bootMilliseconds
         drain(at, now)
         closeIfDrained(connections[at].id)
     }
 
     private func pauseReplacement(_ now: Moment) {
-        fruitless = min(fruitless + 1, 64)
+        replacementsSinceHealthy = min(replacementsSinceHealthy + 1, 64)
         replaceNotBefore =
-            now.bootMilliseconds + settings.replacement.delay(failures: fruitless, random: &random)
+            now.bootMilliseconds + settings.replacement.delay(failures: replacementsSinceHealthy, random: &random)
     }
 
     /// When a sick connection may be replaced. A poor connection is better than none, so the rate limit must allow its
@@ -542,7 +542,7 @@ public final class ConnectionPool {
 
     private func healthDeadline(_ connection: PooledConnection) -> Int64? {
         guard !circuit.isOpen, !isShuttingDown else { return nil }
-        return connection.sickness == nil ? connection.health.deadline(settings) : mayReplaceAt
+        return connection.degradation == nil ? connection.health.deadline(settings) : mayReplaceAt
     }
 
     /// When the last requests of a sick connection are taken back, because another serves.
@@ -595,13 +595,13 @@ public final class ConnectionPool {
         case .connecting, .closing: break
         }
         if let starved = starvedDeadline(connections[at]), starved <= now.bootMilliseconds {
-            connections[at].sickness = .noStreams
+            connections[at].degradation = .noStreams
         }
         examine(at, nil, now)
     }
 
     private func starvedDeadline(_ connection: PooledConnection) -> Int64? {
-        guard waiting > 0, connection.isOpen, connection.sickness == nil else { return nil }
+        guard waiting > 0, connection.isOpen, connection.degradation == nil else { return nil }
         return connection.starvedSince.map { $0 + settings.starvedAfterMilliseconds }
     }
 

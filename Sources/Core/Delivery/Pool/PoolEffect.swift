@@ -74,7 +74,7 @@ public enum PoolReport: Hashable, Sendable {
     /// A connection is needed, but too many were opened lately.
     case churnLimited
     /// A sick connection is being replaced; `response` is its last answer, if any.
-    case replaced(ConnectionID, Sickness, response: String?)
+    case replaced(ConnectionID, Degradation, response: String?)
 }
 
 /// A period in which all of a pool's attempts to connect or send have failed.
@@ -117,8 +117,8 @@ public struct PoolCounters: Hashable, Sendable {
     public var ignored = 0
     /// Times that the circuit opened.
     public var refusals = 0
-    /// Connections replaced because they were sick, by the raw value of the sickness.
-    public var replaced = [Int](repeating: 0, count: Sickness.allCases.count)
+    /// Connections replaced because they were sick, by the raw value of the degradation.
+    public var replaced = [Int](repeating: 0, count: Degradation.allCases.count)
 
     /// All zero.
     public init() {}

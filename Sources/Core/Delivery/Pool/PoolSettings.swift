@@ -17,7 +17,7 @@ public struct PoolSettings: Hashable, Sendable {
     public var connectTimeoutMilliseconds: Int64
     /// The time-out of the first attempt. It doubles with each failure up to `connectTimeoutMilliseconds`, so that one
     /// lost packet does not cost the full time-out.
-    public var connectPatienceMilliseconds: Int64
+    public var firstConnectTimeoutMilliseconds: Int64
     /// Silence of an idle connection after which it is asked for a sign of life. Keeps the flow known to NAT
     /// devices; Apple finds an hour fine and libraries ping every 15 to 60 s (Docs/APNs.md 1.6).
     public var pingAfterIdleMilliseconds: Int64
@@ -57,7 +57,7 @@ public struct PoolSettings: Hashable, Sendable {
     /// The rate limit for new connections. APNs treats frequent reconnecting as an attack (Docs/APNs.md 1.6).
     public var churn: Budget
     /// Replacing a connection that served well is not charged to `churn`, at most once in this interval.
-    public var earnedAfterMilliseconds: Int64
+    public var refundIntervalMilliseconds: Int64
     /// Refused credentials in a row after which the pool stops.
     public var refusalsMax: Int
     /// The back-off between trials of refused credentials. It starts low, since the connection may be at fault.
@@ -72,7 +72,7 @@ public struct PoolSettings: Hashable, Sendable {
         streamsMax = 500
         requestsPerConnectionMax = 1_000_000_000
         connectTimeoutMilliseconds = 10_000
-        connectPatienceMilliseconds = 3_000
+        firstConnectTimeoutMilliseconds = 3_000
         pingAfterIdleMilliseconds = 60_000
         quietAfterMilliseconds = 3_000
         wakeTimeoutMilliseconds = 1_000
@@ -89,7 +89,7 @@ public struct PoolSettings: Hashable, Sendable {
         connect = BackOff(baseMilliseconds: 250, maxMilliseconds: 15_000)
         churn = Budget(capacity: 12, refillMillitokensPerSecond: 200)
         unreachableWaitMilliseconds = 5_000
-        earnedAfterMilliseconds = 1_000
+        refundIntervalMilliseconds = 1_000
         refusalsMax = 2
         circuit = BackOff(baseMilliseconds: 1_000, maxMilliseconds: 15_000)
         penaltyMax = 40

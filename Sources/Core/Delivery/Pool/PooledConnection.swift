@@ -31,7 +31,7 @@ struct PooledConnection: Sendable {
     var isDistrusted = false
     var health: ConnectionHealth
     /// Why the connection is unhealthy. The pool uses it only while no healthy one exists.
-    var sickness: Sickness?
+    var degradation: Degradation?
     /// Whether the connection was already considered for a refund of its rate limit token.
     private var isRewarded = false
     /// Since when it drains because it is sick.
@@ -57,7 +57,7 @@ struct PooledConnection: Sendable {
         guard isOpen else { return 0 }
         var limit = settings.streamsMax
         if let peerLimit { limit = min(limit, peerLimit) }
-        if !isProven || sickness != nil { limit = min(limit, 1) }
+        if !isProven || degradation != nil { limit = min(limit, 1) }
         if isDistrusted { limit = min(limit, max(1, limit / 4)) }
         return limit
     }
@@ -81,7 +81,7 @@ struct PooledConnection: Sendable {
         peerLimit = limit.map { max(0, $0) }
         let isStarved = peerLimit == 0
         starvedSince = isStarved ? starvedSince ?? now.bootMilliseconds : nil
-        if !isStarved, sickness == .noStreams { sickness = nil }
+        if !isStarved, degradation == .noStreams { degradation = nil }
     }
 
     mutating func drain(_ now: Moment, _ settings: PoolSettings) {
@@ -120,18 +120,18 @@ struct PooledConnection: Sendable {
 
     // MARK: Health and trust
 
-    /// Notes a served request. Returns true if it came in time on an open connection, which cures any sickness.
+    /// Notes a served request. Returns true if it came in time on an open connection, which cures any degradation.
     mutating func serve(_ now: Moment, _ settings: PoolSettings) -> Bool {
         let isInTime = health.serve(now, settings)
         guard isOpen, isInTime else { return false }
-        sickness = nil
+        degradation = nil
         return true
     }
 
-    /// Updates the sickness from the recent requests and returns it. An earlier sickness stays if none is found.
-    mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Sickness? {
-        if let found = health.diagnose(now, settings) { sickness = found }
-        return sickness
+    /// Updates the degradation from the recent requests and returns it. An earlier degradation stays if none is found.
+    mutating func diagnose(_ now: Moment, _ settings: PoolSettings) -> Degradation? {
+        if let found = health.diagnose(now, settings) { degradation = found }
+        return degradation
     }
 
     /// Claims the refund of the connection's rate limit token. The claim succeeds once, after it has served well.

@@ -23,5 +23,5 @@ struct SpareConnection {
 }
 
 extension PooledConnection {
-    fileprivate var isServing: Bool { isOpen && isProven && sickness == nil && !isDistrusted }
+    fileprivate var isServing: Bool { isOpen && isProven && degradation == nil && !isDistrusted }
 }

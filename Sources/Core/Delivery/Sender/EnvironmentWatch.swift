@@ -2,9 +2,9 @@
 /// are shared with the app's own environment, so they must not wait out an outage. Times are milliseconds since boot.
 package struct EnvironmentWatch: Sendable {
     /// Enough for DNS, TLS and the first response.
-    private static let patienceMilliseconds: Int64 = 4_000
+    private static let timeoutMilliseconds: Int64 = 4_000
     /// Enough to notice a recovery. A connection that takes longer to open serves the next attempt.
-    private static let failingPatienceMilliseconds: Int64 = 1_000
+    private static let failingTimeoutMilliseconds: Int64 = 1_000
 
     /// When to give up the waiting pushes; nil if none waits.
     private(set) var deadline: Int64?
@@ -12,8 +12,8 @@ package struct EnvironmentWatch: Sendable {
     package private(set) var failure: (reason: String, at: Int64)?
 
     mutating func note(isWaiting: Bool, now: Int64) {
-        let patience: Int64 = failure == nil ? Self.patienceMilliseconds : Self.failingPatienceMilliseconds
-        deadline = isWaiting ? deadline ?? now + patience : nil
+        let timeout: Int64 = failure == nil ? Self.timeoutMilliseconds : Self.failingTimeoutMilliseconds
+        deadline = isWaiting ? deadline ?? now + timeout : nil
     }
 
     mutating func note(_ verdict: Verdict, now: Int64) {
@@ -26,7 +26,7 @@ package struct EnvironmentWatch: Sendable {
 
     mutating func noteFailure(_ reason: String, now: Int64) {
         failure = (reason, now)
-        deadline = deadline.map { min($0, now + Self.failingPatienceMilliseconds) }
+        deadline = deadline.map { min($0, now + Self.failingTimeoutMilliseconds) }
     }
 }
 

@@ -1,7 +1,7 @@
 /// Tracks live members that this node has had no connection to for a while. A third node may still reach them.
 package struct MeshGaps {
     /// Long enough for a dead member to be declared dead, and for a broken connection to be reopened.
-    static let patienceMilliseconds: Int64 = 3_000
+    static let timeoutMilliseconds: Int64 = 3_000
     private static let everyMilliseconds: Int64 = 500
 
     /// When each member was first seen disconnected, in milliseconds since boot, by name.
@@ -19,12 +19,12 @@ package struct MeshGaps {
 
     /// Whether there has been no connection to a living member for a while.
     package func contains(_ name: String, now: Int64) -> Bool {
-        since[name].map { now - $0 >= Self.patienceMilliseconds } ?? false
+        since[name].map { now - $0 >= Self.timeoutMilliseconds } ?? false
     }
 
     /// Whether a living member was connected at the last look.
     func isConnected(_ name: String) -> Bool { since[name] == nil }
 
-    /// Whether any live member has been disconnected for `patienceMilliseconds`.
-    func areThere(now: Int64) -> Bool { since.values.contains { now - $0 >= Self.patienceMilliseconds } }
+    /// Whether any live member has been disconnected for `timeoutMilliseconds`.
+    func areThere(now: Int64) -> Bool { since.values.contains { now - $0 >= Self.timeoutMilliseconds } }
 }

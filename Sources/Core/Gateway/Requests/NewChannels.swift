@@ -9,7 +9,7 @@ struct NewChannels {
     /// Most events of one user, so that one producer cannot keep the others from making channels.
     static let userEventsMax = eventsMax / 4
     /// How long events wait, in milliseconds. Creating a channel takes a request to APNs.
-    static let patienceMilliseconds: Int64 = 10_000
+    static let timeoutMilliseconds: Int64 = 10_000
 
     /// An event that waits.
     struct Waiting {
@@ -48,7 +48,7 @@ struct NewChannels {
     mutating func add(_ event: Waiting, for key: Key, now: Int64) {
         countsByUser[event.call.user, default: 0] += event.weight
         count += event.weight
-        channels[key, default: Channel(until: now + Self.patienceMilliseconds)].events.append(event)
+        channels[key, default: Channel(until: now + Self.timeoutMilliseconds)].events.append(event)
     }
 
     /// Records a refusal to create the channel. After a success, events still wait until the channel is in the local

@@ -130,7 +130,7 @@ extension ChannelDescription {
             storage: summary.policy)
         if summary.state == .replacing {
             reason = "not found in this APNs environment; a replacement is being created"
-        } else if summary.state == .live, summary.isDoubted {
+        } else if summary.state == .live, summary.isSuspected {
             reason = "APNs rejects its events; checking whether the channel still exists"
         } else if summary.state == .live, summary.replacements > 0 {
             reason = "recreated because this APNs environment did not have it; apps must use this ID"

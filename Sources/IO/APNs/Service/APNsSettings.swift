@@ -130,7 +130,7 @@ public struct APNsSettings: Sendable, Hashable {
     /// How long name, connection and handshake may take together, in milliseconds. 100 to 600,000.
     public var connectTimeoutMilliseconds: Int64 = 10_000
     /// The same for the first attempt, in milliseconds; it doubles with each that fails. 100 to 600,000.
-    public var connectPatienceMilliseconds: Int64 = 3_000
+    public var firstConnectTimeoutMilliseconds: Int64 = 3_000
     /// Age at which a provider token is renewed, in milliseconds; held between 20 and 55 minutes.
     public var tokenRenewalMilliseconds: Int64 = 45 * 60_000
     /// Most offers that may wait in front of each loop. 1 to 10,000,000.
@@ -175,7 +175,7 @@ public struct APNsSettings: Sendable, Hashable {
         check((1...64).contains(loops), "loops", "must be 1 to 64")
         check((100...600_000).contains(requestTimeoutMilliseconds), "requestTimeoutMilliseconds", "100 to 600000")
         check((100...600_000).contains(connectTimeoutMilliseconds), "connectTimeoutMilliseconds", "100 to 600000")
-        check((100...600_000).contains(connectPatienceMilliseconds), "connectPatienceMilliseconds", "100 to 600000")
+        check((100...600_000).contains(firstConnectTimeoutMilliseconds), "connectPatienceMilliseconds", "100 to 600000")
         check((100...3_600_000).contains(pingAfterIdleMilliseconds), "pingAfterIdleMilliseconds", "100 to 3600000")
         check((1...3_600_000).contains(quietAfterMilliseconds), "quietAfterMilliseconds", "1 to 3600000")
         check((100...600_000).contains(pingAfterSilenceMilliseconds), "pingAfterSilenceMilliseconds", "100 to 600000")

@@ -30,8 +30,8 @@ extension APNsStatistics.App {
             }
         }
         app.refusals = Self.refusals(parts, boot)
-        app.replaced = Sickness.allCases.map { sickness in
-            (sickness.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(sickness.rawValue)] })
+        app.replaced = Degradation.allCases.map { degradation in
+            (degradation.word, parts.reduce(0) { $0 + $1.pool.replaced[Int(degradation.rawValue)] })
         }
         app.requests = metrics.requests
         app.accepted = metrics.accepted

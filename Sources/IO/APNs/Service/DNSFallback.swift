@@ -52,7 +52,7 @@ final class DNSFallback: Sendable {
         guard !known.addresses.isEmpty, let done = startLookup(endpoint) else {
             return record(lookUp(endpoint), for: endpoint)
         }
-        _ = done.wait(milliseconds: settings.patienceMilliseconds)
+        _ = done.wait(milliseconds: settings.timeoutMilliseconds)
         return update(endpoint) { known in
             if let outcome = known.finished.take() { return known.take(outcome, isLate: false) }
             known.isOverdue = true

@@ -12,7 +12,7 @@ final class Resolver: Sendable {
     /// When a host's last known addresses stand in for a lookup, and who hears of it.
     struct Fallback: Sendable {
         /// How long a lookup may take before it counts as failed.
-        var patienceMilliseconds: Int64 = 1000
+        var timeoutMilliseconds: Int64 = 1000
         /// Called once per outage and host.
         var warn: @Sendable (Fault) -> Void = { _ in }
     }

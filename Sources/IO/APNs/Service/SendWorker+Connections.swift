@@ -14,7 +14,7 @@ extension SendWorker {
         pool.connectionsMax = max(1, share)
         pool.streamsMax = limits.streams
         pool.connectTimeoutMilliseconds = settings.connectTimeoutMilliseconds
-        pool.connectPatienceMilliseconds = settings.connectPatienceMilliseconds
+        pool.firstConnectTimeoutMilliseconds = settings.firstConnectTimeoutMilliseconds
         pool.pingAfterIdleMilliseconds = settings.pingAfterIdleMilliseconds
         pool.quietAfterMilliseconds = settings.quietAfterMilliseconds
         pool.pingAfterSilenceMilliseconds = settings.pingAfterSilenceMilliseconds
@@ -37,8 +37,8 @@ extension SendWorker {
             guard let link = origins[id.route].link(id.connection) else { return }
             link.connection.ping()
             markForFlush(link)
-        case .tell(let route, .replaced(let id, let sickness, let response)):
-            noteReplaced(route, id, sickness, response)
+        case .tell(let route, .replaced(let id, let degradation, let response)):
+            noteReplaced(route, id, degradation, response)
         case .tell(let route, let report): say(report, origins[route])
         case .sizesLost(let id, let finding): noteSizesLost(id, finding)
         case .sizesArrive(let route):
@@ -47,11 +47,11 @@ extension SendWorker {
     }
 
     /// Reports the replacement of a sick connection, and makes the next one prefer another address.
-    private func noteReplaced(_ index: Int, _ id: ConnectionID, _ sickness: Sickness, _ response: String?) {
+    private func noteReplaced(_ index: Int, _ id: ConnectionID, _ degradation: Degradation, _ response: String?) {
         if let address = origins[index].link(id)?.address {
             resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
-        let reason = sickness.text + (response.map { " (\($0))" } ?? "")
+        let reason = degradation.text + (response.map { " (\($0))" } ?? "")
         origins[index].lastReplaced = APNsStatistics.Replacement(
             connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         let host = origins[index].host

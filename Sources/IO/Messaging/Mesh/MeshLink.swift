@@ -67,8 +67,8 @@ final class MeshLink {
     private var mustDial = false
     private var triedAt: Int64
     private var askedAt: Int64
-    private var patience = MeshLink.redialMilliseconds
-    private var heardPatience = MeshLink.redialHeardMilliseconds
+    private var redialDelay = MeshLink.redialMilliseconds
+    private var heardRedialDelay = MeshLink.redialHeardMilliseconds
 
     init(
         _ number: UInt64, _ plane: MeshPlane, _ endpoint: TCPEndpoint, text: String, keys: [PublicKey],
@@ -149,8 +149,8 @@ final class MeshLink {
         isReachable = socket.map { $0.isWritable || flight.load.frames > 0 } ?? false
         guard !isReachable else {
             triedAt = now
-            patience = Self.redialMilliseconds
-            heardPatience = Self.redialHeardMilliseconds
+            redialDelay = Self.redialMilliseconds
+            heardRedialDelay = Self.redialHeardMilliseconds
             candidates = []
             return .nothing
         }
@@ -159,14 +159,14 @@ final class MeshLink {
             if let step = dialKnown() { return step }
         }
         if let next = candidates.first {
-            guard now - triedAt >= max(Self.tryMilliseconds, heardPatience) else { return .nothing }
+            guard now - triedAt >= max(Self.tryMilliseconds, heardRedialDelay) else { return .nothing }
             candidates.removeFirst()
             return .dial(next)
         }
-        if now - triedAt >= (isHeard ? heardPatience : patience) {
+        if now - triedAt >= (isHeard ? heardRedialDelay : redialDelay) {
             triedAt = now
-            if isHeard { heardPatience = min(2 * heardPatience, Self.redialHeardMillisecondsMax) }
-            patience = min(2 * patience, Self.redialMillisecondsMax)
+            if isHeard { heardRedialDelay = min(2 * heardRedialDelay, Self.redialHeardMillisecondsMax) }
+            redialDelay = min(2 * redialDelay, Self.redialMillisecondsMax)
             return start()
         }
         return !endpoint.isNumeric && now - askedAt >= Self.askMilliseconds ? .ask : .nothing

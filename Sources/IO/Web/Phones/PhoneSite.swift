@@ -79,7 +79,7 @@ final class PhoneSite: HTTPHandler {
             return refuseForOverload(exchange)
         }
         exchange.isCharged = true
-        let deadline: Int64 = now + APICall.patienceMilliseconds
+        let deadline: Int64 = now + APICall.timeoutMilliseconds
         pending[lastNumber] = Pending(exchange: exchange, call: call, phone: phone, deadline: deadline)
         return nil
     }

@@ -29,13 +29,13 @@ final class APICall {
     private(set) var outcomeQueries: [(item: Int, query: OutcomeQuery)] = []
 
     /// Longest time for all answers, in milliseconds: channels have to be made at APNs.
-    static let patienceMilliseconds: Int64 = 20_000
+    static let timeoutMilliseconds: Int64 = 20_000
 
     init(_ call: APIRequest, _ owner: AccessTokens.Owner?, bytes: Int) {
         self.call = call
         self.owner = owner
         self.bytes = bytes
-        deadline = Clock.bootMilliseconds() + HTTPServer.transferMilliseconds + Self.patienceMilliseconds
+        deadline = Clock.bootMilliseconds() + HTTPServer.transferMilliseconds + Self.timeoutMilliseconds
     }
 
     /// The item with this number; nil for a part of an upload.

@@ -320,7 +320,7 @@ final class APISite: HTTPHandler {
     private func advanceUpload(_ exchange: HTTPExchange, _ work: APICall) -> HTTPResponse? {
         guard let owner = work.owner else { return HTTPResponse(refusing: .internalTrouble) }
         let caller = HTTPCaller(owner: owner, address: exchange.address, sinceMilliseconds: arrivals.earliest)
-        work.deadline = arrivals.turnBegan + APICall.patienceMilliseconds
+        work.deadline = arrivals.turnBegan + APICall.timeoutMilliseconds
         while let message = work.upload?.next(sequence: lastNumber + 1, now: arrivals.turnBegan) {
             lastNumber += 1
             if node.asked.post([.message(message, caller)]) {

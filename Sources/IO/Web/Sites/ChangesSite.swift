@@ -34,7 +34,7 @@ final class ChangesSite {
     /// The sequence numbers of polls. The console uses higher ones, and API requests use lower ones.
     private static let numbers: Range<Int64> = 1 << 51..<1 << 52
     /// How long an answer may take, in milliseconds. Then the owner is asked again.
-    private static let patienceMilliseconds: Int64 = 10_000
+    private static let timeoutMilliseconds: Int64 = 10_000
     /// How long streams stay open without word from the owner, in milliseconds. Then they end, so that their clients
     /// try another node instead of showing an old state.
     private static let silenceMilliseconds: Int64 = 20_000
@@ -127,7 +127,7 @@ final class ChangesSite {
                     stream.write(ReceiptMemory.pulse)
                 }
             }
-            if let askedAt = followed.askedAt, now - askedAt > Self.patienceMilliseconds {
+            if let askedAt = followed.askedAt, now - askedAt > Self.timeoutMilliseconds {
                 questions = questions.filter { $0.value != subject }
                 all[subject]?.askedAt = nil
                 refuseWhoWaits(subject, HTTPResponse(refusing: .noAnswer))

@@ -38,7 +38,7 @@ final class ConsoleSite {
     /// Most pages in progress per caller, so that one caller cannot lock others out.
     private static let ownVisitsMax = 16
     /// How long nodes may take to answer, in milliseconds. Slower nodes are shown as silent.
-    private static let patienceMilliseconds: Int64 = 3_000
+    private static let timeoutMilliseconds: Int64 = 3_000
     /// How long a node's answer is cached, so that its load does not grow with the number of visitors.
     private static let freshMilliseconds: Int64 = 900
     /// The console's sequence numbers start here; those of API requests never get this high.
@@ -92,14 +92,14 @@ final class ConsoleSite {
             guard let page = Page(request.target), simulator != nil || !page.showsPhones else {
                 return .refuse(HTTPResponse(page: Fault(.unknownPath)))
             }
-            exchange.note = Visit(page, owner, deadline: Clock.bootMilliseconds() + Self.patienceMilliseconds)
+            exchange.note = Visit(page, owner, deadline: Clock.bootMilliseconds() + Self.timeoutMilliseconds)
             return .read(bytesMax: isForm ? PhoneForm.bytesMax : 0)
         }
     }
 
     /// Serves `GET /v1/budget` for an authenticated caller.
     func takeBudgetRequest(_ exchange: HTTPExchange, of owner: AccessTokens.Owner) -> HTTPResponse? {
-        let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.patienceMilliseconds)
+        let visit = Visit(nil, owner, deadline: Clock.bootMilliseconds() + Self.timeoutMilliseconds)
         exchange.note = visit
         return take(exchange, visit)
     }

@@ -7,7 +7,7 @@ internal import Loops
 /// Threads: the web loop's.
 final class ProbeSite: HTTPHandler {
     /// How long the core may take for an answer, in milliseconds.
-    private static let patienceMilliseconds: Int64 = 4_000
+    private static let timeoutMilliseconds: Int64 = 4_000
     /// How long a status document is cached. Building one takes the core milliseconds.
     private static let freshMilliseconds: Int64 = 1_000
 
@@ -91,7 +91,7 @@ final class ProbeSite: HTTPHandler {
 
     /// Fails the probes that the core has not answered in time.
     func look(now: Int64) {
-        let late = questions.filter { $0.value.contains { now - $0.askedAt > Self.patienceMilliseconds } }
+        let late = questions.filter { $0.value.contains { now - $0.askedAt > Self.timeoutMilliseconds } }
         for (number, waiting) in late {
             questions[number] = nil
             if statusNumber == number { statusNumber = nil }

@@ -200,11 +200,12 @@ final class HealthMonitor {
                 fact.missing = (found.missing, found.firstMissing?.name ?? "", found.milliseconds)
                 fact.renewed = (found.replaced, found.lastReplaced?.name ?? "")
             }
-            fact.doubted = core.owner.status.tokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
+            fact.massRefused = core.owner.status.tokensMassRefused(app: UInt16(truncatingIfNeeded: index), now: now)
             fact.silentStarts = silent.filter { Int($0.kind.app) == index }.map { kind, counts in
                 (String(decoding: kind.attributesType, as: UTF8.self), counts.overdue, counts.sent)
             }
-            fact.startsDoubted = core.owner.status.startTokensDoubted(app: UInt16(truncatingIfNeeded: index), now: now)
+            fact.startsMassRefused = core.owner.status.startTokensMassRefused(
+                app: UInt16(truncatingIfNeeded: index), now: now)
             guard let late = late.first(where: { Int($0.app) == index }) else { return fact }
             (fact.late, fact.lateChannels, fact.waiting) = (late.keyCount, late.channels, late.waiting)
             if app.1.budget.waiting > 0, app.1.budget.throttledPerSecond == nil { fact.waiting = late.keyCount }

@@ -54,11 +54,11 @@ struct NodeFacts {
         /// Channels that were replaced lately, and the last of them.
         var renewed = (channels: 0, last: "")
         /// Tokens that are kept although APNs calls them dead, because most died at once.
-        var doubted = 0
+        var massRefused = 0
         /// The attributes types for which phones left many starts unanswered, with the overdue and the sent starts.
         var silentStarts: [(type: String, overdue: UInt64, sent: UInt64)] = []
         /// Push-to-start tokens that APNs refused when it refused most.
-        var startsDoubted = 0
+        var startsMassRefused = 0
         /// For how long channels can neither be made nor deleted, in milliseconds, and why.
         var unmanaged: (milliseconds: Int64, reason: String)?
         /// Names in memory, of all apps.

@@ -283,7 +283,7 @@ struct NodeHealth {
             }
         },
         Rule(.tokensDied) { facts in
-            facts.apps.filter { $0.doubted + $0.startsDoubted > 0 }.map { ($0.name, died($0)) }
+            facts.apps.filter { $0.massRefused + $0.startsMassRefused > 0 }.map { ($0.name, died($0)) }
         },
         Rule(.startsSilent) { facts in
             facts.apps.flatMap { app in
@@ -438,8 +438,8 @@ struct NodeHealth {
 
     private static func died(_ app: NodeFacts.AppFact) -> String {
         var parts: [String] = []
-        if app.doubted > 0 { parts.append(counted(app.doubted, "previously valid token")) }
-        if app.startsDoubted > 0 { parts.append(counted(app.startsDoubted, "push-to-start token")) }
+        if app.massRefused > 0 { parts.append(counted(app.massRefused, "previously valid token")) }
+        if app.startsMassRefused > 0 { parts.append(counted(app.startsMassRefused, "push-to-start token")) }
         return "APNs suddenly rejected \(parts.joined(separator: " and ")) of \(app.name)"
     }
 

@@ -158,10 +158,10 @@ package final class CarillonNode: Sendable {
     /// Stops at once without a handoff, because an outdated data directory must not be used. Returns false when a
     /// thread is stuck; no other node may then start in this process.
     package func abandon() -> Bool {
-        let hasEnded = endLoop(within: 0, patience: Self.responseMilliseconds)
+        let hasEnded = endLoop(within: 0, timeout: Self.responseMilliseconds)
         apns.stop(deadlineMilliseconds: 0)
         guard hasEnded else { return giveUp("core") }
-        guard endOtherThreads(patience: Self.responseMilliseconds) else { return false }
+        guard endOtherThreads(timeout: Self.responseMilliseconds) else { return false }
         log.notice("node restarting")
         return true
     }
@@ -197,8 +197,8 @@ package final class CarillonNode: Sendable {
     }
 
     /// Lets other nodes take over this node's shards. Returns when they have done so, or when none can.
-    private func handOff(isFinal: Bool, patience: Int64) -> Bool {
-        guard tasks.wait(milliseconds: patience, { [loop] in await loop.handOff(isFinal: isFinal) }) else {
+    private func handOff(isFinal: Bool, timeout: Int64) -> Bool {
+        guard tasks.wait(milliseconds: timeout, { [loop] in await loop.handOff(isFinal: isFinal) }) else {
             return false
         }
         // The core gives up earlier; this is for a core thread that is stuck.
@@ -216,36 +216,36 @@ package final class CarillonNode: Sendable {
     /// Returns false when a thread is stuck. The process must then exit to end it, which is safe.
     @discardableResult
     package func stop(withinMilliseconds milliseconds: Int64 = 10_000, isFinal: Bool = false) -> Bool {
-        stop(withinMilliseconds: milliseconds, isFinal: isFinal, patience: Self.responseMilliseconds)
+        stop(withinMilliseconds: milliseconds, isFinal: isFinal, timeout: Self.responseMilliseconds)
     }
 
-    /// `patience`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.
-    func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, patience: Int64) -> Bool {
+    /// `timeout`: how long, in milliseconds, a thread may take for an answer before it counts as stuck.
+    func stop(withinMilliseconds milliseconds: Int64, isFinal: Bool, timeout: Int64) -> Bool {
         log.notice(isFinal ? "node leaving the cluster" : "node stopping")
         beginStop()
-        var isWell = handOff(isFinal: isFinal, patience: patience)
+        var isWell = handOff(isFinal: isFinal, timeout: timeout)
         if isWell { web?.finishRequests(withinMilliseconds: Self.requestsMilliseconds) }
-        if isWell { isWell = tasks.wait(milliseconds: patience) { [loop] in await loop.refuseEvents() } }
+        if isWell { isWell = tasks.wait(milliseconds: timeout) { [loop] in await loop.refuseEvents() } }
         apns.stop(deadlineMilliseconds: milliseconds)
-        if isWell { isWell = endLoop(within: 5000, patience: patience) }
+        if isWell { isWell = endLoop(within: 5000, timeout: timeout) }
         guard isWell else { return giveUp("core") }
-        guard endOtherThreads(patience: patience) else { return false }
+        guard endOtherThreads(timeout: timeout) else { return false }
         log.notice("node stopped")
         return true
     }
 
     /// A hanging disk can block the store's thread and the threads that look for new tokens and certificates.
-    private func endOtherThreads(patience: Int64) -> Bool {
+    private func endOtherThreads(timeout: Int64) -> Bool {
         defer { loop.webhooks.stop() }
-        guard tasks.wait(milliseconds: patience, { [web] in web?.stop() }) else { return giveUp("web") }
-        guard tasks.wait(milliseconds: patience, { [store] in store.stop() }) else { return giveUp("store") }
-        return tasks.wait(milliseconds: patience) { [authenticator] in authenticator?.stop() }
+        guard tasks.wait(milliseconds: timeout, { [web] in web?.stop() }) else { return giveUp("web") }
+        guard tasks.wait(milliseconds: timeout, { [store] in store.stop() }) else { return giveUp("store") }
+        return tasks.wait(milliseconds: timeout) { [authenticator] in authenticator?.stop() }
             || giveUp("authenticator")
     }
 
-    private func endLoop(within milliseconds: Int64, patience: Int64) -> Bool {
-        tasks.wait(milliseconds: patience) { [loop] in await loop.finish(withinMilliseconds: milliseconds) }
-            && loop.handle.join(milliseconds: milliseconds + patience)
+    private func endLoop(within milliseconds: Int64, timeout: Int64) -> Bool {
+        tasks.wait(milliseconds: timeout) { [loop] in await loop.finish(withinMilliseconds: milliseconds) }
+            && loop.handle.join(milliseconds: milliseconds + timeout)
     }
 
     /// Logs a stuck thread, and leaks the node so that nothing which the thread may still use is freed.

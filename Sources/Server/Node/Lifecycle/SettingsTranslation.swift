@@ -83,7 +83,7 @@ extension NodeCoreSettings {
         shards.stagedBytesMax = max(shards.stagedBytesMax, rowsMax * 1_024)
         shards.tombstoneMilliseconds = Int64(settings.storage.tombstoneKeepMilliseconds)
         let heartbeat = Int64(coordination.leaseHeartbeatMilliseconds)
-        lease = LeaseSettings(heartbeatMilliseconds: heartbeat, patienceMilliseconds: heartbeat + heartbeat / 2)
+        lease = LeaseSettings(heartbeatMilliseconds: heartbeat, timeoutMilliseconds: heartbeat + heartbeat / 2)
     }
 
     private static func seeds(_ settings: Settings, besides node: NodeSettings) -> [Seed] {

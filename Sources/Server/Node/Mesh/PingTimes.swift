@@ -9,7 +9,7 @@ struct PingTimes {
     /// Most pings under way; the oldest makes room for one more and counts as unanswered.
     static let capacity = 1024
     /// A ping counts as unanswered after this time.
-    static let patienceMicroseconds: Int64 = 10_000_000
+    static let timeoutMicroseconds: Int64 = 10_000_000
 
     private struct Ping {
         let node: NodeID
@@ -44,7 +44,7 @@ struct PingTimes {
     }
 
     private mutating func expire(now: Int64) {
-        giveUp(underWay.prefix { $0.sentAt + Self.patienceMicroseconds <= now }.count)
+        giveUp(underWay.prefix { $0.sentAt + Self.timeoutMicroseconds <= now }.count)
     }
 
     private mutating func giveUp(_ count: Int) {

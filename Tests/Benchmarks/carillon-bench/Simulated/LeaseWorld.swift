@@ -86,7 +86,7 @@ struct LeaseWorld {
         core.coordinator.leaseMilliseconds = settings.leaseMilliseconds
         core.coordinator.flapMilliseconds = settings.flapMilliseconds
         core.lease.heartbeatMilliseconds = settings.heartbeatMilliseconds
-        core.lease.patienceMilliseconds = settings.heartbeatMilliseconds * 3 / 2
+        core.lease.timeoutMilliseconds = settings.heartbeatMilliseconds * 3 / 2
         core.consensus.electionMilliseconds = settings.electionMilliseconds
         core.consensus.heartbeatMilliseconds = settings.consensusHeartbeatMilliseconds
         let description = NodeDescription(

@@ -13,7 +13,7 @@ package struct ChannelSummary: Hashable, Sendable {
     /// How often APNs had lost the channel of this name, so that another was made.
     package var replacements: UInt32
     /// Whether APNs has refused to send to the channel, and its management host has yet to say if it is lost.
-    package var isDoubted = false
+    package var isSuspected = false
 }
 
 /// Where APNs and the catalogue differ, as operators see it.

@@ -45,7 +45,7 @@ package struct ChannelEntry: Hashable, Sendable {
     package var formerToDelete: [UInt8]?
     package var waiters: [Waiter] = []
     /// How often in a row APNs refused to send to the channel although it exists.
-    package var doubts = 0
+    package var suspicions = 0
     /// How many replacements were made in quick succession. Not stored, so only this coordinator knows it.
     package var vainReplacements = 0
     /// When the channel was last checked or replaced, in milliseconds since boot.

@@ -73,8 +73,8 @@ extension CardRules {
     private var deservesAlert: Bool {
         guard identifiesCards else { return !sent.isRetired }
         if hasHeardAlert || wanted.hasFallback && hasHeardFallback { return false }
-        let patience: Int64 = wanted.isByTopic ? Self.registryLagMilliseconds : wanted.lateStartMilliseconds
-        return wanted.isFirstPass || startAge < patience
+        let timeout: Int64 = wanted.isByTopic ? Self.registryLagMilliseconds : wanted.lateStartMilliseconds
+        return wanted.isFirstPass || startAge < timeout
     }
 
     /// Whether an earlier start may have arrived: it has not failed, or it followed a card that was retired.

@@ -77,7 +77,7 @@ final class StateResender {
         let keyState: KeyState = token.keyState
         guard let last = token.instance == keyState.instance ? keyState.current : keyState.protected,
             token.follows(last),
-            token.settledThrough >= last.originalSequence, token.doubt == nil, !last.isExpired(now: context.now),
+            token.settledThrough >= last.originalSequence, token.rejection == nil, !last.isExpired(now: context.now),
             max(last.record.acceptedAtMilliseconds, last.dueAtMilliseconds) < list.reportedAt
         else { return false }
         if last.isEnd, card.status == .running { return true }

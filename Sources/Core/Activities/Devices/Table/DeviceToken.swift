@@ -13,7 +13,7 @@ package struct DeviceToken: Hashable, Sendable {
         var triedAt: Int64
         var count = 0
         /// Whether most other tokens were refused too, so that this one may still be valid.
-        var isDoubted = false
+        var isMassRefused = false
     }
 
     /// The type of a push-to-start token that serves all types.
@@ -57,6 +57,6 @@ package struct DeviceToken: Hashable, Sendable {
     mutating func noteRefusal(now: Int64) {
         noteTrial(now: now)
         refusal?.count += 1
-        refusal?.isDoubted = false
+        refusal?.isMassRefused = false
     }
 }

@@ -23,7 +23,7 @@ package struct StartTrials: Sendable {
     /// How many trials are unanswered.
     private var awaited = 0
     /// Tokens that were part of a mass refusal and have not been accepted since.
-    private(set) var doubted: Set<Destination> = []
+    private(set) var massRefused: Set<Destination> = []
 
     private func hasPlaces(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
@@ -63,10 +63,10 @@ package struct StartTrials: Sendable {
 
     // MARK: Status
 
-    mutating func doubt(_ destination: Destination) { doubted.insert(destination) }
+    mutating func markMassRefused(_ destination: Destination) { massRefused.insert(destination) }
 
     /// The token was accepted, or is gone.
-    mutating func trust(_ destination: Destination) { doubted.remove(destination) }
+    mutating func trust(_ destination: Destination) { massRefused.remove(destination) }
 
-    mutating func forgetDoubts() { doubted = [] }
+    mutating func forgetMassRefusals() { massRefused = [] }
 }

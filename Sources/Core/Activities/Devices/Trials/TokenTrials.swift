@@ -20,7 +20,7 @@ package struct TokenTrials: Sendable {
     /// The pause before the next scouts, when the ones before were refused.
     package static let pauses: ClosedRange<Int64> = 10_000...600_000
     /// The wait before a token that is not hopeful is tried, by number of earlier tries.
-    static let patience: [Int64] = [5, 20, 80, 320].map { $0 * 60_000 }
+    static let retryDelays: [Int64] = [5, 20, 80, 320].map { $0 * 60_000 }
     /// The window after a token's death in which deaths and successes are counted.
     static let countMilliseconds: Int64 = 1_000
     /// How long a dead token is kept in case it turns out to be part of a mass refusal.
@@ -31,10 +31,10 @@ package struct TokenTrials: Sendable {
     package static let deathsMin = 3
 
     private var hopeful = FIFO<Entry>()
-    private var waiting = [FIFO<Entry>](repeating: FIFO(), count: patience.count)
+    private var waiting = [FIFO<Entry>](repeating: FIFO(), count: retryDelays.count)
     private var dying = FIFO<Entry>()
     /// Device tokens from a mass refusal. They are not scheduled here, because only their next start can test them.
-    private var doubted: [Destination] = []
+    private var massRefused: [Destination] = []
     /// The tokens that died since `deathsSince`.
     private var latest: [Destination] = []
     private var nextAt = Int64.min
@@ -71,7 +71,7 @@ package struct TokenTrials: Sendable {
     /// Queues a token that was refused `age` ago and is probably invalid.
     package mutating func wait(for destination: Destination, tries: Int, age: Int64, now: Int64) {
         guard tries < waiting.count else { return }
-        waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.patience[tries] - age)))
+        waiting[tries].append(Entry(destination: destination, dueAt: now + max(0, Self.retryDelays[tries] - age)))
     }
 
     /// How many entries wait for a trial. Tokens that have left the quarantine, or have entered it again, are among
@@ -191,14 +191,14 @@ package struct TokenTrials: Sendable {
         if let since = deathsSince, now - since >= Self.countMilliseconds {
             deathsSince = nil
             areMany = areMany || deaths >= Self.deathsMin && deaths > served
-            if served == 0, !areMany { doubtFew(now: now) }
+            if served == 0, !areMany { presumeMassRefusal(now: now) }
         }
         guard !dying.isEmpty, areMany || areStillDying(now: now) else { return false }
         defer { if areMany { manyDiedAt = now } }
         let isNews = !haveManyDied(now: now)
         while let entry = dying.removeFirst() {
             guard entry.destination.kind == .token else {
-                doubted.append(entry.destination)
+                massRefused.append(entry.destination)
                 continue
             }
             retrySoon(entry.destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
@@ -208,10 +208,10 @@ package struct TokenTrials: Sendable {
 
     /// Under light traffic a few deaths may be all there is to see of a mass refusal. Update tokens are retried until
     /// their minute is over; a device token can be tried only with its next start.
-    private mutating func doubtFew(now: Int64) {
+    private mutating func presumeMassRefusal(now: Int64) {
         for destination in latest {
             guard destination.kind == .token else {
-                doubted.append(destination)
+                massRefused.append(destination)
                 continue
             }
             retrySoon(destination, after: Self.pauses.lowerBound, now: now, until: now + Self.deadMilliseconds)
@@ -219,9 +219,9 @@ package struct TokenTrials: Sendable {
     }
 
     /// The tokens of devices that died with many others since the last call.
-    package mutating func takeDoubted() -> [Destination] {
-        defer { doubted = [] }
-        return doubted
+    package mutating func takeMassRefused() -> [Destination] {
+        defer { massRefused = [] }
+        return massRefused
     }
 
     /// Dead tokens that are to be forgotten now.

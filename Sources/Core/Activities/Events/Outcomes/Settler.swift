@@ -47,7 +47,7 @@ package final class Settler {
         {
             keyState.setBehind(token, true)
             context.buffer.write(keyState, .behind, token.stored.key, [1])
-            if state === keyState.newest, token.doubt == nil {
+            if state === keyState.newest, token.rejection == nil {
                 monitor.noteUnsent(keyState, since: now.bootMilliseconds)
             }
         }

@@ -141,7 +141,7 @@ package final class EventHandoff {
     func noteUnalerted(_ subscriber: Subscriber, of keyState: KeyState) {
         let alerts = keyState.passedOnAlerts
         guard let alert = alerts.first(where: { subscriber.sent < $0.originalSequence && subscriber.lacks($0) }),
-            let last = alerts.last, let token = tokens.active[subscriber.destination], token.doubt == nil
+            let last = alerts.last, let token = tokens.active[subscriber.destination], token.rejection == nil
         else { return }
         subscriber.markSent(upTo: last.originalSequence)
         keyState.setBehind(subscriber, true)

@@ -13,7 +13,7 @@ package struct StagedRows: Sendable {
     var tokens: [(shard: UInt16, destination: Destination, row: TokenRow)] = []
     var behind: [(shard: UInt16, destination: Destination)] = []
     package var unalerted: [UInt16: [Destination: UnalertedRow]] = [:]
-    var doubts: [Destination: TokenDoubt] = [:]
+    var rejectionRecords: [Destination: RejectionRecord] = [:]
 
     package init() {}
 
@@ -44,8 +44,8 @@ package struct StagedRows: Sendable {
             guard let place = TokenRow.destination(key: key, apps: apps) else {
                 return false
             }
-            if let doubt = TokenDoubt(bytes: value) {
-                doubts[place] = doubt
+            if let rejection = RejectionRecord(bytes: value) {
+                rejectionRecords[place] = rejection
             } else {
                 behind.append((shard, place))
                 if let row = UnalertedRow(bytes: value) { unalerted[shard, default: [:]][place] = row }

@@ -37,7 +37,7 @@ package final class TokenLoader {
         for (shard, destination, row) in rows.tokens {
             guard let keyState = keyState(of: row, in: shard), isNewest(destination, keyState, row) else { continue }
             guard row.fault == nil else {
-                rejections.restoreQuarantined(destination, keyState, row, rows.doubts[destination])
+                rejections.restoreQuarantined(destination, keyState, row, rows.rejectionRecords[destination])
                 summary.tokensQuarantined += 1
                 continue
             }

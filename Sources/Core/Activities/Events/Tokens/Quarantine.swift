@@ -8,7 +8,7 @@ package import CarillonRows
 package struct QuarantinedToken {
     package var keyState: KeyState
     package var row: TokenRow
-    var doubt: TokenDoubt
+    var rejection: RejectionRecord
     fileprivate var isInOtherEnvironment: Bool
     /// The token's index in its key's list in `Quarantine.byKey`.
     fileprivate var position: Int
@@ -39,11 +39,11 @@ package struct Quarantine {
     package func destinations(of owner: TokenOwner) -> [Destination] { byOwner[owner] ?? [] }
 
     mutating func add(
-        _ destination: Destination, of keyState: KeyState, row: TokenRow, doubt: TokenDoubt,
+        _ destination: Destination, of keyState: KeyState, row: TokenRow, rejection: RejectionRecord,
         isInOtherEnvironment: Bool = false
     ) {
         let token = QuarantinedToken(
-            keyState: keyState, row: row, doubt: doubt, isInOtherEnvironment: isInOtherEnvironment,
+            keyState: keyState, row: row, rejection: rejection, isInOtherEnvironment: isInOtherEnvironment,
             position: byKey[keyState]?.count ?? 0)
         tokens.updateValue(token, forKey: destination)
         byKey.change(keyState, from: []) { $0.append(destination) }
@@ -73,7 +73,7 @@ package struct Quarantine {
 
     private mutating func count(_ token: QuarantinedToken, app: UInt16, _ change: Int) {
         countsByProducer.add(token.row.producer, change)
-        if token.doubt.fault == .dead {
+        if token.rejection.fault == .dead {
             deadCounts[app, default: 0] += change
         } else if !token.isInOtherEnvironment {
             refusedCounts[app, default: 0] += change

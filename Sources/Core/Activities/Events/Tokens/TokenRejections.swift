@@ -54,19 +54,19 @@ package final class TokenRejections {
     }
 
     /// How many device tokens were part of a recent mass refusal and have not been accepted since.
-    package func startTokensDoubted(app: UInt16, now: Moment) -> Int {
+    package func startTokensMassRefused(app: UInt16, now: Moment) -> Int {
         guard trials[Scope(app: app, provider: .apns)]?.haveManyDied(now: now.bootMilliseconds) == true else {
             return 0
         }
-        return registry.doubtedCount(app: app)
+        return registry.massRefusedCount(app: app)
     }
 
     /// A token that is not of this app's environment or topic is kept, shown and not sent to.
     private func putInQuarantine(_ destination: Destination, _ fault: TokenFault, _ reason: String) {
         if destination.kind == .token {
-            guard let doubt = takeOut(destination, fault) else { return }
-            wait(for: destination, doubt)
-            guard doubt.tries == 0 else { return }
+            guard let rejection = takeOut(destination, fault) else { return }
+            wait(for: destination, rejection)
+            guard rejection.tries == 0 else { return }
         } else {
             let isKnown = registry.table.token(destination)?.fault != nil
             refused(destination, fault)
@@ -84,27 +84,27 @@ package final class TokenRejections {
     }
 
     /// Takes a token out of use and keeps it with what is known of its refusal.
-    private func takeOut(_ destination: Destination, _ fault: TokenFault) -> TokenDoubt? {
+    private func takeOut(_ destination: Destination, _ fault: TokenFault) -> RejectionRecord? {
         guard let entry = tokens.active[destination] else { return nil }
         guard entry.keyState.isUsed else {
             settler.removeToken(destination)
             return nil
         }
-        var doubt = TokenDoubt(
+        var rejection = RejectionRecord(
             fault: fault, appChecksum: appChecksum(destination), sinceMilliseconds: now.wallMilliseconds)
-        doubt.wasServed = entry.wasServed
-        if let former = entry.doubt, former.fault != .environmentUnavailable {
+        rejection.wasServed = entry.wasServed
+        if let former = entry.rejection, former.fault != .environmentUnavailable {
             _ = trials[destination.scope]?.tried(isTaken: false, now: now.bootMilliseconds)
-            doubt.tries = min(former.tries, .max - 1) + 1
-            if fault == .dead, former.fault == .dead { doubt.sinceMilliseconds = former.sinceMilliseconds }
+            rejection.tries = min(former.tries, .max - 1) + 1
+            if fault == .dead, former.fault == .dead { rejection.sinceMilliseconds = former.sinceMilliseconds }
         }
         var row = entry.row
         row.fault = fault
         settler.removeToken(destination)
-        tokens.addQuarantined(destination, of: entry.keyState, row: row, doubt: doubt)
+        tokens.addQuarantined(destination, of: entry.keyState, row: row, rejection: rejection)
         context.buffer.write(entry.keyState, .token, tokens.tokenKey(destination), row.bytes)
-        context.buffer.write(entry.keyState, .behind, tokens.tokenKey(destination), doubt.bytes)
-        return doubt
+        context.buffer.write(entry.keyState, .behind, tokens.tokenKey(destination), rejection.bytes)
+        return rejection
     }
 
     /// A checksum of the app's settings that decide whether the token's provider accepts it.
@@ -116,25 +116,25 @@ package final class TokenRejections {
     }
 
     /// Notes when a token in quarantine is to be tried again.
-    private func wait(for destination: Destination, _ doubt: TokenDoubt) {
-        let (boot, age) = (now.bootMilliseconds, now.age(ofStored: doubt.sinceMilliseconds))
-        guard doubt.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
+    private func wait(for destination: Destination, _ rejection: RejectionRecord) {
+        let (boot, age) = (now.bootMilliseconds, now.age(ofStored: rejection.sinceMilliseconds))
+        guard rejection.fault != .environmentUnavailable else { return suspended.add(destination, now: boot) }
         let pause = TokenTrials.pauses.lowerBound
         // A producer that registers one bad token again and again must not fill the queues. There are five of them.
         if trials[destination.scope]?.queuedCount ?? 0 > 6 * tokens.quarantine.count + 64 {
             trials[destination.scope]?.dropObsolete { tokens.quarantine[$0] != nil }
         }
-        if doubt.fault == .dead {
+        if rejection.fault == .dead {
             let end = boot + max(0, TokenTrials.deadMilliseconds - age)
             trials[destination.scope, default: TokenTrials()].retrySoon(
                 destination, after: pause, now: boot, until: end)
-        } else if doubt.appChecksum != appChecksum(destination) {
+        } else if rejection.appChecksum != appChecksum(destination) {
             trials[destination.scope, default: TokenTrials()].retrySoon(destination, after: 1_000, now: boot)
-        } else if doubt.wasServed, doubt.tries < Self.servedTries {
+        } else if rejection.wasServed, rejection.tries < Self.servedTries {
             trials[destination.scope, default: TokenTrials()].retrySoon(destination, after: pause, now: boot)
         } else {
             trials[destination.scope, default: TokenTrials()].wait(
-                for: destination, tries: Int(doubt.tries), age: age, now: boot)
+                for: destination, tries: Int(rejection.tries), age: age, now: boot)
         }
     }
 
@@ -143,8 +143,10 @@ package final class TokenRejections {
         guard !apps.isEmpty else { return }
         for (_, destinations) in tokens.quarantine.byKey.all.sorted(by: { $0.key < $1.key }) {
             for destination in destinations where apps.contains(destination.app) {
-                guard let doubt = tokens.quarantine[destination]?.doubt, doubt.fault != .dead else { continue }
-                if doubt.appChecksum != appChecksum(destination) { wait(for: destination, doubt) }
+                guard let rejection = tokens.quarantine[destination]?.rejection, rejection.fault != .dead else {
+                    continue
+                }
+                if rejection.appChecksum != appChecksum(destination) { wait(for: destination, rejection) }
             }
         }
     }
@@ -157,34 +159,34 @@ package final class TokenRejections {
     /// A row says that the token is in quarantine. If the row about its refusal is lost, the token is tried as if the
     /// app's settings had changed.
     package func restoreQuarantined(
-        _ destination: Destination, _ keyState: KeyState, _ row: TokenRow, _ known: TokenDoubt?
+        _ destination: Destination, _ keyState: KeyState, _ row: TokenRow, _ known: RejectionRecord?
     ) {
-        let doubt =
+        let rejection =
             known
-            ?? TokenDoubt(
+            ?? RejectionRecord(
                 fault: row.fault ?? .wrongEnvironment, appChecksum: ~appChecksum(destination),
                 sinceMilliseconds: row.registeredAtMilliseconds)
         var row = row
-        row.fault = doubt.fault
-        tokens.addQuarantined(destination, of: keyState, row: row, doubt: doubt)
-        wait(for: destination, doubt)
+        row.fault = rejection.fault
+        tokens.addQuarantined(destination, of: keyState, row: row, rejection: rejection)
+        wait(for: destination, rejection)
     }
 
     /// Tries refused tokens whose turn it is, and forgets dead ones.
     package func tryTokens() {
         guard context.maySend, !context.buffer.storeIsFailing else { return }
         for destination in suspended.takeDue(now: now.bootMilliseconds) {
-            if tokens.quarantine[destination]?.doubt.fault == .environmentUnavailable { putOnTrial(destination) }
+            if tokens.quarantine[destination]?.rejection.fault == .environmentUnavailable { putOnTrial(destination) }
         }
         guard !trials.isEmpty else { return }
         for scope in trials.keys.sorted() where trials[scope]!.isDue(now: now.bootMilliseconds) {
             if trials[scope]!.judgeDeaths(now: now.bootMilliseconds), scope.provider == .apns {
-                registry.forgetDoubts(app: scope.app)
+                registry.forgetMassRefusals(app: scope.app)
                 context.outbox.emit(.notice(.tokensDied(app: scope.app)))
             }
-            for destination in trials[scope]!.takeDoubted() { registry.doubt(ofDevice: destination) }
+            for destination in trials[scope]!.takeMassRefused() { registry.markMassRefused(ofDevice: destination) }
             for destination in trials[scope]!.takeDead(now: now.bootMilliseconds) {
-                if tokens.quarantine[destination]?.doubt.fault == .dead { tokens.removeQuarantined(destination) }
+                if tokens.quarantine[destination]?.rejection.fault == .dead { tokens.removeQuarantined(destination) }
                 registry.removeIfStillDead(deviceToken: destination)
             }
             var due = trials[scope]!
@@ -205,8 +207,8 @@ package final class TokenRejections {
         var row = held.row
         row.fault = nil
         let token = tokens.addToken(destination, held.keyState, row)
-        token.setServed(held.doubt.wasServed)
-        token.doubt = held.doubt
+        token.setServed(held.rejection.wasServed)
+        token.rejection = held.rejection
         context.buffer.write(held.keyState.shard, token.stored)
         settler.welcome(token)
     }
@@ -220,12 +222,12 @@ package final class TokenRejections {
         }
         // `StartSender` does this for start tokens, most of which need no lookup.
         if destination.kind == .ordinaryToken { registry.noteUse(of: destination) }
-        guard let entry, !entry.wasServed || entry.doubt != nil else { return }
+        guard let entry, !entry.wasServed || entry.rejection != nil else { return }
         if let own = destination.deviceToken { registry.noteUse(of: own) }
         entry.setServed(true)
-        guard let doubt = entry.doubt else { return }
-        entry.doubt = nil
-        guard doubt.fault != .environmentUnavailable else { return }
+        guard let rejection = entry.rejection else { return }
+        entry.rejection = nil
+        guard rejection.fault != .environmentUnavailable else { return }
         context.outbox.counters.tokensRevived += 1
         if trials[destination.scope]?.tried(isTaken: true, now: now.bootMilliseconds) == true,
             destination.provider == .apns
@@ -242,14 +244,14 @@ package final class TokenRejections {
         // Keep the token even if the record is an end: a phone that misses the end shows the activity for hours.
         guard record?.instance == entry.instance,
             now.age(ofStored: entry.followsSinceMilliseconds) < Self.activityMilliseconds,
-            let doubt = takeOut(destination, .dead)
+            let rejection = takeOut(destination, .dead)
         else { return settler.removeToken(destination) }
-        guard doubt.tries == 0 else { return wait(for: destination, doubt) }
+        guard rejection.tries == 0 else { return wait(for: destination, rejection) }
         trials[destination.scope, default: TokenTrials()].died(destination, now: now.bootMilliseconds)
     }
 
     /// How many dead tokens of an app are kept because most died at once; 0 if that has not happened recently.
-    package func tokensDoubted(app: UInt16, now: Moment) -> Int {
+    package func tokensMassRefused(app: UInt16, now: Moment) -> Int {
         guard let trials = trials[Scope(app: app, provider: .apns)], let kept = tokens.quarantine.deadCounts[app] else {
             return 0
         }
@@ -281,7 +283,7 @@ package final class TokenRejections {
     private func emitFeedback(on destination: Destination, _ status: UInt16, _ reason: String, since: Int64?) {
         let fault: TokenFault = TokenFault(status: status, reason: reason) ?? .dead
         let entry: TokenEntry? = destination.kind == .token ? tokens.active[destination] : nil
-        let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.doubt?.fault
+        let earlier: TokenFault? = entry == nil ? registry.table.token(destination)?.fault : entry?.rejection?.fault
         guard earlier != fault else { return }
         let refused = Feedback.RefusedToken(
             token: destination,
@@ -337,8 +339,8 @@ package final class TokenRejections {
 
     /// A device token stays in use, because only the next start or fallback can test it.
     private func suspend(_ token: Destination) {
-        guard isFromCurrentHost(token), let doubt = takeOut(token, .environmentUnavailable) else { return }
-        wait(for: token, doubt)
+        guard isFromCurrentHost(token), let rejection = takeOut(token, .environmentUnavailable) else { return }
+        wait(for: token, rejection)
     }
 }
 

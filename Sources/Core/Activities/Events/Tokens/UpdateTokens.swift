@@ -42,7 +42,7 @@ package final class UpdateTokens {
         guard keyState.tokenCount == 0 else { return nil }
         for destination in quarantine.destinations(of: keyState) {
             guard let token = quarantine[destination], token.row.instance == keyState.instance else { continue }
-            if let refusal = token.doubt.fault.refusal { return refusal }
+            if let refusal = token.rejection.fault.refusal { return refusal }
         }
         return nil
     }
@@ -147,7 +147,7 @@ package final class UpdateTokens {
         return [device.user, []].flatMap { (user: [UInt8]) in
             quarantine.destinations(
                 of: TokenOwner(keyState: keyState, instance: instance, user: user, device: device.device))
-        }.first { quarantine[$0]?.doubt.fault == .environmentUnavailable }
+        }.first { quarantine[$0]?.rejection.fault == .environmentUnavailable }
     }
 
     /// The token of a card that the caller is about to end. A suspended one is put back in use for that.
@@ -178,10 +178,10 @@ package final class UpdateTokens {
         noteIfSignedOut(token, row)
     }
 
-    func addQuarantined(_ destination: Destination, of keyState: KeyState, row: TokenRow, doubt: TokenDoubt) {
+    func addQuarantined(_ destination: Destination, of keyState: KeyState, row: TokenRow, rejection: RejectionRecord) {
         let token: Destination = destination.with(row.environment)
         let isOther: Bool = context.settings.isInOtherEnvironment(token)
-        quarantine.add(token, of: keyState, row: row, doubt: doubt, isInOtherEnvironment: isOther)
+        quarantine.add(token, of: keyState, row: row, rejection: rejection, isInOtherEnvironment: isOther)
     }
 
     /// Detaches the quarantined tokens from a forgotten key, and returns them for deletion.

@@ -70,16 +70,17 @@ extension KeyState {
     // MARK: Channels
 
     /// Sets where a channel's events go. `isRevised` says that APNs had lost a channel and knows it again, and
-    /// `doubted` lists the channels that it has refused. The outcome hides a refusal if another channel accepted.
+    /// `suspected` lists the channels that it has refused. The outcome hides a refusal if another channel accepted.
     package func setChannels(
-        _ destinations: [Destination], isRevised: Bool, doubted: Set<Destination> = [], now: Moment
+        _ destinations: [Destination], isRevised: Bool, suspected: Set<Destination> = [], now: Moment
     ) {
         // An event that found no channel is released again, with its alert.
         if !destinations.isEmpty, let newest, newest.isUnoffered, !newest.isStart { newest.release = nil }
         let outcome = current.flatMap { recent.outcome(ofSequence: $0.sequence) }
         let wasRefused = outcome?.isFailure == true
         let kept = subscribers.channels.filter { channel in
-            let startsAfresh = isRevised && (wasRefused || outcome == .unknown || doubted.contains(channel.destination))
+            let startsAfresh =
+                isRevised && (wasRefused || outcome == .unknown || suspected.contains(channel.destination))
             // An unsettled event goes on waiting for the channels that have not answered.
             let isAwaited = current.map { !$0.isSettled && channel.lacks($0) } ?? true
             return destinations.contains(channel.destination) && (!startsAfresh || isAwaited)

@@ -21,28 +21,28 @@ package struct ChannelWatch: Sendable {
     private var missing: [Key: Note] = [:]
     private var replaced: [Key: Note] = [:]
     /// Channels that APNs did not know when this node sent to them, until the coordinator has looked at them.
-    private var doubted: [Key: Set<Destination>] = [:]
+    private var suspected: [Key: Set<Destination>] = [:]
     private var remindAt = Int64.max
 
-    mutating func noteDoubted(_ channel: Destination, of key: Key, now: Int64) {
-        if doubted.isEmpty { remindAt = now + Self.reminderMilliseconds }
-        doubted[key, default: []].insert(channel)
+    mutating func noteSuspected(_ channel: Destination, of key: Key, now: Int64) {
+        if suspected.isEmpty { remindAt = now + Self.reminderMilliseconds }
+        suspected[key, default: []].insert(channel)
     }
 
-    package func doubtedChannels(of key: Key) -> Set<Destination> { doubted[key] ?? [] }
+    package func suspectedChannels(of key: Key) -> Set<Destination> { suspected[key] ?? [] }
 
     /// The doubted channels of which the coordinator is to be told again. A report can be lost, or forgotten with a
     /// change of coordinator, and after an `end` no later event would make another.
     mutating func takeReminders(now: Int64) -> [Key] {
         guard now >= remindAt else { return [] }
-        remindAt = doubted.isEmpty ? .max : now + Self.reminderMilliseconds
-        return doubted.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+        remindAt = suspected.isEmpty ? .max : now + Self.reminderMilliseconds
+        return suspected.keys.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     }
 
     mutating func note(_ key: Key, from former: ChannelEntry?, to entry: ChannelEntry?, now: Int64) {
         // Other changes, as by a repeated `create`, do not show that the coordinator has looked.
         let isSame = entry?.revision == former?.revision && entry?.state == former?.state
-        if !isSame || entry?.channelID != former?.channelID { doubted[key] = nil }
+        if !isSame || entry?.channelID != former?.channelID { suspected[key] = nil }
         guard let entry else {
             missing[key] = nil
             replaced[key] = nil

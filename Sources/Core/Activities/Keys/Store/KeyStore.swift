@@ -133,7 +133,7 @@ package final class KeyStore {
     package func reportLostChannel(_ channel: Destination, of keyState: KeyState) {
         guard let subscriber = keyState.subscribers.channel(channel) else { return }
         let key = (subscriber as? ChannelSubscriber)?.key ?? keyState.key
-        channels.watch.noteDoubted(channel, of: key, now: now.bootMilliseconds)
+        channels.watch.noteSuspected(channel, of: key, now: now.bootMilliseconds)
         context.outbox.emit(.channelLost(key))
     }
 
@@ -142,5 +142,5 @@ package final class KeyStore {
         for key in channels.watch.takeReminders(now: now.bootMilliseconds) { context.outbox.emit(.channelLost(key)) }
     }
 
-    package func resumeChannelDoubt(of keyState: KeyState) { channels.resumeDoubt(of: keyState, now: now) }
+    package func resumeChannelSuspicion(of keyState: KeyState) { channels.resumeSuspicion(of: keyState, now: now) }
 }

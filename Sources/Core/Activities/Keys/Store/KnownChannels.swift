@@ -39,12 +39,12 @@ package struct KnownChannels {
 
     /// Goes on reporting the channel of an adopted key if APNs did not know it for the current state. The former
     /// owner's report may have been lost, and after an `end` no later event would make another.
-    mutating func resumeDoubt(of keyState: KeyState, now: Moment) {
+    mutating func resumeSuspicion(of keyState: KeyState, now: Moment) {
         guard keyState.isChannel, let current = keyState.current, !current.isExpired(now: now),
             keyState.recent.outcome(ofSequence: current.sequence) == .failed(reason: "ChannelNotRegistered")
         else { return }
         for channel in keyState.subscribers.channels {
-            watch.noteDoubted(channel.destination, of: keyState.key, now: now.bootMilliseconds)
+            watch.noteSuspected(channel.destination, of: keyState.key, now: now.bootMilliseconds)
         }
     }
 

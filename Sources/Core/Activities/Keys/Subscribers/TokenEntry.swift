@@ -14,19 +14,19 @@ package final class TokenEntry: Subscriber {
             /// Set once the token has been registered again.
             var followsSinceMilliseconds: Int64?
             var disputedSequence: UInt64 = 0
-            var doubt: TokenDoubt?
+            var rejection: RejectionRecord?
 
             package init(
                 producer: [UInt8], followsSinceMilliseconds: Int64? = nil, disputedSequence: UInt64 = 0,
-                doubt: TokenDoubt? = nil
+                rejection: RejectionRecord? = nil
             ) {
                 self.producer = producer
                 self.followsSinceMilliseconds = followsSinceMilliseconds
                 self.disputedSequence = disputedSequence
-                self.doubt = doubt
+                self.rejection = rejection
             }
 
-            var arePlain: Bool { followsSinceMilliseconds == nil && disputedSequence == 0 && doubt == nil }
+            var arePlain: Bool { followsSinceMilliseconds == nil && disputedSequence == 0 && rejection == nil }
         }
 
         let fields: Fields
@@ -114,9 +114,9 @@ package final class TokenEntry: Subscriber {
     }
 
     /// The earlier refusal, while the token is on trial.
-    package var doubt: TokenDoubt? {
-        get { notes.fields.doubt }
-        set { note { $0.doubt = newValue } }
+    package var rejection: RejectionRecord? {
+        get { notes.fields.rejection }
+        set { note { $0.rejection = newValue } }
     }
 
     private func note(_ change: (inout Notes.Fields) -> Void) {

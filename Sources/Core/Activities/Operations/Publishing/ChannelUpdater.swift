@@ -26,7 +26,7 @@ package struct ChannelUpdater {
 
     package func setChannel(_ key: Key, _ entry: ChannelEntry?) {
         let isRevised = events.keys.channels[key].map { $0.revision != entry?.revision } ?? false
-        let doubted = events.keys.channels.watch.doubtedChannels(of: key)
+        let suspected = events.keys.channels.watch.suspectedChannels(of: key)
         let wasDeleted = entry == nil && events.keys.channels[key]?.state == .deleting
         events.keys.setChannel(key, to: entry)
         cards.channelChanged(key, isRevised: isRevised)
@@ -37,7 +37,7 @@ package struct ChannelUpdater {
         let app = keyState.account.app
         keyState.charge(to: events.keys.channels.account(of: key, app: app))
         let destinations = events.keys.channels.destinations(of: key, app: app)
-        keyState.setChannels(destinations, isRevised: isRevised, doubted: doubted, now: now)
+        keyState.setChannels(destinations, isRevised: isRevised, suspected: suspected, now: now)
         if context.mutant == .newChannelLacksNothing {
             for channel in keyState.pendingSubscribers { channel.skip(upTo: keyState.lastSequence) }
         }

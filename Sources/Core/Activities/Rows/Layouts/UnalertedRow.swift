@@ -6,7 +6,7 @@ import Wire
 /// The row has the kind `behind`. A version that does not know this form reads it as the plain mark: it sends the
 /// state quietly and then deletes the row. It never rings for an event with an intent, so the row stays true.
 package struct UnalertedRow: Hashable, Sendable {
-    /// First byte of the stored form. The plain mark has 1, and a `TokenDoubt` 2.
+    /// First byte of the stored form. The plain mark has 1, and a `RejectionRecord` 2.
     static let layoutVersion: UInt8 = 3
 
     private var originalSequence: UInt64 = 0

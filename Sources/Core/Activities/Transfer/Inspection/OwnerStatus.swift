@@ -83,11 +83,13 @@ package final class OwnerStatus {
 
     package func tokenCounts(app: UInt16) -> (all: Int, refused: Int) { events.tokens.tokenCounts(app: app) }
 
-    package func startTokensDoubted(app: UInt16, now: Moment) -> Int {
-        events.rejections.startTokensDoubted(app: app, now: now)
+    package func startTokensMassRefused(app: UInt16, now: Moment) -> Int {
+        events.rejections.startTokensMassRefused(app: app, now: now)
     }
 
-    package func tokensDoubted(app: UInt16, now: Moment) -> Int { events.rejections.tokensDoubted(app: app, now: now) }
+    package func tokensMassRefused(app: UInt16, now: Moment) -> Int {
+        events.rejections.tokensMassRefused(app: app, now: now)
+    }
 
     package var startsPendingCount: Int { cards.queries.pendingCount }
 

@@ -2,7 +2,7 @@ package import CarillonActivityTypes
 import Wire
 
 /// The details of a token's refusal. They are stored in a row of their own, beside the token's.
-package struct TokenDoubt: Hashable, Sendable {
+package struct RejectionRecord: Hashable, Sendable {
     /// First byte of the stored form. The row shares the kind `behind`, where the single byte 1 marks a token that is
     /// behind.
     static let layoutVersion: UInt8 = 2
