@@ -82,16 +82,16 @@ extension Consensus {
     /// Caps the durable index, so that saves of removed entries do not count for the entries that replace them.
     func limitDurable(to index: UInt64) {
         durable = min(durable, index)
-        for place in saving.indices { saving[place].index = min(saving[place].index, index) }
+        for position in saving.indices { saving[position].index = min(saving[position].index, index) }
     }
 
     /// Commits up to `index` and emits `apply` for each newly committed entry.
     func commit(to index: UInt64) {
         guard index > committed else { return }
         flush()
-        for place in (committed + 1)...index {
-            guard let entry = log.entry(at: place) else {
-                preconditionFailure("entry \(place) is committed and missing")
+        for position in (committed + 1)...index {
+            guard let entry = log.entry(at: position) else {
+                preconditionFailure("entry \(position) is committed and missing")
             }
             effects.append(.apply(entry))
         }
@@ -110,11 +110,11 @@ extension Consensus {
 
     /// Reads the sets of voters above `index` from the log.
     func findConfigurations(above index: UInt64) {
-        var place = max(index, log.baseIndex)
-        while let entry = log.entry(at: place + 1) {
-            place += 1
+        var position = max(index, log.baseIndex)
+        while let entry = log.entry(at: position + 1) {
+            position += 1
             if entry.kind == .voters, case .success(let set) = VoterSet.decode(entry.payload) {
-                configurations.append((place, set))
+                configurations.append((position, set))
             }
         }
     }

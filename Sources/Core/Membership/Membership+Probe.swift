@@ -46,8 +46,8 @@ extension Membership {
         // A large step back means that the clock was ahead and has been corrected.
         let wasAhead = probeTurn - turn > 60
         probeTurn = turn > probeTurn || wasAhead ? turn : probeTurn + 1
-        let place = present.count { table[$0].id < me.id }
-        return present[(place + Int(probeTurn % Int64(present.count))) % present.count]
+        let position = present.count { table[$0].id < me.id }
+        return present[(position + Int(probeTurn % Int64(present.count))) % present.count]
     }
 
     /// Sends a ping and remembers when.
@@ -103,8 +103,8 @@ extension Membership {
             if let index = table.index(of: sender) { table[index].note(roundTrip: roundTrip) }
             noteClock(of: sender, gossip, roundTrip: roundTrip, now)
         }
-        if let place = relays.firstIndex(where: { $0.sequence == number && $0.node == sender }) {
-            let relay = relays.remove(at: place)
+        if let position = relays.firstIndex(where: { $0.sequence == number && $0.node == sender }) {
+            let relay = relays.remove(at: position)
             if let origin = table.index(of: relay.origin) {
                 let gossip = self.gossip(for: relay.origin, now: now)
                 effects.append(.send(.ack(sequence: relay.originSequence, gossip), to: table[origin].member))
@@ -154,11 +154,11 @@ extension Membership {
         guard !relays.isEmpty else { return }
         let time = now.bootMilliseconds
         relays.removeAll { time >= $0.end }
-        for place in relays.indices {
-            guard let due = relays[place].nackDeadline, time >= due else { continue }
-            relays[place].nackDeadline = nil
-            guard let origin = table.index(of: relays[place].origin) else { continue }
-            effects.append(.send(.nack(sequence: relays[place].originSequence), to: table[origin].member))
+        for position in relays.indices {
+            guard let due = relays[position].nackDeadline, time >= due else { continue }
+            relays[position].nackDeadline = nil
+            guard let origin = table.index(of: relays[position].origin) else { continue }
+            effects.append(.send(.nack(sequence: relays[position].originSequence), to: table[origin].member))
         }
     }
 

@@ -5,8 +5,8 @@ extension Membership {
     /// Everybody that is known and not removed, this node among them, by ID.
     package var rows: [MemberRow] {
         var rows = table.peers.map(\.row)
-        let place = rows.firstIndex { me.id < $0.member.id } ?? rows.count
-        rows.insert(ownRow, at: place)
+        let position = rows.firstIndex { me.id < $0.member.id } ?? rows.count
+        rows.insert(ownRow, at: position)
         return rows
     }
 

@@ -13,16 +13,16 @@ struct PeerTable: Hashable, Sendable {
     }
 
     func index(of id: NodeID) -> Int? {
-        let place = place(of: id)
-        return place < peers.count && peers[place].id == id ? place : nil
+        let position = position(of: id)
+        return position < peers.count && peers[position].id == id ? position : nil
     }
 
     /// Adds a peer whose ID is not there yet.
     @discardableResult
     mutating func insert(_ peer: Peer) -> Int {
-        let place = place(of: peer.id)
-        peers.insert(peer, at: place)
-        return place
+        let position = position(of: peer.id)
+        peers.insert(peer, at: position)
+        return position
     }
 
     mutating func remove(at index: Int) { peers.remove(at: index) }
@@ -43,7 +43,7 @@ struct PeerTable: Hashable, Sendable {
         return best
     }
 
-    private func place(of id: NodeID) -> Int {
+    private func position(of id: NodeID) -> Int {
         var low = 0
         var high = peers.count
         while low < high {

@@ -8,7 +8,7 @@ final class StoreFile {
     private var database: Database
     private var freshCopy: FreshCopy?
     /// The places of the database file and its write-ahead log.
-    private var places: (database: FilePlace, log: FilePlace)
+    private var pathChecks: (database: FilePathCheck, log: FilePathCheck)
     private let note: CommitNote
     private let lock: DirectoryLock
     private var isMarkedOpen: Bool = false
@@ -31,7 +31,7 @@ final class StoreFile {
         let loss = LossCheck(directory: directory, settings: settings)
         try loss.checkFiles()
         // A new database gets its note first, so that no crash leaves a write-ahead log without one.
-        let early = (try? FilePlace(path)) == nil ? try CommitNote(directory: directory, newest: 0) : nil
+        let early = (try? FilePathCheck(path)) == nil ? try CommitNote(directory: directory, newest: 0) : nil
         try DirectoryLock.makePrivateFile(path)
         let database = try Database(path: path)
         self.database = database
@@ -40,7 +40,7 @@ final class StoreFile {
         try loss.check(database, newest: batches.newest)
         self.batches = batches
         self.settings.layout = Int(try database.integer("PRAGMA user_version"))
-        places = (try FilePlace(path), try FilePlace(path + "-wal"))
+        pathChecks = (try FilePathCheck(path), try FilePathCheck(path + "-wal"))
         if let early { note = early } else { note = try CommitNote(directory: directory, newest: batches.newest) }
     }
 
@@ -59,7 +59,7 @@ final class StoreFile {
     /// Gives the file, and every rewrite of it, at least this layout.
     func raiseLayout(to layout: Int) throws(Fault) {
         guard layout > settings.layout else { return }
-        try checkPlaces()
+        try checkPaths()
         var raised: StoreSettings = settings
         raised.layout = layout
         try Schema.prepare(database, raised)
@@ -80,12 +80,12 @@ final class StoreFile {
         let path: String = database.path
         try syncDirectory()
         let failure: Fault? = rename(FreshCopy.path(in: directory), path) == 0 ? nil : Store.diskFault(path)
-        // If reopening fails, `checkPlaces` misses the write-ahead log and refuses all further commits.
+        // If reopening fails, `checkPaths` misses the write-ahead log and refuses all further commits.
         try syncDirectory()
         let reopened = try Database(path: path)
         try Self.configure(reopened, settings)
         (batches, database) = (try BatchLog(reopened, sliceBytes: settings.sliceBytes), reopened)
-        places = (try FilePlace(path), try FilePlace(path + "-wal"))
+        pathChecks = (try FilePathCheck(path), try FilePathCheck(path + "-wal"))
         if let failure { throw failure }
     }
 
@@ -101,24 +101,24 @@ final class StoreFile {
 
     /// Records a clean shutdown. Call it after the last commit.
     func markClosed() throws(Fault) {
-        try checkPlaces()
+        try checkPaths()
         try OpenMarker.clear(in: database)
         isMarkedOpen = false
     }
 
     /// Whether the files are still at their paths. Every commit checks this too.
-    var isInPlace: Bool { (try? checkPlaces()) != nil }
+    var isInPlace: Bool { (try? checkPaths()) != nil }
 
     /// On a full disk someone may empty the write-ahead log as if it were a log of messages. A commit or sweep
     /// would hide that by giving the file its length back, so each is preceded by this check.
-    func checkPlaces() throws(Fault) {
-        try places.database.check()
-        try places.log.check(bytesMin: logPages * Self.pageBytesMin)
+    func checkPaths() throws(Fault) {
+        try pathChecks.database.check()
+        try pathChecks.log.check(bytesMin: logPages * Self.pageBytesMin)
     }
 
     /// Appends rows in one durable transaction; nothing is kept when it throws.
     func commit(_ batches: [StoreBatch]) throws(Fault) {
-        try checkPlaces()
+        try checkPaths()
         if !isMarkedOpen {
             try OpenMarker.set(in: database)
             isMarkedOpen = true

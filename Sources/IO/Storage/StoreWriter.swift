@@ -183,7 +183,7 @@ struct StoreWriter {
     private mutating func sweep() {
         let batches = file.batches
         let failure = attempt { [file] () throws(Fault) in
-            try file.checkPlaces()
+            try file.checkPaths()
             try batches.sweepSlice()
         }
         // Only a completed sweep clears a failure: a restarted sweep may pass its first slices and fail again.

@@ -26,10 +26,10 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
 
     @Test func aTokenThatExpiredWhileTheBootClockStoodStillIsRenewed() {
         var schedule = signedSchedule()
-        schedule.accepted(generation: 1)
+        schedule.accepted(serial: 1)
         let (later, muchLater) = (boot + 2 * minute, wall + 62 * minute)
         #expect(schedule.decide(bootMilliseconds: later, wallMilliseconds: muchLater) == .keep, "the step may be wrong")
-        schedule.expired(generation: 1, bootMilliseconds: later)
+        schedule.expired(serial: 1, bootMilliseconds: later)
         #expect(schedule.decide(bootMilliseconds: later, wallMilliseconds: muchLater) == .sign)
     }
 
@@ -73,11 +73,11 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
     @Test func expiryReportedLateRenewsAtOnceAndOnlyOnce() {
         var schedule = signedSchedule()
         let now = boot + 30 * minute
-        for _ in 0..<10_000 { schedule.expired(generation: 1, bootMilliseconds: now) }
+        for _ in 0..<10_000 { schedule.expired(serial: 1, bootMilliseconds: now) }
         #expect(schedule.decide(bootMilliseconds: now, wallMilliseconds: wall + 30 * minute) == .sign)
         schedule.signed(bootMilliseconds: now, wallMilliseconds: wall + 30 * minute)
         // Answers to requests with the old token still come in.
-        for _ in 0..<10_000 { schedule.expired(generation: 1, bootMilliseconds: now + 10) }
+        for _ in 0..<10_000 { schedule.expired(serial: 1, bootMilliseconds: now + 10) }
         #expect(schedule.decide(bootMilliseconds: now + 10, wallMilliseconds: wall + 30 * minute) == .keep)
     }
 
@@ -96,7 +96,7 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
                 now = until
             case .keep:
                 tries += 1
-                schedule.expired(generation: schedule.generation, bootMilliseconds: now)
+                schedule.expired(serial: schedule.serial, bootMilliseconds: now)
             }
         }
         #expect(signings == [20, 40, 60])
@@ -109,7 +109,7 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
         var waits: [Int64] = []
         var now = boot
         for _ in 0..<4 {
-            schedule.expired(generation: 1, bootMilliseconds: now)
+            schedule.expired(serial: 1, bootMilliseconds: now)
             let shown = wall + now - boot
             guard case .hold(let until) = schedule.decide(bootMilliseconds: now, wallMilliseconds: shown) else {
                 Issue.record("expected a hold")
@@ -119,9 +119,9 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
             now = until
         }
         #expect(waits == [15_000, 15_000, 15_000, 15_000])
-        schedule.accepted(generation: 1)
+        schedule.accepted(serial: 1)
         #expect(schedule.decide(bootMilliseconds: now, wallMilliseconds: wall + now - boot) == .keep)
-        schedule.expired(generation: 1, bootMilliseconds: now)
+        schedule.expired(serial: 1, bootMilliseconds: now)
         // It was good before: perhaps only that connection thinks otherwise.
         let shown = wall + now - boot
         #expect(
@@ -132,9 +132,9 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
     @Test(arguments: [true, false]) func aTokenThatWasNeverAcceptedIsReplacedWhenTheClockIsPutRight(isLate: Bool) {
         var schedule = signedSchedule()
         if isLate {
-            schedule.expired(generation: 1, bootMilliseconds: boot)
+            schedule.expired(serial: 1, bootMilliseconds: boot)
         } else {
-            schedule.refused(generation: 1)
+            schedule.refused(serial: 1)
         }
         let later = boot + 30_000
         #expect(schedule.decide(bootMilliseconds: later, wallMilliseconds: wall + 30_000) == .keep)
@@ -148,8 +148,8 @@ private func signedSchedule(renewAfterMilliseconds: Int64 = 45 * minute) -> Prov
 
     @Test func illegalSequencesAreHarmless() {
         var schedule = ProviderTokenSchedule()
-        schedule.expired(generation: 1, bootMilliseconds: boot)
-        schedule.accepted(generation: 7)
+        schedule.expired(serial: 1, bootMilliseconds: boot)
+        schedule.accepted(serial: 7)
         #expect(schedule.decide(bootMilliseconds: boot, wallMilliseconds: wall) == .sign)
         schedule.signed(bootMilliseconds: boot, wallMilliseconds: wall)
         #expect(schedule.decide(bootMilliseconds: boot - 5000, wallMilliseconds: wall) == .keep)

@@ -39,12 +39,12 @@ import Testing
         now.bootMilliseconds += 25 * 60_000
         now.wallMilliseconds += 25 * 60_000
         for _ in 0..<10_000 {
-            source.expired(generation: first.generation, now)
+            source.expired(serial: first.serial, now)
             guard case .token(let token) = source.current(now) else {
                 Issue.record("no token")
                 return
             }
-            #expect(token.generation == 2)
+            #expect(token.serial == 2)
         }
         #expect(source.metrics(bootMilliseconds: 0).signings == 2)
     }

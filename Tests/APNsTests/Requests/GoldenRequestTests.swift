@@ -11,7 +11,7 @@ import Testing
 /// 3.5.
 @Suite struct GoldenRequestTests {
     private let token = ProviderToken(
-        generation: 1,
+        serial: 1,
         token: Array(
             ("eyJhbGciOiJFUzI1NiIsImtpZCI6IkFCQzEyM0RFRkcifQ.eyJpc3MiOiJERUYxMjNHSElKIiwiaWF0IjoxNzkwMDAwMDAwfQ."
                 + "c2lnbmF0dXJl").utf8))

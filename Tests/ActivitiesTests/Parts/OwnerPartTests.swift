@@ -86,7 +86,7 @@ import Wire
         var ledger = StartLedger(app: 0, instance: 1)
         let names = [DeviceName(app: 0, user: [1, 2], device: [3]), DeviceName(app: 0, user: [1], device: [2, 3])]
         for name in names { name.withParts { ledger.append(user: $0, device: $1, .init(state: .sending)) } }
-        #expect(names.map(ledger.place) == [0, 1] && ledger.map(\.name) == names)
+        #expect(names.map(ledger.ordinal) == [0, 1] && ledger.map(\.name) == names)
     }
 
     @Test func schedulerHoldsAnEventUntilItIsDue() {

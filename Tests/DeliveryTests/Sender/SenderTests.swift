@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func aResponseEndsItsRequestOnce() throws {
-        let departure = Departure(tokenGeneration: 7, nanoseconds: 9)
+        let departure = Departure(tokenSerial: 7, nanoseconds: 9)
         let request = try #require(dispatch(at: 0, with: departure).first)
         #expect(sender.answered(request.id, APNsResponse(status: 200), now: moment(5))?.departure == departure)
         #expect(sender.answered(request.id, APNsResponse(status: 200), now: moment(5)) == nil)

@@ -73,10 +73,10 @@ extension ChannelCatalogue {
     /// of a lost answer has to be identified.
     private func startNext(_ app: UInt16, _ now: Int64) {
         while let line = lines[app], line.step == nil, now >= line.notBefore {
-            let places = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
-            guard line.underWay.count < places else { return }
+            let capacity = line.failures > 0 || isExclusive(app) ? 1 : settings.channelsUnderWayMax
+            guard line.underWay.count < capacity else { return }
             let busy = line.underWay.values.compactMap { entries[$0]?.producer }
-            let share = max(1, places / 2)
+            let share = max(1, capacity / 2)
             guard let key = lines[app]?.queue.next(where: { name in busy.count { $0 == name } < share }) else { return }
             // Since it was queued, the name may have got a former channel back, or even been queued again.
             guard let entry = entries[key], entry.state != .live, !line.underWay.values.contains(key) else { continue }

@@ -8,22 +8,22 @@ struct ChannelNames {
 
     mutating func insert(_ key: Key) {
         let name = Array(key.name.utf8)
-        let place = place(after: name)
-        if place == 0 || sorted[place - 1].key != key { sorted.insert((name, key), at: place) }
+        let index = index(after: name)
+        if index == 0 || sorted[index - 1].key != key { sorted.insert((name, key), at: index) }
     }
 
     mutating func remove(_ key: Key) {
-        let place = place(after: Array(key.name.utf8))
-        if place > 0, sorted[place - 1].key == key { sorted.remove(at: place - 1) }
+        let index = index(after: Array(key.name.utf8))
+        if index > 0, sorted[index - 1].key == key { sorted.remove(at: index - 1) }
     }
 
     /// The first keys whose names come after `name`.
     func keys(after name: [UInt8], limit: Int) -> [Key] {
-        sorted[place(after: name)...].prefix(max(limit, 0)).map(\.key)
+        sorted[index(after: name)...].prefix(max(limit, 0)).map(\.key)
     }
 
     /// The index of the first name that comes after `name`.
-    private func place(after name: [UInt8]) -> Int {
+    private func index(after name: [UInt8]) -> Int {
         var (low, high) = (0, sorted.count)
         while low < high {
             let middle = (low + high) / 2

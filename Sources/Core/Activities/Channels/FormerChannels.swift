@@ -37,10 +37,10 @@ package struct FormerChannels: Hashable, Sendable {
 
     /// Records whether APNs has the channel. Returns whether that is a change.
     mutating func note(_ id: [UInt8], isServed: Bool) -> Bool {
-        guard let place = channels.firstIndex(where: { $0.id == id }), channels[place].isServed != isServed else {
+        guard let index = channels.firstIndex(where: { $0.id == id }), channels[index].isServed != isServed else {
             return false
         }
-        channels[place].isServed = isServed
+        channels[index].isServed = isServed
         return true
     }
 

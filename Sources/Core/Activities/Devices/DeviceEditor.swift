@@ -150,16 +150,16 @@ final class DeviceEditor {
         var hasRemoved = false
         for token in held {
             let isNamed = update.names(token.destination)
-            let place = missing.firstIndex(of: .init(token.destination, attributesType: token.attributesType))
-            guard let place, token.fault == nil || !isNamed,
-                missing[place].destination.environment == token.destination.environment
+            let index = missing.firstIndex(of: .init(token.destination, attributesType: token.attributesType))
+            guard let index, token.fault == nil || !isNamed,
+                missing[index].destination.environment == token.destination.environment
             else {
-                if !isNamed, place == nil { context.outbox.counters.tokensReplaced += 1 }
+                if !isNamed, index == nil { context.outbox.counters.tokensReplaced += 1 }
                 registry.removeDeviceToken(token.destination)
                 hasRemoved = true
                 continue
             }
-            missing.remove(at: place)
+            missing.remove(at: index)
             guard isNamed, token.isDisputed || isOld(token.registeredAtMilliseconds, caller) else { continue }
             registry.renew(token.destination)
         }

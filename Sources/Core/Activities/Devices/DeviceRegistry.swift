@@ -59,7 +59,7 @@ package final class DeviceRegistry {
     }
 
     /// Grows when the table is replaced whole. `takeChangedDevices` lists nothing for that.
-    package var generation: Int { table.generation }
+    package var tableVersion: Int { table.tableVersion }
 
     /// The devices that have got a usable start token or a topic, or may need a start again, since the last call.
     package func takeChangedDevices() -> [DeviceName] { table.takeChanged().compactMap { table.name(at: $0) } }
@@ -316,7 +316,7 @@ package final class DeviceRegistry {
     /// Empties this node's copy. No row is deleted.
     func removeAll() {
         if table.slotCount > Self.freedPerTurn { formerRegistries.append(table) }
-        table = DeviceTable(generation: generation + 1)
+        table = DeviceTable(tableVersion: tableVersion + 1)
         (signOuts, unconfirmed, isReplaced) = (SignOuts(), UnconfirmedRows(), true)
         erasures.removeAll()
         context.unread.dropDevices()

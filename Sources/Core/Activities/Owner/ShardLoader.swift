@@ -200,16 +200,16 @@ package final class ShardLoader {
     private func restoreRows(of adoption: Adoption, _ staged: inout Staged) -> [Fault] {
         var faults: [Fault] = []
         var refused: Set<Int> = []
-        for (place, row) in adoption.rows.enumerated() {
+        for (index, row) in adoption.rows.enumerated() {
             guard let fault = restore(adoption.shard, row, &staged) else { continue }
             faults.append(fault)
-            if StoredKind(rawValue: row.kind)?.isOfRegistry != true { refused.insert(place) }
+            if StoredKind(rawValue: row.kind)?.isOfRegistry != true { refused.insert(index) }
         }
         guard !refused.isEmpty else { return faults }
         var rest = adoption
         rest.rows = []
-        for (place, row) in adoption.rows.enumerated()
-        where refused.contains(place) || isStagedForUnknownApp(row.kind, row.key, row.value ?? []) {
+        for (index, row) in adoption.rows.enumerated()
+        where refused.contains(index) || isStagedForUnknownApp(row.kind, row.key, row.value ?? []) {
             rest.rows.append(row)
         }
         context.unread.keep(rest, now: now)

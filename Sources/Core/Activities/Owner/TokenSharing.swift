@@ -26,9 +26,11 @@ package final class TokenSharing {
             row.withKey(CardAddress.mayEnd), let card = TokenRow.destination(key: row.key, apps: context.appIndex),
             let lender = card.deviceToken.flatMap({ registry.table.token($0) })?.destination
         else { return row }
-        let (bytes, start): ([UInt8], Int) = (lender.storage.array, row.keyCount - card.place.count)
+        let (bytes, start): ([UInt8], Int) = (lender.storage.array, row.keyCount - card.addressRange.count)
         var shared: RowContent = row
-        if !row.storage.borrows(from: bytes), let storage = row.storage.borrowing(lender.place, of: bytes, at: start) {
+        if !row.storage.borrows(from: bytes),
+            let storage = row.storage.borrowing(lender.addressRange, of: bytes, at: start)
+        {
             shared = RowContent(kind: row.kind, storage: storage, keyCount: row.keyCount, hasValue: row.hasValue)
         }
         tokens.active[card]?.move(intoEqual: shared)

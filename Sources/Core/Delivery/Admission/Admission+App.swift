@@ -23,7 +23,7 @@ extension Admission {
             if isEmpty { turns.rest() }
             let turn = entry.turn ?? turns.take(entry.payer, cost: entry.cost)
             entry.turn = turn
-            entry.place = .queued(urgent: entry.urgent)
+            entry.stage = .queued(urgent: entry.urgent)
             if entry.urgent {
                 urgent.insert(slot, key: turn.number, order: entry.order, positions: &positions)
             } else {

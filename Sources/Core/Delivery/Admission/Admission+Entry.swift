@@ -4,7 +4,7 @@ extension Admission {
     /// What `Admission` knows about one key. `clock` is milliseconds since boot, and `interval` is the key interval.
     struct Entry: Sendable {
         /// The heap or line that holds the key.
-        enum Place: Equatable, Sendable {
+        enum Stage: Equatable, Sendable {
             case nowhere, due, resting, cooling
             case queued(urgent: Bool)
         }
@@ -18,7 +18,7 @@ extension Admission {
         private(set) var urgent = false
         var charge: ChannelCharge = .broadcast
         var waiting = false
-        var place = Place.nowhere
+        var stage = Stage.nowhere
         private(set) var order: UInt64 = 0
         /// When the key's own limits allow its release, in milliseconds since boot.
         var readyAt: Int64 = 0
@@ -39,7 +39,7 @@ extension Admission {
 
         /// Whether the key already waits in a heap on these terms, so that it can stay where it is.
         func isQueued(urgent: Bool, notBefore: Int64?) -> Bool {
-            waiting && self.urgent == urgent && self.notBefore == notBefore && place != .nowhere
+            waiting && self.urgent == urgent && self.notBefore == notBefore && stage != .nowhere
         }
 
         /// Takes the terms of the key's latest request.

@@ -141,8 +141,8 @@ public struct Admission: Sendable {
         var (left, destinationsLeft): (Int, Int) = (atMost, destinations)
         let first = firstApp
         firstApp = 0
-        for place in apps.indices {
-            let app = (first + place) % apps.count
+        for offset in apps.indices {
+            let app = (first + offset) % apps.count
             guard !apps[app].isIdle else { continue }
             guard left > 0 else {
                 firstApp = app
@@ -168,7 +168,7 @@ public struct Admission: Sendable {
 
     /// Keys wait by the boot clock, so they would be late for their `not_before` after the wall clock was set forward.
     private mutating func rescheduleAfterStep(_ now: Moment) {
-        for slot in entries.indices where entries[slot].place == .due && entries[slot].cause == .notBefore {
+        for slot in entries.indices where entries[slot].stage == .due && entries[slot].cause == .notBefore {
             detach(slot)
             schedule(slot, keeping: nil, now)
         }
@@ -186,7 +186,7 @@ public struct Admission: Sendable {
         guard time <= clock else {
             note(cause, slot)
             entries[slot].readyAt = time
-            entries[slot].place = .due
+            entries[slot].stage = .due
             due.insert(slot, key: time, order: entries[slot].order, positions: &positions)
             return
         }
@@ -206,7 +206,7 @@ public struct Admission: Sendable {
         }
         while let (until, slot) = cooling.first, until <= clock {
             cooling.removeFirst()
-            guard entries[slot].place == .cooling else { continue }
+            guard entries[slot].stage == .cooling else { continue }
             detach(slot)
             remember(slot)
         }
@@ -237,7 +237,7 @@ public struct Admission: Sendable {
         entries[slot].release(clock: clock)
         waitingCount -= 1
         guard entries[slot].bucket == nil, settings.keyIntervalMilliseconds > 0 else { return remember(slot) }
-        entries[slot].place = .cooling
+        entries[slot].stage = .cooling
         cooling.append((clock + settings.keyIntervalMilliseconds, slot))
     }
 
@@ -279,13 +279,13 @@ public struct Admission: Sendable {
 
     private mutating func detach(_ slot: Int) {
         let app = Int(entries[slot].account.app)
-        switch entries[slot].place {
+        switch entries[slot].stage {
         case .nowhere, .cooling: break
         case .due: due.remove(slot, positions: &positions)
         case .resting: resting.remove(slot, positions: &positions)
         case .queued(let urgent): apps[app].queue.remove(slot, urgent: urgent, positions: &positions)
         }
-        entries[slot].place = .nowhere
+        entries[slot].stage = .nowhere
     }
 
     /// Keeps an idle key until its interval has passed and its bucket is full, so that it cannot bypass either limit.
@@ -297,7 +297,7 @@ public struct Admission: Sendable {
             if index.isEmpty, entries.count > Self.slotsKept { giveBackMemory() }
             return
         }
-        entries[slot].place = .resting
+        entries[slot].stage = .resting
         resting.insert(slot, key: until, order: entries[slot].order, positions: &positions)
     }
 

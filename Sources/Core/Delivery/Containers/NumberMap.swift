@@ -29,20 +29,20 @@ public struct NumberMap<Value> {
     }
 
     /// The value of a key.
-    @inlinable public subscript(key: UInt64) -> Value? { slots[place(of: key)].value }
+    @inlinable public subscript(key: UInt64) -> Value? { slots[index(of: key)].value }
 
     /// Adds or replaces the value of a key.
     @inlinable public mutating func set(_ value: consuming Value, for key: UInt64) {
         if 4 * used >= 3 * slots.count { grow() }
-        let place = place(of: key)
-        if slots[place].isEmpty { used += 1 }
-        slots[place].key = key
-        slots[place].value = value
+        let index = index(of: key)
+        if slots[index].isEmpty { used += 1 }
+        slots[index].key = key
+        slots[index].value = value
     }
 
     /// Removes and returns the value of a key.
     @inlinable @discardableResult public mutating func remove(_ key: UInt64) -> Value? {
-        var hole = place(of: key)
+        var hole = index(of: key)
         guard let value = slots[hole].value.take() else { return nil }
         used -= 1
         // A search ends at an empty slot, so each later slot whose search passes the hole moves into it.
@@ -65,16 +65,16 @@ public struct NumberMap<Value> {
     }
 
     /// The slot that has the key, or else the empty one where it belongs.
-    @inlinable func place(of key: UInt64) -> Int {
-        var place = home(of: key)
-        while !slots[place].isEmpty, slots[place].key != key { place = (place + 1) & mask }
-        return place
+    @inlinable func index(of key: UInt64) -> Int {
+        var index = home(of: key)
+        while !slots[index].isEmpty, slots[index].key != key { index = (index + 1) & mask }
+        return index
     }
 
     @inlinable mutating func grow() {
         let old = slots
         slots = ContiguousArray(repeating: Slot(), count: 2 * old.count)
-        for slot in old where !slot.isEmpty { slots[place(of: slot.key)] = slot }
+        for slot in old where !slot.isEmpty { slots[index(of: slot.key)] = slot }
     }
 }
 

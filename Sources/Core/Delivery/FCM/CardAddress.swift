@@ -18,7 +18,7 @@ package struct CardAddress: Hashable, Sendable {
 
     /// Nil for any other destination.
     package init?(_ subscriber: Destination) {
-        guard let end = Self.tokenEnd(of: subscriber), end < subscriber.place.upperBound else { return nil }
+        guard let end = Self.tokenEnd(of: subscriber), end < subscriber.addressRange.upperBound else { return nil }
         let value: UInt128 = subscriber.withAddress { address in
             address.suffix(Self.digitCount).reduce(0) { $0 << 4 | UInt128($1 & 0xF + ($1 > 0x39 ? 9 : 0)) }
         }
@@ -30,11 +30,11 @@ package struct CardAddress: Hashable, Sendable {
     package func subscriber(of device: Destination) -> Destination {
         let value: UInt128 = UInt128(start) << 32 | UInt128(generation) << 16 | UInt128(floor)
         var address: [UInt8] = []
-        address.reserveCapacity(device.place.count + 1 + Self.digitCount)
+        address.reserveCapacity(device.addressRange.count + 1 + Self.digitCount)
         device.withAddress { address += $0 }
         address.append(UInt8(ascii: "/"))
-        for place in (0..<Self.digitCount).reversed() {
-            let digit: UInt8 = UInt8(truncatingIfNeeded: value >> (4 * place)) & 0xF
+        for nibble in (0..<Self.digitCount).reversed() {
+            let digit: UInt8 = UInt8(truncatingIfNeeded: value >> (4 * nibble)) & 0xF
             address.append(digit + (digit < 10 ? 0x30 : 0x57))
         }
         return Destination(kind: .token, app: device.app, address: address)
@@ -48,8 +48,9 @@ package struct CardAddress: Hashable, Sendable {
     /// Where the FCM token ends in the destination's storage.
     fileprivate static func tokenEnd(of destination: Destination) -> Int? {
         guard destination.provider == .fcm else { return nil }
-        let place: Range<Int> = destination.place
-        return place.upperBound - (destination.kind == .token && place.count > digitCount + 1 ? digitCount + 1 : 0)
+        let addressRange: Range<Int> = destination.addressRange
+        return addressRange.upperBound
+            - (destination.kind == .token && addressRange.count > digitCount + 1 ? digitCount + 1 : 0)
     }
 }
 
@@ -57,13 +58,13 @@ extension Destination {
     /// The registered token behind an FCM destination; nil for APNs.
     package var deviceToken: Destination? {
         CardAddress.tokenEnd(of: self).map {
-            Destination(kind: .startToken, app: app, address: place.lowerBound..<$0, in: storage)
+            Destination(kind: .startToken, app: app, address: addressRange.lowerBound..<$0, in: storage)
         }
     }
 
     /// Lends the token as FCM knows it. It is empty for APNs.
     package func withFCMToken<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        let token: Range<Int> = CardAddress.tokenEnd(of: self).map { place.lowerBound + 1..<$0 } ?? 0..<0
+        let token: Range<Int> = CardAddress.tokenEnd(of: self).map { addressRange.lowerBound + 1..<$0 } ?? 0..<0
         return storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[token])) }
     }
 }

@@ -82,19 +82,19 @@ public struct Destination: Hashable, Sendable {
     }
 
     /// Where the address lies in `storage`.
-    public var place: Range<Int> { Int(before)..<storage.count - Int(after) }
+    public var addressRange: Range<Int> { Int(before)..<storage.count - Int(after) }
 
     /// Channel ID (base64 as APNs returned it) or token (lower-case hex), as ASCII bytes. Never logged whole.
     public var address: [UInt8] { before == 0 && after == 0 ? storage.array : withAddress { [UInt8]($0) } }
 
     /// Lends the address, which `address` may have to copy.
     @inlinable public func withAddress<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[place])) }
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[addressRange])) }
     }
 
     /// Compares kind, app and address.
     public static func == (left: Self, right: Self) -> Bool {
-        left.kind == right.kind && left.app == right.app && left.place.count == right.place.count
+        left.kind == right.kind && left.app == right.app && left.addressRange.count == right.addressRange.count
             && left.withAddress { own in
                 right.withAddress { own.baseAddress == $0.baseAddress || own.hasSameBytes(as: $0) }
             }

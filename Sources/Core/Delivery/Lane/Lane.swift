@@ -90,7 +90,7 @@ final class Lane {
     /// `PushItem.registrant` of the item offered last.
     var registrant: UInt32 = 0
     /// Where the lane waits while it is ready.
-    var readyPlace: ReadyLanes.Place = ReadyLanes.Place()
+    var readyPosition: ReadyLanes.Position = ReadyLanes.Position()
     var flight: UInt64 = 0
     /// Refusals and lost answers in a row that made the lane wait; reset by anything else.
     var failures = 0

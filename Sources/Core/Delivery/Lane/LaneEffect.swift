@@ -46,8 +46,8 @@ public struct Outlet: Hashable, Sendable {
 
     var index: Int {
         if trust == .otherEnvironment { return Int(app) * 7 + 6 }
-        let place = trust == .stuck ? (broadcast ? 5 : 4) : broadcast ? 3 : Int(trust.rawValue)
-        return Int(app) * 7 + place
+        let position = trust == .stuck ? (broadcast ? 5 : 4) : broadcast ? 3 : Int(trust.rawValue)
+        return Int(app) * 7 + position
     }
 }
 

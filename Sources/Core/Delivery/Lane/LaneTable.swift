@@ -452,8 +452,8 @@ public final class LaneTable {
             resting.remove(lane.slot, positions: &positions)
             serial += 1
             resting.insert(lane.slot, key: latest, order: serial, positions: &positions)
-        case .ready where lane.readyPlace.rank == .plain && lane.rank == .urgent:
-            outlets[lane.outlet].ready.remove(Int32(lane.slot), from: lane.readyPlace)
+        case .ready where lane.readyPosition.rank == .plain && lane.rank == .urgent:
+            outlets[lane.outlet].ready.remove(Int32(lane.slot), from: lane.readyPosition)
             enqueue(lane, again: false)
         case .ready, .flying, .resting: break
         }
@@ -464,8 +464,8 @@ public final class LaneTable {
         let outlet = trust.outlet(of: lane)
         lane.outlet = outlet
         while outlets.count <= outlet { outlets.append(OutletLanes()) }
-        lane.readyPlace = ReadyLanes.Place(isBulk: lane.isBulk, rank: lane.rank, isAgain: again)
-        outlets[outlet].ready.append(Int32(lane.slot), at: lane.readyPlace)
+        lane.readyPosition = ReadyLanes.Position(isBulk: lane.isBulk, rank: lane.rank, isAgain: again)
+        outlets[outlet].ready.append(Int32(lane.slot), at: lane.readyPosition)
     }
 
     private func nextReady(_ outlet: Int) -> Lane? {

@@ -17,7 +17,7 @@ struct ReadyLanes {
     }
 
     /// Where a lane waits.
-    struct Place {
+    struct Position {
         var isBulk: Bool = false
         var rank: Rank = .plain
         /// The lane has waited its turn before, so it goes ahead of the others in its queue. Each queue has such a
@@ -58,15 +58,15 @@ struct ReadyLanes {
     }
 
     private static let queues: Int = 6
-    private static let urgentBulk: Int = Place(isBulk: true, rank: .urgent).queue
-    private static let startSmall: Int = Place(rank: .start).queue
-    private static let startBulk: Int = Place(isBulk: true, rank: .start).queue
-    private static let plainSmall: Int = Place().queue
-    private static let plainBulk: Int = Place(isBulk: true).queue
+    private static let urgentBulk: Int = Position(isBulk: true, rank: .urgent).queue
+    private static let startSmall: Int = Position(rank: .start).queue
+    private static let startBulk: Int = Position(isBulk: true, rank: .start).queue
+    private static let plainSmall: Int = Position().queue
+    private static let plainBulk: Int = Position(isBulk: true).queue
     /// How many turns in a row a queue gives up.
     private static let yieldsMax: Int = 15
 
-    /// Two for each queue, by `Place.line`.
+    /// Two for each queue, by `Position.line`.
     private var lines: [Line] = Array(repeating: Line(), count: 2 * queues)
     private var nextQueue: Int = 0
     /// By queue.
@@ -77,18 +77,18 @@ struct ReadyLanes {
     var smallCount: Int { stride(from: 0, to: Self.queues, by: 2).reduce(0) { $0 + count(in: $1) } }
 
     func count(of rank: Rank) -> Int {
-        count(in: Place(rank: rank).queue) + count(in: Place(isBulk: true, rank: rank).queue)
+        count(in: Position(rank: rank).queue) + count(in: Position(isBulk: true, rank: rank).queue)
     }
 
     private func count(in queue: Int) -> Int { lines[2 * queue].count + lines[2 * queue + 1].count }
 
-    mutating func append(_ slot: Int32, at place: Place) {
-        lines[place.line].append(slot)
+    mutating func append(_ slot: Int32, at position: Position) {
+        lines[position.line].append(slot)
         count += 1
     }
 
-    mutating func remove(_ slot: Int32, from place: Place) {
-        lines[place.line].remove(slot)
+    mutating func remove(_ slot: Int32, from position: Position) {
+        lines[position.line].remove(slot)
         count -= 1
     }
 

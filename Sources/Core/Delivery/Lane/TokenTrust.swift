@@ -14,7 +14,7 @@ final class TokenTrust {
 
     /// Hashes of accepted tokens, in two generations. A collision merely lets an unproven token use the proven outlet.
     private struct Proven {
-        let generationMax: Int
+        let hashesPerSetMax: Int
         var latest: Set<Int> = []
         var former: Set<Int> = []
 
@@ -22,7 +22,7 @@ final class TokenTrust {
 
         /// Tokens that are still in use will enter the new generation again.
         mutating func insert(_ mark: Int) {
-            if latest.insert(mark).inserted, latest.count >= generationMax { (former, latest) = (latest, []) }
+            if latest.insert(mark).inserted, latest.count >= hashesPerSetMax { (former, latest) = (latest, []) }
         }
     }
 
@@ -32,9 +32,9 @@ final class TokenTrust {
     static let distrustMilliseconds: Int64 = 600_000
     static let registrantsMax = 4096
 
-    private var provenDeviceTokens = Proven(generationMax: 1 << 19)
+    private var provenDeviceTokens = Proven(hashesPerSetMax: 1 << 19)
     /// The core remembers which update tokens were accepted. These cover the offers that it made before it knew.
-    private var provenUpdateTokens = Proven(generationMax: 12_000)
+    private var provenUpdateTokens = Proven(hashesPerSetMax: 12_000)
     private var registrants: [UInt32: Registrant] = [:]
     /// The latest time passed in, in milliseconds since boot.
     private var now = Int64.min

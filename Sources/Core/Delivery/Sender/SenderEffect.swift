@@ -25,14 +25,14 @@ public struct FlightID: RawRepresentable, Hashable, Sendable {
 
 /// What the shell knows when requests leave, and gets back with the answer of each.
 public struct Departure: Hashable, Sendable {
-    /// The generation of the provider token that the requests carry.
-    public var tokenGeneration: UInt32
+    /// The serial of the provider token that the requests carry.
+    public var tokenSerial: UInt32
     /// A reading of a fine clock, from which the shell measures latency.
     public var nanoseconds: Int64
 
     /// Makes a departure.
-    public init(tokenGeneration: UInt32 = 0, nanoseconds: Int64 = 0) {
-        self.tokenGeneration = tokenGeneration
+    public init(tokenSerial: UInt32 = 0, nanoseconds: Int64 = 0) {
+        self.tokenSerial = tokenSerial
         self.nanoseconds = nanoseconds
     }
 }

@@ -74,7 +74,7 @@ struct SchemaTable: Sendable {
     }
 
     private mutating func add(_ shape: ValueType) -> Int {
-        let place = nodes.count
+        let position = nodes.count
         nodes.append(Node(kind: .structure))
         let (inner, isOptional) = Self.unwrapped(shape)
         var node = Node(kind: Self.kind(inner), isOptional: isOptional)
@@ -96,8 +96,8 @@ struct SchemaTable: Sendable {
             numbers.append(contentsOf: values)
         default: break
         }
-        nodes[place] = node
-        return place
+        nodes[position] = node
+        return position
     }
 
     private mutating func addMembers(_ list: [(name: String, shape: ValueType)], to node: inout Node) {

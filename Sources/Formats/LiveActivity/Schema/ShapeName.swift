@@ -27,11 +27,11 @@ extension ValueType {
 private struct ShapeNameReader {
     private static let depthMax = 32
     private let text: [UInt8]
-    private var place = 0
+    private var position = 0
 
     init(_ text: String) { self.text = Array(text.utf8) }
 
-    var isAtEnd: Bool { place == text.count }
+    var isAtEnd: Bool { position == text.count }
 
     mutating func type(depth: Int) -> ValueType? {
         guard depth < Self.depthMax, var shape = base(depth) else { return nil }
@@ -76,20 +76,20 @@ private struct ShapeNameReader {
 
     private mutating func word() -> String {
         skipSpaces()
-        let start = place
-        while place < text.count, isLetter(text[place]) { place += 1 }
-        return String(decoding: text[start..<place], as: UTF8.self)
+        let start = position
+        while position < text.count, isLetter(text[position]) { position += 1 }
+        return String(decoding: text[start..<position], as: UTF8.self)
     }
 
     private mutating func take(_ character: Character) -> Bool {
         skipSpaces()
-        guard place < text.count, text[place] == character.asciiValue else { return false }
-        place += 1
+        guard position < text.count, text[position] == character.asciiValue else { return false }
+        position += 1
         return true
     }
 
     private mutating func skipSpaces() {
-        while place < text.count, text[place] == UInt8(ascii: " ") { place += 1 }
+        while position < text.count, text[position] == UInt8(ascii: " ") { position += 1 }
     }
 
     private func isLetter(_ byte: UInt8) -> Bool {

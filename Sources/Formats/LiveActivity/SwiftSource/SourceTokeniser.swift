@@ -8,7 +8,7 @@ struct SourceTokeniser {
 
     private let bytes: [UInt8]
     private let file: Int
-    private var place = 0
+    private var position = 0
     private var startsLine = true
     private var touches = false
     private var conditions: BuildConditions = BuildConditions()
@@ -39,10 +39,10 @@ struct SourceTokeniser {
     }
 
     private mutating func next() throws(SourceFailure) -> SourceToken? {
-        touches = place > 0
+        touches = position > 0
         while try skipBlank() { touches = false }
         guard let byte = peek() else { return nil }
-        let start = place
+        let start = position
         defer { startsLine = false }
         switch byte {
         case UInt8(ascii: "`"): return try quoted(start)
@@ -53,21 +53,21 @@ struct SourceTokeniser {
             if peek(hashes) == UInt8(ascii: "\"") { return try string(start, hashes: hashes) }
             if peek(hashes) == UInt8(ascii: "/") {
                 guard skipRegex(hashes: hashes) else { throw failure(start, "unterminated regex literal") }
-                return token(.regex, start..<place, start)
+                return token(.regex, start..<position, start)
             }
         case UInt8(ascii: "/") where expectsOperand && peek(1) != 0x20 && peek(1) != UInt8(ascii: ")"):
-            if skipRegex(hashes: 0) { return token(.regex, start..<place, start) }
+            if skipRegex(hashes: 0) { return token(.regex, start..<position, start) }
         case 0x1B: throw failure(start, "found a terminal color code; remove it")
         case 0xE2 where peek(1) == 0x80 && (0x9C...0x9E).contains(peek(2) ?? 0):
             throw failure(start, "found a typographic quote; replace it with \"")
         case UInt8(ascii: "0")...UInt8(ascii: "9"): return number(start)
         case _ where Self.isLetter(byte):
-            while let byte = peek(), Self.isLetter(byte) || Self.isDigit(byte), unicodeSpaceBytes == 0 { place += 1 }
-            return token(.word, start..<place, start)
+            while let byte = peek(), Self.isLetter(byte) || Self.isDigit(byte), unicodeSpaceBytes == 0 { position += 1 }
+            return token(.word, start..<position, start)
         default: break
         }
-        place += 1
-        return token(.mark, start..<place, start)
+        position += 1
+        return token(.mark, start..<position, start)
     }
 
     private func token(_ kind: SourceToken.Kind, _ range: Range<Int>, _ start: Int) -> SourceToken {
@@ -76,10 +76,10 @@ struct SourceTokeniser {
             touches: touches, branch: conditions.branch)
     }
 
-    private func isUTF8(from start: Int) -> Bool { String(validating: bytes[start..<place], as: UTF8.self) != nil }
+    private func isUTF8(from start: Int) -> Bool { String(validating: bytes[start..<position], as: UTF8.self) != nil }
 
     private func peek(_ ahead: Int = 0) -> UInt8? {
-        place + ahead < bytes.count ? bytes[place + ahead] : nil
+        position + ahead < bytes.count ? bytes[position + ahead] : nil
     }
 
     private static func isLetter(_ byte: UInt8) -> Bool {
@@ -99,10 +99,10 @@ struct SourceTokeniser {
         switch byte {
         case 0x0A, 0x0D:
             startsLine = true
-            place += 1
+            position += 1
             return true
         case 0x20, 0x09, 0x0B, 0x0C, 0:
-            place += 1
+            position += 1
             return true
         case UInt8(ascii: "/") where peek(1) == UInt8(ascii: "/"):
             skipLine()
@@ -111,13 +111,13 @@ struct SourceTokeniser {
             try skipComment()
             return true
         case UInt8(ascii: "#") where startsLine && isDirective:
-            let start = place
+            let start = position
             skipLine()
-            conditions.apply(String(decoding: bytes[start..<place], as: UTF8.self))
+            conditions.apply(String(decoding: bytes[start..<position], as: UTF8.self))
             return true
         default:
             let count = unicodeSpaceBytes
-            place += count
+            position += count
             return count > 0
         }
     }
@@ -133,29 +133,29 @@ struct SourceTokeniser {
     }
 
     private var isDirective: Bool {
-        var end = place + 1
+        var end = position + 1
         while end < bytes.count, Self.isLetter(bytes[end]) { end += 1 }
-        return Self.directives.contains(String(decoding: bytes[place + 1..<end], as: UTF8.self))
+        return Self.directives.contains(String(decoding: bytes[position + 1..<end], as: UTF8.self))
     }
 
     private mutating func skipLine() {
-        while let byte = peek(), byte != 0x0A, byte != 0x0D { place += 1 }
+        while let byte = peek(), byte != 0x0A, byte != 0x0D { position += 1 }
     }
 
     private mutating func skipComment() throws(SourceFailure) {
-        let start = place
+        let start = position
         var depth = 0
         repeat {
             guard let byte = peek() else { throw failure(start, "unterminated comment") }
             if byte == UInt8(ascii: "/"), peek(1) == UInt8(ascii: "*") {
                 depth += 1
-                place += 2
+                position += 2
             } else if byte == UInt8(ascii: "*"), peek(1) == UInt8(ascii: "/") {
                 depth -= 1
-                place += 2
+                position += 2
             } else {
                 if byte == 0x0A { startsLine = true }
-                place += 1
+                position += 1
             }
         } while depth > 0
     }
@@ -167,11 +167,11 @@ struct SourceTokeniser {
     // MARK: - Literals
 
     private mutating func quoted(_ start: Int) throws(SourceFailure) -> SourceToken {
-        place += 1
-        while let byte = peek(), byte != UInt8(ascii: "`"), byte != 0x0A { place += 1 }
+        position += 1
+        while let byte = peek(), byte != UInt8(ascii: "`"), byte != 0x0A { position += 1 }
         guard peek() == UInt8(ascii: "`") else { throw failure(start, "missing closing backtick") }
-        place += 1
-        return token(.quoted, start + 1..<place - 1, start)
+        position += 1
+        return token(.quoted, start + 1..<position - 1, start)
     }
 
     /// Skips `/…/` or `#/…/#`. Returns false, without moving, if it is not closed.
@@ -180,7 +180,7 @@ struct SourceTokeniser {
         while let byte = peek(length), hashes > 0 || byte != 0x0A {
             length += byte == UInt8(ascii: "\\") ? 2 : 1
             if byte == UInt8(ascii: "/"), (0..<hashes).allSatisfy({ peek(length + $0) == UInt8(ascii: "#") }) {
-                place += length + hashes
+                position += length + hashes
                 return true
             }
         }
@@ -191,34 +191,34 @@ struct SourceTokeniser {
         while let byte = peek() {
             let isFraction =
                 byte == UInt8(ascii: ".") && peek(1).map(Self.isDigit) ?? false
-                && !bytes[start..<place].contains(UInt8(ascii: "."))
-            let isExponentSign = (byte == 0x2B || byte == 0x2D) && bytes[place - 1] | 0x20 == UInt8(ascii: "e")
+                && !bytes[start..<position].contains(UInt8(ascii: "."))
+            let isExponentSign = (byte == 0x2B || byte == 0x2D) && bytes[position - 1] | 0x20 == UInt8(ascii: "e")
             guard byte < 0x80, Self.isDigit(byte) || Self.isLetter(byte) || isFraction || isExponentSign else { break }
-            place += 1
+            position += 1
         }
-        return token(.number, start..<place, start)
+        return token(.number, start..<position, start)
     }
 
     private mutating func string(_ start: Int, hashes: Int) throws(SourceFailure) -> SourceToken {
-        place += hashes
+        position += hashes
         let isLong = peek(1) == UInt8(ascii: "\"") && peek(2) == UInt8(ascii: "\"")
         let quotes = isLong ? 3 : 1
-        place += quotes
-        let contents = place
+        position += quotes
+        let contents = position
         var isComplex = isLong
         while true {
             guard let byte = peek(), isLong || byte != 0x0A else { throw failure(start, "unterminated string") }
             if byte == UInt8(ascii: "\""), endsString(quotes: quotes, hashes: hashes) { break }
             if byte == UInt8(ascii: "\\"), isEscape(hashes) {
                 isComplex = true
-                place += 1 + hashes
-                if peek() == UInt8(ascii: "(") { try skipInterpolation(start) } else if peek() != nil { place += 1 }
+                position += 1 + hashes
+                if peek() == UInt8(ascii: "(") { try skipInterpolation(start) } else if peek() != nil { position += 1 }
             } else {
-                place += 1
+                position += 1
             }
         }
-        let end = place
-        place += quotes + hashes
+        let end = position
+        position += quotes + hashes
         return token(isComplex ? .complexString : .string, contents..<end, start)
     }
 
@@ -238,13 +238,13 @@ struct SourceTokeniser {
         repeat {
             guard let byte = peek() else { throw failure(start, "unterminated string") }
             switch byte {
-            case UInt8(ascii: "\\") where isInString: place += 1
+            case UInt8(ascii: "\\") where isInString: position += 1
             case UInt8(ascii: "\""): isInString.toggle()
             case UInt8(ascii: "(") where !isInString: depth += 1
             case UInt8(ascii: ")") where !isInString: depth -= 1
             default: break
             }
-            place += 1
+            position += 1
         } while depth > 0
     }
 }

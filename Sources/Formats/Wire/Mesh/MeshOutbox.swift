@@ -10,7 +10,7 @@ public struct MeshOutbox: Sendable {
     }
 
     private var outgoing: [Outgoing] = []
-    private var places: [NodeID: Int] = [:]
+    private var positions: [NodeID: Int] = [:]
     private var dirty: [Int] = []
     /// Messages that no frame can hold.
     public private(set) var tooLarge: UInt64 = 0
@@ -24,37 +24,37 @@ public struct MeshOutbox: Sendable {
     public mutating func add(
         _ message: DataMessage, to member: Member, header: MeshHeader, send: (Member, [UInt8]) -> Bool
     ) {
-        let place = place(of: member, header)
-        if outgoing[place].header != header {
-            if !outgoing[place].writer.isEmpty { leave(place, send) }
-            outgoing[place].header = header
-            outgoing[place].member = member
+        let position = position(of: member, header)
+        if outgoing[position].header != header {
+            if !outgoing[position].writer.isEmpty { leave(position, send) }
+            outgoing[position].header = header
+            outgoing[position].member = member
         }
-        if outgoing[place].writer.isEmpty {
-            outgoing[place].writer.reset(header)
-            dirty.append(place)
+        if outgoing[position].writer.isEmpty {
+            outgoing[position].writer.reset(header)
+            dirty.append(position)
         }
-        var result = outgoing[place].writer.append(message)
+        var result = outgoing[position].writer.append(message)
         if result == .full {
-            leave(place, send)
-            outgoing[place].writer.reset(header)
-            result = outgoing[place].writer.append(message)
+            leave(position, send)
+            outgoing[position].writer.reset(header)
+            result = outgoing[position].writer.append(message)
         }
-        if case .forward(let forward) = message { outgoing[place].requests.append(forward.request) }
+        if case .forward(let forward) = message { outgoing[position].requests.append(forward.request) }
         if result == .tooLarge { tooLarge += 1 }
     }
 
-    private mutating func place(of member: Member, _ header: MeshHeader) -> Int {
-        if let known = places[member.id] { return known }
-        places[member.id] = outgoing.count
+    private mutating func position(of member: Member, _ header: MeshHeader) -> Int {
+        if let known = positions[member.id] { return known }
+        positions[member.id] = outgoing.count
         outgoing.append(Outgoing(member: member, header: header, writer: DataFrameWriter(header)))
         return outgoing.count - 1
     }
 
-    private mutating func leave(_ place: Int, _ send: (Member, [UInt8]) -> Bool) {
-        if !send(outgoing[place].member, outgoing[place].writer.bytes) { unsent += outgoing[place].requests }
-        outgoing[place].requests.removeAll(keepingCapacity: true)
-        outgoing[place].writer.reset(outgoing[place].header)
+    private mutating func leave(_ position: Int, _ send: (Member, [UInt8]) -> Bool) {
+        if !send(outgoing[position].member, outgoing[position].writer.bytes) { unsent += outgoing[position].requests }
+        outgoing[position].requests.removeAll(keepingCapacity: true)
+        outgoing[position].writer.reset(outgoing[position].header)
     }
 
     /// The requests that could not be sent since the last time.
@@ -65,7 +65,7 @@ public struct MeshOutbox: Sendable {
 
     /// Sends what was added since the last time.
     public mutating func flush(send: (Member, [UInt8]) -> Bool) {
-        for place in dirty where !outgoing[place].writer.isEmpty { leave(place, send) }
+        for position in dirty where !outgoing[position].writer.isEmpty { leave(position, send) }
         dirty.removeAll(keepingCapacity: true)
     }
 
@@ -73,7 +73,7 @@ public struct MeshOutbox: Sendable {
     public mutating func keep(only isWanted: (NodeID) -> Bool) {
         guard dirty.isEmpty, outgoing.contains(where: { !isWanted($0.member.id) }) else { return }
         outgoing.removeAll { !isWanted($0.member.id) }
-        places = [:]
-        for place in outgoing.indices { places[outgoing[place].member.id] = place }
+        positions = [:]
+        for position in outgoing.indices { positions[outgoing[position].member.id] = position }
     }
 }

@@ -31,7 +31,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     static let holdMilliseconds: Int64 = 15_000
 
     let renewAfterMilliseconds: Int64
-    private(set) var generation: UInt32 = 0
+    private(set) var serial: UInt32 = 0
     private var isSigned = false
     private var signedAtMilliseconds: Int64 = 0
     private var wallOffsetMilliseconds: Int64 = 0
@@ -42,10 +42,10 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     private var renewalWanted = false
     private var heldUntilMilliseconds: Int64 = .min
 
-    /// Renews after `renewAfterMilliseconds`, clamped to 20 to 55 minutes so that no token arrives expired. Generations
+    /// Renews after `renewAfterMilliseconds`, clamped to 20 to 55 minutes so that no token arrives expired. Serials
     /// continue from `former`, the previous key's last, so that late answers about that key's tokens are ignored.
     init(renewAfterMilliseconds: Int64 = 45 * 60_000, after former: UInt32 = 0) {
-        generation = former
+        serial = former
         let latest = Self.renewalMillisecondsMax - 5 * 60_000
         self.renewAfterMilliseconds = min(max(renewAfterMilliseconds, Self.renewalMillisecondsMin), latest)
     }
@@ -69,7 +69,7 @@ struct ProviderTokenSchedule: Sendable, Equatable {
 
     /// A new token was signed with `wallMilliseconds` as its `iat`.
     mutating func signed(bootMilliseconds: Int64, wallMilliseconds: Int64) {
-        generation += 1
+        serial += 1
         isSigned = true
         signedAtMilliseconds = bootMilliseconds
         wallOffsetMilliseconds = wallMilliseconds - bootMilliseconds
@@ -81,14 +81,14 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     }
 
     /// Notes that APNs refused the token for a reason other than expiry, such as an `iat` in the future.
-    mutating func refused(generation: UInt32) {
-        if generation == self.generation { wasRefused = true }
+    mutating func refused(serial: UInt32) {
+        if serial == self.serial { wasRefused = true }
     }
 
     /// Notes that APNs called the token expired. Ignored for an older token and during a hold, because thousands of
     /// streams may get the same answer.
-    mutating func expired(generation: UInt32, bootMilliseconds: Int64) {
-        guard generation == self.generation, bootMilliseconds >= heldUntilMilliseconds else { return }
+    mutating func expired(serial: UInt32, bootMilliseconds: Int64) {
+        guard serial == self.serial, bootMilliseconds >= heldUntilMilliseconds else { return }
         renewalWanted = true
         wasRefused = true
         let wait = isProven && refusals == 0 ? Self.firstHoldMilliseconds : Self.holdMilliseconds
@@ -99,8 +99,8 @@ struct ProviderTokenSchedule: Sendable, Equatable {
     }
 
     /// Notes that APNs accepted the token, which ends any hold.
-    mutating func accepted(generation: UInt32) {
-        guard generation == self.generation else { return }
+    mutating func accepted(serial: UInt32) {
+        guard serial == self.serial else { return }
         isProven = true
         guard refusals > 0 else { return }
         refusals = 0

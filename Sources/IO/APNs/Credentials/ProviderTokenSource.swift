@@ -31,7 +31,7 @@ final class ProviderTokenSource: Sendable {
     private let state: Lock<State>
     private let notice: @Sendable (Fault) -> Void
 
-    /// `former` is the last token generation of the source that this one replaces.
+    /// `former` is the last token serial of the source that this one replaces.
     init(
         signer: ProviderTokenSigner, keyFile: String = "", renewAfterMilliseconds: Int64, after former: UInt32 = 0,
         notice: @escaping @Sendable (Fault) -> Void
@@ -43,8 +43,8 @@ final class ProviderTokenSource: Sendable {
             State(schedule: ProviderTokenSchedule(renewAfterMilliseconds: renewAfterMilliseconds, after: former)))
     }
 
-    /// The newest token's generation.
-    var generation: UInt32 { state.withLock { $0.schedule.generation } }
+    /// The newest token's serial.
+    var serial: UInt32 { state.withLock { $0.schedule.serial } }
 
     /// The token to send with now, signed anew when it is due.
     func current(_ now: Moment) -> Response {
@@ -71,7 +71,7 @@ final class ProviderTokenSource: Sendable {
             let signed = try signer.sign(issuedAtSeconds: now.wallMilliseconds / 1000)
             state.schedule.signed(bootMilliseconds: now.bootMilliseconds, wallMilliseconds: now.wallMilliseconds)
             state.signings += 1
-            let token = ProviderToken(generation: state.schedule.generation, token: signed)
+            let token = ProviderToken(serial: state.schedule.serial, token: signed)
             state.token = token
             return (.token(token), nil)
         } catch {
@@ -80,19 +80,19 @@ final class ProviderTokenSource: Sendable {
         }
     }
 
-    /// APNs says that the token of `generation` has expired.
-    func expired(generation: UInt32, _ now: Moment) {
-        state.withLock { $0.schedule.expired(generation: generation, bootMilliseconds: now.bootMilliseconds) }
+    /// APNs says that the token of `serial` has expired.
+    func expired(serial: UInt32, _ now: Moment) {
+        state.withLock { $0.schedule.expired(serial: serial, bootMilliseconds: now.bootMilliseconds) }
     }
 
-    /// APNs refuses the token of `generation`, not because it has expired.
-    func refused(generation: UInt32) {
-        state.withLock { $0.schedule.refused(generation: generation) }
+    /// APNs refuses the token of `serial`, not because it has expired.
+    func refused(serial: UInt32) {
+        state.withLock { $0.schedule.refused(serial: serial) }
     }
 
-    /// APNs took the token of `generation`.
-    func accepted(generation: UInt32) {
-        state.withLock { $0.schedule.accepted(generation: generation) }
+    /// APNs took the token of `serial`.
+    func accepted(serial: UInt32) {
+        state.withLock { $0.schedule.accepted(serial: serial) }
     }
 
     /// Age of the token in milliseconds (nil before the first) and how many were signed, for the statistics.

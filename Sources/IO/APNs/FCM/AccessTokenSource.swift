@@ -9,7 +9,7 @@ internal import Loops
 final class AccessTokenSource: Sendable {
     private struct State {
         var current: (request: ClientRequest, expiresAt: Int64)?
-        var generation: UInt32 = 0
+        var serial: UInt32 = 0
         var refreshAt: Int64 = 0
         var fetchedAt: Int64?
         var failures: Int64 = 0
@@ -52,14 +52,14 @@ final class AccessTokenSource: Sendable {
     }
 
     /// A request that carries a valid token; nil while there is none.
-    func current(now: Int64) -> (request: ClientRequest, generation: UInt32)? {
-        state.withLock { state in state.current.flatMap { $0.expiresAt > now ? ($0.request, state.generation) : nil } }
+    func current(now: Int64) -> (request: ClientRequest, serial: UInt32)? {
+        state.withLock { state in state.current.flatMap { $0.expiresAt > now ? ($0.request, state.serial) : nil } }
     }
 
     /// FCM has answered 401. The first time, a new token is fetched at once.
-    func refused(generation: UInt32, now: Int64) {
+    func refused(serial: UInt32, now: Int64) {
         state.withLock { state in
-            guard generation == state.generation, state.current != nil else { return }
+            guard serial == state.serial, state.current != nil else { return }
             (state.current, state.refreshAt) = (nil, now + min(state.refusals * 10_000, Self.pauseMillisecondsMax))
             if state.refusals > 0 { state.fault = Fault(.fcmUnavailable, "FCM refuses new access tokens (401)") }
             state.refusals += 1
@@ -76,7 +76,7 @@ final class AccessTokenSource: Sendable {
             state.withLock { state in
                 state.current = (access.request(with: token), began + token.lifetimeMilliseconds)
                 state.refreshAt = began + token.lifetimeMilliseconds * 3 / 4
-                (state.generation, state.fetchedAt, state.failures, state.fault) = (state.generation + 1, began, 0, nil)
+                (state.serial, state.fetchedAt, state.failures, state.fault) = (state.serial + 1, began, 0, nil)
             }
             return nil
         } catch {

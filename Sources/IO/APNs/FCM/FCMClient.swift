@@ -40,7 +40,7 @@ final class FCMContext: SendingApp {
 private final class FCMClient: ProviderClient {
     private static let pollMilliseconds: Int64 = 20
 
-    private(set) var generation: UInt32 = 0
+    private(set) var serial: UInt32 = 0
     private let context: FCMContext
     private var source: AccessTokenSource?
     private var request: ClientRequest?
@@ -56,7 +56,7 @@ private final class FCMClient: ProviderClient {
         guard let current = source?.current(now: now.bootMilliseconds) else {
             return now.bootMilliseconds + (source == nil ? 1_000 : Self.pollMilliseconds)
         }
-        (request, generation) = current
+        (request, serial) = current
         return nil
     }
 
@@ -69,10 +69,10 @@ private final class FCMClient: ProviderClient {
         FCMAccess.read(response, nowMilliseconds: now.wallMilliseconds)
     }
 
-    func note(_ verdict: Verdict, generation: UInt32, _ now: Moment) {
+    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .accepted: hasAccepted = true
-        case .signAgain: source?.refused(generation: generation, now: now.bootMilliseconds)
+        case .signAgain: source?.refused(serial: serial, now: now.bootMilliseconds)
         case .configuration: host.reporter.raise(.token, .error, refusal(verdict.response.text), app: host.app)
         default: break
         }

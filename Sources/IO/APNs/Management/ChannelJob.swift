@@ -21,7 +21,7 @@ struct ChannelJob: Sendable {
     /// The `apns-request-id`. All attempts share it, so that the operation can be traced at APNs.
     var identifier: [UInt8] = []
     /// Token of the last attempt.
-    var tokenGeneration: UInt32 = 0
+    var tokenSerial: UInt32 = 0
     /// A read got 404, which may mean a deleted channel or a wrong host. The list of all channels decides.
     var isConfirmingAbsence: Bool = false
 

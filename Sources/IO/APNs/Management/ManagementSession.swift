@@ -303,7 +303,7 @@ final class ManagementSession {
     {
         var job = job
         job.attempts += 1
-        job.tokenGeneration = token.generation
+        job.tokenSerial = token.serial
         job.respondByMilliseconds = now.bootMilliseconds + settings.requestTimeoutMilliseconds
         let requests = ManagementRequests(app: context(of: job).app, token: token)
         tag += 1
@@ -363,10 +363,10 @@ final class ManagementSession {
             context.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)
         }
         let verdict = ResponseClassifier.classify(job.kind, ResponseReader.read(response))
-        context.judge(verdict, tokenGeneration: job.tokenGeneration, now)
+        context.judge(verdict, tokenSerial: job.tokenSerial, now)
         if verdict.provesCredentials {
             proven = true
-            context.tokens.accepted(generation: job.tokenGeneration)
+            context.tokens.accepted(serial: job.tokenSerial)
         }
         if verdict.closesConnection { retire(now) }
         if verdict.isAccepted {

@@ -3,13 +3,13 @@ internal import LiveActivity
 
 /// Builds channel operations of one app with one provider token (Docs/APNs.md 3.3).
 struct ManagementRequests {
-    /// The generation of the token inside.
-    let generation: UInt32
+    /// The serial of the token inside.
+    let serial: UInt32
     private let app: APNsApp
     private let bearer: String
 
     init(app: APNsApp, token: ProviderToken) {
-        generation = token.generation
+        serial = token.serial
         self.app = app
         bearer = String(decoding: token.headerValue, as: UTF8.self)
     }

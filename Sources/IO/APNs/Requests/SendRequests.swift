@@ -8,19 +8,19 @@ internal import CarillonHTTP2
 struct SendRequests {
     private static let priorities = [10, 5, 1]
 
-    /// The generation of the token inside; 0: there is none yet, and nothing can be sent.
-    let generation: UInt32
+    /// The serial of the token inside; 0: there is none yet, and nothing can be sent.
+    let serial: UInt32
     /// Device forms by priority, then broadcast forms, then forms for ordinary notifications, then for starts.
     private var forms: [PushForm]
 
     /// Before the first token.
     init() {
-        generation = 0
+        serial = 0
         forms = []
     }
 
     init(app: APNsApp, token: ProviderToken) {
-        generation = token.generation
+        serial = token.serial
         let bearer = String(decoding: token.headerValue, as: UTF8.self)
         forms =
             Self.priorities.map { PushForm(device: app, bearer: bearer, priority: $0) }

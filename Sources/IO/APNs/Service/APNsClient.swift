@@ -15,8 +15,8 @@ final class APNsClient: ProviderClient {
     private var signer: ProviderTokenSource?
     /// The bundle ID that the requests name.
     private var bundleID: String = ""
-    /// The generation of a provider token that APNs accepted in this turn; 0 if none.
-    private var believedGeneration: UInt32 = 0
+    /// The serial of a provider token that APNs accepted in this turn; 0 if none.
+    private var acceptedSerial: UInt32 = 0
     private var hasAccepted: Bool = false
 
     init(_ context: AppContext, isBroadcastHost: Bool) {
@@ -28,7 +28,7 @@ final class APNsClient: ProviderClient {
     }
 
     var subject: String { context.bundleID }
-    var generation: UInt32 { requests.generation }
+    var serial: UInt32 { requests.serial }
 
     func prepare(_ pool: ConnectionPool, _ now: Moment) -> Int64? {
         let tokens: ProviderTokenSource = context.tokens
@@ -36,9 +36,9 @@ final class APNsClient: ProviderClient {
         case .hold(let until): return until
         case .token(let token):
             let hasChanged: Bool = signer !== tokens || bundleID != context.bundleID
-            guard requests.generation != token.generation || hasChanged else { return nil }
+            guard requests.serial != token.serial || hasChanged else { return nil }
             let isOtherSender: Bool = signer != nil && hasChanged
-            let wasFirst: Bool = requests.generation == 0
+            let wasFirst: Bool = requests.serial == 0
             signer = tokens
             let app: APNsApp = context.app
             bundleID = app.bundleID
@@ -59,15 +59,15 @@ final class APNsClient: ProviderClient {
 
     func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse { ResponseReader.read(response) }
 
-    func note(_ verdict: Verdict, generation: UInt32, _ now: Moment) {
-        if verdict.isAccepted { hasAccepted = true } else { context.judge(verdict, tokenGeneration: generation, now) }
-        if verdict.provesCredentials { believedGeneration = generation }
+    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
+        if verdict.isAccepted { hasAccepted = true } else { context.judge(verdict, tokenSerial: serial, now) }
+        if verdict.provesCredentials { acceptedSerial = serial }
     }
 
     func endTurn() {
-        if believedGeneration > 0 { context.tokens.accepted(generation: believedGeneration) }
+        if acceptedSerial > 0 { context.tokens.accepted(serial: acceptedSerial) }
         if hasAccepted { context.reporter.served(app: context.index) }
-        (believedGeneration, hasAccepted) = (0, false)
+        (acceptedSerial, hasAccepted) = (0, false)
     }
 
     func refusal(_ reason: String) -> Fault { context.refusal(.providerTokenRefused, reason) }

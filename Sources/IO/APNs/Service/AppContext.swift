@@ -52,14 +52,14 @@ final class AppContext: Sendable {
     }
 
     /// Acts on an answer about the credentials: tells the token source, and the operator once.
-    func judge(_ verdict: Verdict, tokenGeneration: UInt32, _ now: Moment) {
+    func judge(_ verdict: Verdict, tokenSerial: UInt32, _ now: Moment) {
         switch verdict.reaction {
         case .signAgain:
-            tokens.expired(generation: tokenGeneration, now)
+            tokens.expired(serial: tokenSerial, now)
             reporter.raise(.token, .warning, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.credentials):
             // No new token would cure that, unless the clock was wrong; the pool stops by itself.
-            tokens.refused(generation: tokenGeneration)
+            tokens.refused(serial: tokenSerial)
             reporter.raise(.token, .error, refusal(.providerTokenRefused, verdict.response.text), app: index)
         case .configuration(.topic):
             reporter.raise(.token, .error, refusal(.apnsRefused, verdict.response.text), app: index)
@@ -125,7 +125,7 @@ final class AppContext: Sendable {
         return known.first { $0.signer.isSame(as: signer) }
             ?? ProviderTokenSource(
                 signer: signer, keyFile: app.keyPlace, renewAfterMilliseconds: settings.tokenRenewalMilliseconds,
-                after: known.map(\.generation).max() ?? 0
+                after: known.map(\.serial).max() ?? 0
             ) { reporter.raise(.token, .error, $0, app: index) }
     }
 }

@@ -41,9 +41,9 @@ final class Origin {
     }
 
     /// Counts an answer, and draws from it what concerns the app's credentials.
-    func note(_ verdict: Verdict, tokenGeneration: UInt32, nanoseconds: Int64, _ now: Moment) {
+    func note(_ verdict: Verdict, tokenSerial: UInt32, nanoseconds: Int64, _ now: Moment) {
         metrics.latency.record(nanoseconds)
         if verdict.isAccepted { metrics.accepted += 1 } else { metrics.countRefusal(verdict.response) }
-        client.note(verdict, generation: tokenGeneration, now)
+        client.note(verdict, serial: tokenSerial, now)
     }
 }

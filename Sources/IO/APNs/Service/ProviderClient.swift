@@ -24,7 +24,7 @@ protocol ProviderClient: AnyObject {
     /// The bundle ID or project, for messages.
     var subject: String { get }
     /// Counts the credentials that requests have carried.
-    var generation: UInt32 { get }
+    var serial: UInt32 { get }
 
     /// Gets the present credentials without blocking. Without any, it returns when to ask again, in milliseconds since
     /// boot.
@@ -33,8 +33,8 @@ protocol ProviderClient: AnyObject {
     func submit(_ request: PushRequest, _ identifiers: RequestIdentifiers, on connection: ClientConnection) -> Bool
     /// Reads a response other than 200.
     func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse
-    /// Draws from a response what concerns the credentials of that generation.
-    func note(_ verdict: Verdict, generation: UInt32, _ now: Moment)
+    /// Draws from a response what concerns the credentials of that serial.
+    func note(_ verdict: Verdict, serial: UInt32, _ now: Moment)
     /// Passes on the successes of a turn.
     func endTurn()
     /// Describes refused credentials.

@@ -10,7 +10,7 @@ extension SendWorker {
     func dispatch() {
         sender.dispatch(now: now) { route in
             guard origins[route].prepare(now) else { return nil }
-            return Departure(tokenGeneration: origins[route].client.generation, nanoseconds: nanoseconds)
+            return Departure(tokenSerial: origins[route].client.serial, nanoseconds: nanoseconds)
         }
         settle()
     }
@@ -45,7 +45,7 @@ extension SendWorker {
         }
         turnCount += 1
         origin.note(
-            verdict, tokenGeneration: departure.tokenGeneration, nanoseconds: nanoseconds - departure.nanoseconds, now)
+            verdict, tokenSerial: departure.tokenSerial, nanoseconds: nanoseconds - departure.nanoseconds, now)
         if nanoseconds - lastDateNanoseconds >= 1_000_000_000, let date = response.headers["date"] {
             lastDateNanoseconds = nanoseconds
             origin.host.reporter.observe(date: date, wallMilliseconds: now.wallMilliseconds)

@@ -10,7 +10,7 @@ struct HeaderEncoder {
     /// An encoded template.
     private struct Encoded {
         let template: RequestTemplate
-        let generation: Int
+        let tableVersion: Int
         let head: [UInt8]
         let tail: [UInt8]
         /// Per variable field, everything in front of its value's length.
@@ -29,7 +29,7 @@ struct HeaderEncoder {
     /// The peer must be told that the table is now empty and stays so.
     private var mustReset = false
     /// Grows with every change of the table.
-    private var generation = 0
+    private var tableVersion = 0
     private var encoded: [Encoded] = []
     private var lastUsed = 0
     private var nextReplaced = 0
@@ -43,7 +43,7 @@ struct HeaderEncoder {
         size = 0
         entries = []
         mustReset = true
-        generation += 1
+        tableVersion += 1
     }
 
     /// Appends the block of one request: `values` holds the path and the variable values, one after the other,
@@ -65,11 +65,11 @@ struct HeaderEncoder {
 
     private mutating func find(_ template: RequestTemplate) -> Int? {
         if lastUsed < encoded.count, encoded[lastUsed].template === template {
-            return encoded[lastUsed].generation == generation ? lastUsed : nil
+            return encoded[lastUsed].tableVersion == tableVersion ? lastUsed : nil
         }
         guard let index = encoded.firstIndex(where: { $0.template === template }) else { return nil }
         lastUsed = index
-        return encoded[index].generation == generation ? index : nil
+        return encoded[index].tableVersion == tableVersion ? index : nil
     }
 
     private func copy(
@@ -94,7 +94,7 @@ struct HeaderEncoder {
         _ template: RequestTemplate, _ values: UnsafePointer<UInt8>, _ lengths: InlineArray<5, Int32>,
         into block: inout HeaderWriter
     ) {
-        let before = generation
+        let before = tableVersion
         var head: [UInt8] = []
         for field in template.pseudo { encode(field, into: &head) }
         // Literal, never indexed, with the name of static entry 4, `:path`.
@@ -115,8 +115,8 @@ struct HeaderEncoder {
             block.appendString(next, length)
             next += length
         }
-        if generation == before {
-            keep(Encoded(template: template, generation: generation, head: head, tail: tail, names: names))
+        if tableVersion == before {
+            keep(Encoded(template: template, tableVersion: tableVersion, head: head, tail: tail, names: names))
         }
     }
 
@@ -169,7 +169,7 @@ struct HeaderEncoder {
         guard size + cost <= capacity else { return false }
         entries.append(Entry(name: name, value: value))
         size += cost
-        generation += 1
+        tableVersion += 1
         return true
     }
 

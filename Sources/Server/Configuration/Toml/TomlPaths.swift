@@ -5,7 +5,7 @@ struct TomlPaths {
     static let partsMax = 16
 
     private let bytes: [UInt8]
-    private var place = 0
+    private var position = 0
 
     private init(_ bytes: [UInt8]) { self.bytes = bytes }
 
@@ -18,46 +18,46 @@ struct TomlPaths {
 
     private mutating func search() -> Int? {
         var dots = 0
-        while place < bytes.count {
-            switch bytes[place] {
+        while position < bytes.count {
+            switch bytes[position] {
             case UInt8(ascii: "\""), UInt8(ascii: "'"): skipString()
             case UInt8(ascii: "#"): skipComment()
             case UInt8(ascii: "."):
                 dots += 1
-                if dots >= Self.partsMax { return bytes[..<place].count { $0 == UInt8(ascii: "\n") } + 1 }
-                place += 1
+                if dots >= Self.partsMax { return bytes[..<position].count { $0 == UInt8(ascii: "\n") } + 1 }
+                position += 1
             case UInt8(ascii: "\n"), UInt8(ascii: "="), UInt8(ascii: ","), UInt8(ascii: "{"), UInt8(ascii: "["):
                 dots = 0
-                place += 1
-            default: place += 1
+                position += 1
+            default: position += 1
             }
         }
         return nil
     }
 
     private mutating func skipComment() {
-        while place < bytes.count, bytes[place] != UInt8(ascii: "\n") { place += 1 }
+        while position < bytes.count, bytes[position] != UInt8(ascii: "\n") { position += 1 }
     }
 
     /// The number of consecutive quotes at the current position, three at most.
-    private func quotes(_ quote: UInt8) -> Int { bytes[place...].prefix(3).prefix { $0 == quote }.count }
+    private func quotes(_ quote: UInt8) -> Int { bytes[position...].prefix(3).prefix { $0 == quote }.count }
 
     private mutating func skipString() {
-        let quote = bytes[place]
+        let quote = bytes[position]
         let isLong = quotes(quote) == 3
-        place += isLong ? 3 : 1
-        while place < bytes.count {
-            if bytes[place] == UInt8(ascii: "\\"), quote == UInt8(ascii: "\"") {
-                place += 2
-            } else if bytes[place] == quote, !isLong || quotes(quote) == 3 {
-                place += isLong ? 3 : 1
+        position += isLong ? 3 : 1
+        while position < bytes.count {
+            if bytes[position] == UInt8(ascii: "\\"), quote == UInt8(ascii: "\"") {
+                position += 2
+            } else if bytes[position] == quote, !isLong || quotes(quote) == 3 {
+                position += isLong ? 3 : 1
                 // The content of a multi-line string may itself end with quotes.
-                while isLong, place < bytes.count, bytes[place] == quote { place += 1 }
+                while isLong, position < bytes.count, bytes[position] == quote { position += 1 }
                 return
-            } else if bytes[place] == UInt8(ascii: "\n"), !isLong {
+            } else if bytes[position] == UInt8(ascii: "\n"), !isLong {
                 return
             } else {
-                place += 1
+                position += 1
             }
         }
     }

@@ -27,7 +27,7 @@ struct PingTimes {
     /// A ping was sent. One that is sent again counts from the first time. `now`: microseconds.
     mutating func sent(_ sequence: UInt32, to node: NodeID, now: Int64) {
         expire(now: now)
-        guard place(of: sequence, node) == nil else { return }
+        guard position(of: sequence, node) == nil else { return }
         if underWay.count >= Self.capacity { giveUp(1) }
         underWay.append(Ping(node: node, sequence: sequence, sentAt: now))
     }
@@ -35,11 +35,11 @@ struct PingTimes {
     /// Records the round trip of an answered ping. Unexpected answers are ignored.
     mutating func answered(_ sequence: UInt32, by node: NodeID, now: Int64) {
         expire(now: now)
-        guard let place = place(of: sequence, node) else { return }
-        roundTrips.record(now - underWay.remove(at: place).sentAt)
+        guard let position = position(of: sequence, node) else { return }
+        roundTrips.record(now - underWay.remove(at: position).sentAt)
     }
 
-    private func place(of sequence: UInt32, _ node: NodeID) -> Int? {
+    private func position(of sequence: UInt32, _ node: NodeID) -> Int? {
         underWay.lastIndex { $0.sequence == sequence && $0.node == node }
     }
 

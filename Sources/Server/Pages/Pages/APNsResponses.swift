@@ -46,10 +46,10 @@ struct APNsResponses {
     }
 
     private mutating func add(_ app: String, _ reason: String, _ status: Int64, _ count: Int64, before: Int64?) {
-        let place = rows.firstIndex { $0.app == app && $0.reason == reason && $0.status == status } ?? rows.count
-        if place == rows.count { rows.append(Row(app: app, reason: reason, status: status)) }
-        rows[place].count += count
-        if let before { rows[place].before = (rows[place].before ?? 0) + before }
+        let position = rows.firstIndex { $0.app == app && $0.reason == reason && $0.status == status } ?? rows.count
+        if position == rows.count { rows.append(Row(app: app, reason: reason, status: status)) }
+        rows[position].count += count
+        if let before { rows[position].before = (rows[position].before ?? 0) + before }
     }
 
     /// The accepted ones first, then refusals by how many there are.

@@ -27,29 +27,31 @@ package struct EventRecord: Hashable, Sendable {
     private let tailCount: UInt16
 
     /// The record's version. A fresh timestamp makes a new version of the same event.
-    package var version: Version { Version(epoch: number(at: place(.epoch)), sequence: number(at: place(.sequence))) }
+    package var version: Version {
+        Version(epoch: number(at: position(.epoch)), sequence: number(at: position(.sequence)))
+    }
     /// Sequence of the first version of this event: stays when a fresh timestamp is given, so that an alert's intent is
     /// found again.
-    package var originalSequence: UInt64 { number(at: place(.originalSequence)) }
+    package var originalSequence: UInt64 { number(at: position(.originalSequence)) }
     /// Which instance of the name it belongs to, from 1.
-    package var instance: UInt32 { number(at: place(.instance)) }
+    package var instance: UInt32 { number(at: position(.instance)) }
     /// `aps.timestamp` in seconds since 1970.
-    package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: place(.timestamp))) }
+    package var timestampSeconds: Int64 { Moment.bounded(seconds: number(at: position(.timestamp))) }
     /// start, update or end.
-    package var event: EventKind { EventKind(rawValue: bytes[place(.event)]) ?? .update }
+    package var event: EventKind { EventKind(rawValue: bytes[position(.event)]) ?? .update }
     /// Keeps a waiting place of its own until sent or expired.
-    package var important: Bool { bytes[place(.important)] == 1 }
-    package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[place(.flags)]) }
+    package var important: Bool { bytes[position(.important)] == 1 }
+    package var flags: EventRecordFields.Flags { EventRecordFields.Flags(rawValue: bytes[position(.flags)]) }
     /// `apns-priority`: 5 or 10.
-    package var priority: UInt8 { bytes[place(.priority)] }
+    package var priority: UInt8 { bytes[position(.priority)] }
     /// Highest revision that a producer gave for this instance; nil when none did.
-    package var revision: Int64? { optional(at: place(.revision)) }
+    package var revision: Int64? { optional(at: position(.revision)) }
     /// Not to be sent earlier, in milliseconds since 1970.
-    package var notBeforeMilliseconds: Int64? { optional(at: notBeforePlace).map(Moment.bounded(milliseconds:)) }
+    package var notBeforeMilliseconds: Int64? { optional(at: notBeforePosition).map(Moment.bounded(milliseconds:)) }
     /// When the event expires, in milliseconds since 1970.
-    package var expiresAtMilliseconds: Int64? { optional(at: expiryPlace).map(Moment.bounded(milliseconds:)) }
+    package var expiresAtMilliseconds: Int64? { optional(at: expiryPosition).map(Moment.bounded(milliseconds:)) }
     /// When the event was accepted, in milliseconds since 1970.
-    package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPlace)) }
+    package var acceptedAtMilliseconds: Int64 { Moment.bounded(milliseconds: number(at: acceptedPosition)) }
     /// The time from which its dates count, in milliseconds since 1970.
     package var dueAtMilliseconds: Int64 { max(acceptedAtMilliseconds, notBeforeMilliseconds ?? .min) }
     /// The time from then until the automatic end; nil if there is none.
@@ -58,29 +60,29 @@ package struct EventRecord: Hashable, Sendable {
         return max(1, end - (dueAtMilliseconds + 999) / 1_000)
     }
     /// A copy of the caller's event ID, 1…64 bytes.
-    package var eventID: [UInt8] { Array(bytes[eventIDPlace]) }
+    package var eventID: [UInt8] { Array(bytes[eventIDRange]) }
     /// `EventID.mark` of the event's ID.
-    package var eventMark: UInt64 { EventID.mark(ofPart: bytes[eventIDPlace]) }
+    package var eventMark: UInt64 { EventID.mark(ofPart: bytes[eventIDRange]) }
     /// A copy of the producer's name, for its receipts.
-    package var producer: [UInt8] { Array(bytes[producerPlace]) }
+    package var producer: [UInt8] { Array(bytes[producerRange]) }
     /// The payload as the producer wrote it.
-    package var payload: ArraySlice<UInt8> { bytes[payloadPlace] }
+    package var payload: ArraySlice<UInt8> { bytes[payloadRange] }
     /// The packed `StartAudience` of an activity's start; empty for other events.
-    package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailPlace.lowerBound)]) }
+    package var audience: [UInt8] { tailCount == 0 ? [] : Array(bytes[counted(at: tailRange.lowerBound)]) }
 
-    package var hasAudience: Bool { tailCount > 0 && !counted(at: tailPlace.lowerBound).isEmpty }
+    package var hasAudience: Bool { tailCount > 0 && !counted(at: tailRange.lowerBound).isEmpty }
     /// Nil if no lifecycle setting applied when the event was accepted.
     package var lifecycle: StoredLifecycle? {
         guard bytes[Int(start)] == EventRecordFields.lifecycleLayoutVersion else { return nil }
         var lifecycle = StoredLifecycle()
-        _ = Coder.decode(part: bytes[counted(at: tailPlace.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
+        _ = Coder.decode(part: bytes[counted(at: tailRange.lowerBound).upperBound...]) { lifecycle.code(row: &$0) }
         return lifecycle
     }
     /// The positions of the timestamp and the alert in the payload.
     package var layout: PayloadLayout {
         var layout = PayloadLayout(stampOffset: 0, stampLength: 0, stampInsertion: .replace)
         bytes.withUnsafeBytes { bytes in
-            var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[producerPlace.upperBound...]))
+            var coder = Coder(reading: UnsafeRawBufferPointer(rebasing: bytes[producerRange.upperBound...]))
             layout.code(&coder)
         }
         return layout
@@ -110,21 +112,23 @@ package struct EventRecord: Hashable, Sendable {
 
     // MARK: Where the fields lie
 
-    private func place(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
-    private var notBeforePlace: Int { end(ofOptional: place(.revision)) }
-    private var expiryPlace: Int { end(ofOptional: notBeforePlace) }
-    private var acceptedPlace: Int { end(ofOptional: expiryPlace) }
-    private var eventIDPlace: Range<Int> { counted(at: acceptedPlace + 8) }
-    private var producerPlace: Range<Int> { counted(at: eventIDPlace.upperBound) }
-    private var payloadPlace: Range<Int> { counted(at: producerPlace.upperBound + EventRecordFields.layoutBytes) }
-    private var tailPlace: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
+    private func position(_ offset: EventRecordFields.Offset) -> Int { Int(start) + offset.rawValue }
+    private var notBeforePosition: Int { end(ofOptional: position(.revision)) }
+    private var expiryPosition: Int { end(ofOptional: notBeforePosition) }
+    private var acceptedPosition: Int { end(ofOptional: expiryPosition) }
+    private var eventIDRange: Range<Int> { counted(at: acceptedPosition + 8) }
+    private var producerRange: Range<Int> { counted(at: eventIDRange.upperBound) }
+    private var payloadRange: Range<Int> { counted(at: producerRange.upperBound + EventRecordFields.layoutBytes) }
+    private var tailRange: Range<Int> { bytes.count - Int(tailCount)..<bytes.count }
 
-    private func optional(at place: Int) -> Int64? { bytes[place] == 0 ? nil : number(at: place + 1) as Int64 }
-    private func end(ofOptional place: Int) -> Int { place + (bytes[place] == 0 ? 1 : 9) }
-    private func counted(at place: Int) -> Range<Int> { place + 2..<place + 2 + Int(number(at: place) as UInt16) }
+    private func optional(at position: Int) -> Int64? { bytes[position] == 0 ? nil : number(at: position + 1) as Int64 }
+    private func end(ofOptional position: Int) -> Int { position + (bytes[position] == 0 ? 1 : 9) }
+    private func counted(at position: Int) -> Range<Int> {
+        position + 2..<position + 2 + Int(number(at: position) as UInt16)
+    }
 
-    @inline(__always) private func number<Number: FixedWidthInteger & BitwiseCopyable>(at place: Int) -> Number {
-        Number(bigEndian: bytes.span.bytes.unsafeLoadUnaligned(fromByteOffset: place, as: Number.self))
+    @inline(__always) private func number<Number: FixedWidthInteger & BitwiseCopyable>(at position: Int) -> Number {
+        Number(bigEndian: bytes.span.bytes.unsafeLoadUnaligned(fromByteOffset: position, as: Number.self))
     }
 }
 
@@ -139,9 +143,9 @@ extension EventRecord {
 
     /// Reads a row without copying it. Any bytes give a record or nil.
     package static func decode(_ row: RowContent) -> (record: EventRecord, recent: RecentEvents)? {
-        var (fields, place) = (EventRecordFields(), 0..<0)
-        guard Coder.decode(part: row.bytes[row.keyCount...], { place = fields.code(&$0) }) else { return nil }
-        let tailCount = UInt16(row.bytes.count - row.keyCount - place.upperBound)
+        var (fields, position) = (EventRecordFields(), 0..<0)
+        guard Coder.decode(part: row.bytes[row.keyCount...], { position = fields.code(&$0) }) else { return nil }
+        let tailCount = UInt16(row.bytes.count - row.keyCount - position.upperBound)
         let record = EventRecord(bytes: row.bytes, start: UInt16(row.keyCount), tailCount: tailCount)
         return (record, record.recent)
     }
@@ -150,13 +154,13 @@ extension EventRecord {
     package mutating func moveIntoRow(_ kind: StoredKind, key: ArraySlice<UInt8>, recent: inout RecentEvents)
         -> RowContent
     {
-        let head = Int(start)..<payloadPlace.upperBound
+        let head = Int(start)..<payloadRange.upperBound
         var row: [UInt8] = []
-        row.reserveCapacity(key.count + head.count + recent.stored.count + tailPlace.count)
+        row.reserveCapacity(key.count + head.count + recent.stored.count + tailRange.count)
         row += key
         row += bytes[head]
         row += recent.stored
-        if tailCount > 0 { row += bytes[tailPlace] }
+        if tailCount > 0 { row += bytes[tailRange] }
         (bytes, start) = (row, UInt16(key.count))
         recent = self.recent
         return RowContent(kind: kind.rawValue, bytes: row, keyCount: key.count)
@@ -164,6 +168,6 @@ extension EventRecord {
 
     /// The recent events as the record's row has them; none while it has no row.
     package var recent: RecentEvents {
-        RecentEvents(checked: payloadPlace.upperBound..<tailPlace.lowerBound, of: bytes)
+        RecentEvents(checked: payloadRange.upperBound..<tailRange.lowerBound, of: bytes)
     }
 }

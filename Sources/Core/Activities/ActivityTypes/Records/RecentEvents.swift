@@ -210,18 +210,18 @@ package struct RecentEvents: Equatable, Sendable {
     /// Records the outcome of the event whose newest version is `sequence`; false when it is no longer remembered.
     @discardableResult package mutating func settle(_ sequence: UInt64, _ outcome: EventOutcome) -> Bool {
         let patched: Self? = withEven { list in
-            guard !outcome.isFailure, let place = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
+            guard !outcome.isFailure, let index = list.lastIndex(where: { $0.sequence == sequence }) else { return nil }
             // An outcome that a restart loads may be in the record's row already, which the list then goes on sharing.
-            return list[place].code == outcome.code ? self : Self(list.setting(code: outcome.code, at: place))
+            return list[index].code == outcome.code ? self : Self(list.setting(code: outcome.code, at: index))
         }
         if let patched {
             self = patched
             return true
         }
         var (items, reasons) = (items, stored)
-        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return false }
+        guard let index = items.lastIndex(where: { $0.sequence == sequence }) else { return false }
         if case .failed(let reason) = outcome { reasons += reason.utf8.prefix(Self.reasonBytesMax) }
-        (items[place].code, items[place].reason) = (outcome.code, Int(length)..<reasons.count)
+        (items[index].code, items[index].reason) = (outcome.code, Int(length)..<reasons.count)
         store(items, reasons: reasons)
         return true
     }
@@ -229,8 +229,8 @@ package struct RecentEvents: Equatable, Sendable {
     /// Gives the event of `sequence` a new version.
     package mutating func renumber(_ sequence: UInt64, to newSequence: UInt64) {
         var items = items
-        guard let place = items.lastIndex(where: { $0.sequence == sequence }) else { return }
-        items[place].sequence = newSequence
+        guard let index = items.lastIndex(where: { $0.sequence == sequence }) else { return }
+        items[index].sequence = newSequence
         store(items, reasons: stored)
     }
 

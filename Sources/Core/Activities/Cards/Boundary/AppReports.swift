@@ -21,17 +21,17 @@ package struct AppReports {
         guard input.deviceName.isNamed else { return }
         let (plan, isCertain) = (records[token.keyState], input.instance != nil || instance == 1)
         if input.instance != nil, instance > 1 { token.markForestallingStart() }
-        guard let plan, plan.instance == instance, let place = plan.place(meantBy: input.deviceName) else { return }
-        let wasSending: Bool = plan.ledger.status(at: place).phase == .sending
-        records.scheduleRenewal(at: place, in: plan)
+        guard let plan, plan.instance == instance, let ordinal = plan.ordinal(meantBy: input.deviceName) else { return }
+        let wasSending: Bool = plan.ledger.status(at: ordinal).phase == .sending
+        records.scheduleRenewal(at: ordinal, in: plan)
         let event: CardEvent = .tokenRegistered(generation: input.generation, isCertain: isCertain)
-        guard editor.apply(event, at: place, in: plan).contains(.store) else { return }
+        guard editor.apply(event, at: ordinal, in: plan).contains(.store) else { return }
         if !plan.ledger.hasCards, registry.table.hasEndedTopics,
-            registry.table.profileWithoutTopics(of: plan.ledger.device(at: place))?.endedTopics.isEmpty == false
+            registry.table.profileWithoutTopics(of: plan.ledger.device(at: ordinal))?.endedTopics.isEmpty == false
         {
-            records.schedule.check(place, in: plan, at: context.now.wallMilliseconds)
+            records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds)
         }
-        if wasSending, isCertain { recall(place, in: plan) }
+        if wasSending, isCertain { recall(ordinal, in: plan) }
     }
 
     /// `known` is the owner of the token just removed; nil if the token was unknown.
@@ -48,9 +48,9 @@ package struct AppReports {
         let plan = records.plan(of: keyState)
         guard plan.instance == keyState.instance else { return }
         defer { records.flush(plan) }
-        if let place = plan.place(meantBy: device) {
-            if plan.ledger.status(at: place).phase == .sending || plan.ledger.hasCards { recall(place, in: plan) }
-            editor.apply(.reportedClosed(end), at: place, in: plan)
+        if let ordinal = plan.ordinal(meantBy: device) {
+            if plan.ledger.status(at: ordinal).phase == .sending || plan.ledger.hasCards { recall(ordinal, in: plan) }
+            editor.apply(.reportedClosed(end), at: ordinal, in: plan)
             return
         }
         guard end == .dismissed else { return }
@@ -63,9 +63,10 @@ package struct AppReports {
     /// A sign-out takes the card off the phone, so the device may be started again if its user returns.
     package func noteSignOutEnd(of owner: TokenOwner) {
         guard let plan = records[owner.keyState], plan.instance == owner.instance,
-            let place = plan.ledger.place(of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
+            let ordinal = plan.ledger.ordinal(
+                of: DeviceName(app: plan.ledger.app, user: owner.user, device: owner.device))
         else { return }
-        editor.apply(.tokenSignedOut, at: place, in: plan)
+        editor.apply(.tokenSignedOut, at: ordinal, in: plan)
     }
 
     /// Reports a dismissal, unless it is recorded already.
@@ -78,16 +79,16 @@ package struct AppReports {
         // After an end, iOS removes the card by itself, and the app cannot always tell that from a swipe.
         guard instance >= keyState.instance else { return }
         if instance == keyState.instance, let last = keyState.newest, last.isEnd, last.isReleased { return }
-        if let plan = records[keyState], plan.instance == instance, let place = plan.place(meantBy: device) {
-            guard known != nil || plan.ledger.status(at: place).phase != .closed(.dismissed) else { return }
-            if device.user.isEmpty { device = plan.ledger.device(at: place) }
+        if let plan = records[keyState], plan.instance == instance, let ordinal = plan.ordinal(meantBy: device) {
+            guard known != nil || plan.ledger.status(at: ordinal).phase != .closed(.dismissed) else { return }
+            if device.user.isEmpty { device = plan.ledger.device(at: ordinal) }
         }
         let key: Key = keyState.key.with(instance: instance)
         context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
     }
 
-    private func recall(_ place: Int, in plan: StartPlan) {
-        for request in editor.recallStarts(at: place, in: plan) { request.storedEvent.noteFoundRunning() }
+    private func recall(_ ordinal: Int, in plan: StartPlan) {
+        for request in editor.recallStarts(at: ordinal, in: plan) { request.storedEvent.noteFoundRunning() }
     }
 
     /// Bounds dismissals, which are kept as long as the key. One that replaces a token counts against the token limit.

@@ -59,11 +59,11 @@ package struct CardErasure {
             guard covers(plan.ledger[position]) else { return nil }
             // Once the phone has signed out, only its records show that it was this guest.
             let guest: DeviceName = plan.ledger.device(at: position).asGuest
-            let former: Int? = registry.table.slot(of: guest) == nil ? plan.ledger.place(of: guest) : nil
+            let former: Int? = registry.table.slot(of: guest) == nil ? plan.ledger.ordinal(of: guest) : nil
             return .erased(in: plan.keyState) {
-                for place in Set([position, former ?? position]).sorted() {
-                    records.eraseName(at: place, in: plan)
-                    editor.apply(.erased, at: place, in: plan)
+                for ordinal in Set([position, former ?? position]).sorted() {
+                    records.eraseName(at: ordinal, in: plan)
+                    editor.apply(.erased, at: ordinal, in: plan)
                 }
             }
         case .startTimes:

@@ -47,15 +47,15 @@ extension TransferRecord {
         self = .audience(record)
     }
 
-    fileprivate init?(startAt place: Int, in plan: StartPlan, of key: Key) {
+    fileprivate init?(startAt ordinal: Int, in plan: StartPlan, of key: Key) {
         let ledger: StartLedger = plan.ledger
-        let (device, status) = (ledger.device(at: place), ledger.status(at: place))
+        let (device, status) = (ledger.device(at: ordinal), ledger.status(at: ordinal))
         guard device.isNamed else { return nil }
         var record = Start()
         (record.key, record.instance, record.user, record.device) = (key, ledger.instance, device.user, device.device)
         (record.state, record.reason) = (status.state.name, status.reason)
         (record.since, record.marks) = (status.since, status.marks.rawValue)
-        record.card = ledger.storedCard(at: place).flatMap {
+        record.card = ledger.storedCard(at: ordinal).flatMap {
             $0.exported(startID: plan.requests[$0.card.request]?.storedEvent.record.eventID)
         }
         self = .start(record)

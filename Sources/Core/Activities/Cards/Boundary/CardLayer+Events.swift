@@ -63,7 +63,7 @@ extension CardLayer {
         }
         guard let ledger = plan?.ledger else { return running }
         let devices = targets.recipients.flatMap { registry.table.devices(of: $0, app: event.app) }
-        if devices.compactMap(ledger.place).contains(where: { ledger.status(at: $0).state == .dismissed }) {
+        if devices.compactMap(ledger.ordinal).contains(where: { ledger.status(at: $0).state == .dismissed }) {
             return Fault(.dismissed)
         }
         guard context.featureLevel.supports(.audiences) else { return running }

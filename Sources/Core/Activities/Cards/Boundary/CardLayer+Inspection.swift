@@ -89,7 +89,7 @@ extension CardLayer {
     package func staleTime(of keyState: KeyState, on device: DeviceName? = nil) -> Int64? {
         guard let record = keyState.current?.record, record.event != .end else { return nil }
         let plan: StartPlan? = records[keyState]
-        let sent: CardRecord? = device.flatMap { plan?.ledger.place(of: $0) }.flatMap { plan?.ledger.record(at: $0) }
+        let sent: CardRecord? = device.flatMap { plan?.ledger.ordinal(of: $0) }.flatMap { plan?.ledger.record(at: $0) }
         var start: Moment = context.now
         start.wallMilliseconds = sent?.card?.sentAt ?? sent?.since ?? plan?.anchor?.dueAt ?? 0
         // A start that left after the state was published has a date of its own.

@@ -101,7 +101,9 @@ extension CardLayer {
             left -= 1
             records.countUndeleted(-1, of: rest.creator)
             // The key has begun again, and the row is that of its new start.
-            if let plan, let place = plan.ledger.place(of: start.name), place < plan.pages.firstPlace { continue }
+            if let plan, let ordinal = plan.ledger.ordinal(of: start.name), ordinal < plan.pages.firstOrdinal {
+                continue
+            }
             context.buffer.write(rest.shard, .start, DeviceStartRows.startKey(rest.rowKey, start.name), nil)
         }
     }
@@ -115,7 +117,7 @@ extension CardLayer {
         if let anchor = plan.anchor, anchor.storage == .ownRow {
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(anchor).bytes, nil)
         }
-        rest.starts = Array(plan.ledger.prefix(plan.pages.firstPlace))
+        rest.starts = Array(plan.ledger.prefix(plan.pages.firstOrdinal))
         rest.startRows = plan.requests.all.map(\.value).filter { $0 !== plan.anchor }.map(StartRowKey.init)
         for page in plan.pages.all {
             rest.startRows += [StartRowKey(plan, .names, page.number), StartRowKey(plan, .states, page.number)]

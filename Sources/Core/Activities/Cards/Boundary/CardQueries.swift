@@ -49,13 +49,13 @@ package struct CardQueries {
 
     /// The started device that a registration means, which may leave out the user.
     package func startedDevice(meantBy device: DeviceName, in keyState: KeyState) -> DeviceName? {
-        records[keyState].flatMap { $0.place(meantBy: device).map($0.ledger.device) }
+        records[keyState].flatMap { $0.ordinal(meantBy: device).map($0.ledger.device) }
     }
 
     /// The decision about a device, whether it is in the audience or not. Nil if the activity has had no start, or
     /// if another of its parts decides.
     package func explain(_ device: DeviceName, in keyState: KeyState) -> CardExplanation? {
-        guard let plan = records[keyState], plan.anchor != nil || plan.ledger.place(of: device) != nil else {
+        guard let plan = records[keyState], plan.anchor != nil || plan.ledger.ordinal(of: device) != nil else {
             return nil
         }
         let facts: CardFacts = collector.facts(of: device, in: plan)
@@ -73,8 +73,8 @@ package struct CardQueries {
     package func hasStopped(_ generation: UInt16, on device: DeviceName, in key: KeyState, listedAt: Int64, now: Int64)
         -> Bool
     {
-        guard let plan = records[key], let place = plan.ledger.place(of: device) else { return false }
-        return CardRules.hasStopped(generation, listedAt: listedAt, plan.ledger.record(at: place), now: now)
+        guard let plan = records[key], let ordinal = plan.ledger.ordinal(of: device) else { return false }
+        return CardRules.hasStopped(generation, listedAt: listedAt, plan.ledger.record(at: ordinal), now: now)
     }
 
     package func funnel(of keyState: KeyState) -> StartFunnel? { records[keyState]?.funnel }

@@ -49,7 +49,7 @@ package struct CardRequests {
         defer { records.flush(plan) }
         guard plan.instance == keyState.instance else { return .changed(devices: 0) }
         let all: [CardFacts] = devices(matching: input.name, in: plan).map { collector.facts(of: $0, in: plan) }
-        guard limits.hasRoom(in: plan) || all.allSatisfy({ plan.ledger.place(of: $0.name) != nil }) else {
+        guard limits.hasRoom(in: plan) || all.allSatisfy({ plan.ledger.ordinal(of: $0.name) != nil }) else {
             throw Fault(.producerLimit, "the activity has its maximum of start records")
         }
         return .changed(
@@ -68,7 +68,7 @@ package struct CardRequests {
     /// Repeats those ends in a new partition.
     package func revokeUsers(of devices: [DeviceName], in partition: KeyState) {
         let plan: StartPlan = records.plan(of: partition)
-        for name in devices where plan.ledger.place(of: name) == nil {
+        for name in devices where plan.ledger.ordinal(of: name) == nil {
             editor.apply(.revoked(.user), to: name, at: nil, marks: [.ofTopic, .elsewhere], in: plan)
         }
         records.flush(plan)
@@ -93,8 +93,8 @@ package struct CardRequests {
     }
 
     /// A device without a record gets one that says that it has no card.
-    private func place(of facts: CardFacts, in plan: StartPlan) -> Int {
-        if let known = plan.ledger.place(of: facts.name) { return known }
+    private func ordinal(of facts: CardFacts, in plan: StartPlan) -> Int {
+        if let known = plan.ledger.ordinal(of: facts.name) { return known }
         let marks: CardMarks = [facts.wanted.isByTopic ? .ofTopic : [], isServed(facts, plan) ? [] : .elsewhere]
         return editor.apply(.reportedClosed(.ended), to: facts.name, at: nil, marks: marks, in: plan)
     }
@@ -102,9 +102,9 @@ package struct CardRequests {
     private func end(_ facts: CardFacts, _ input: CardInput, _ plan: StartPlan) -> Bool {
         guard
             facts.seen.hasToken || facts.request != nil && facts.device != nil
-                || plan.ledger.place(of: facts.name) != nil
+                || plan.ledger.ordinal(of: facts.name) != nil
         else { return false }
-        editor.apply(.revoked(input.name.isNamed ? .device : .user), at: place(of: facts, in: plan), in: plan)
+        editor.apply(.revoked(input.name.isNamed ? .device : .user), at: ordinal(of: facts, in: plan), in: plan)
         return true
     }
 
@@ -112,12 +112,12 @@ package struct CardRequests {
         let isRevoked: Bool = facts.rules.isRevoked
         let isReachable: Bool = facts.request != nil && facts.device != nil && isServed(facts, plan)
         // A user's restart lifts the end for devices without a record too, so those need none.
-        let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.place(of: facts.name) != nil)
+        let needsRecord: Bool = isRevoked && (input.name.isNamed || plan.ledger.ordinal(of: facts.name) != nil)
         // The card then returns when the device follows its topic again. Until then, no list changes its record.
         var wasRefused: Bool = facts.sent.phase.isClosed && facts.sent.card != nil
         if facts.sent.phase.mayHaveCard, case .closed = Sighting(facts.sent, facts.seen) { wasRefused = true }
         guard isReachable || needsRecord || wasRefused, !isRevoked || !input.producer.isOfPhones else { return false }
-        editor.apply(.restarted, at: place(of: facts, in: plan), in: plan)
+        editor.apply(.restarted, at: ordinal(of: facts, in: plan), in: plan)
         return isReachable
     }
 

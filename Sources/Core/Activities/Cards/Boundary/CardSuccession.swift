@@ -18,7 +18,7 @@ package struct CardSuccession {
 
     package func role(of input: RegisterInput, in keyState: KeyState?, instance: UInt32) -> Role {
         guard let plan = keyState.flatMap({ records[$0] }), plan.instance == instance else { return .ordinary }
-        let sent: CardRecord = place(of: input.deviceName, in: plan).map(plan.ledger.record) ?? CardRecord()
+        let sent: CardRecord = ordinal(of: input.deviceName, in: plan).map(plan.ledger.record) ?? CardRecord()
         let isForeign: Bool =
             sent.card == nil && input.producer.isOfPhones && collector.isForeign(to: input.deviceName, plan)
         return CardRules.decideRole(ofToken: input.generation, sent, isForeign: isForeign)
@@ -27,10 +27,10 @@ package struct CardSuccession {
     /// Records a successor, in the same batch as its token. Returns the token that it replaces.
     package func confirm(_ input: RegisterInput, in keyState: KeyState) -> TokenEntry? {
         guard let plan = records[keyState], plan.instance == keyState.instance,
-            let place = place(of: input.deviceName, in: plan)
+            let ordinal = ordinal(of: input.deviceName, in: plan)
         else { return nil }
-        editor.apply(.successorRegistered(generation: input.generation), at: place, in: plan)
-        return tokens.tokenToEnd(of: plan.ledger.device(at: place), instance: plan.instance, keyState)
+        editor.apply(.successorRegistered(generation: input.generation), at: ordinal, in: plan)
+        return tokens.tokenToEnd(of: plan.ledger.device(at: ordinal), instance: plan.instance, keyState)
     }
 
     /// Whether a removal is only that of a card with a successor, or of a forgotten activity with the same name.
@@ -42,26 +42,28 @@ package struct CardSuccession {
         let device: DeviceName = row?.deviceName(app: input.destination.app) ?? input.deviceName
         guard plan.instance == row?.instance ?? input.instance ?? keyState.instance else { return false }
         // A guest who has just signed in reports cards whose record has not moved yet.
-        let guest: Int? = plan.ledger.place(of: DeviceName(app: device.app, user: [], device: device.device))
+        let guest: Int? = plan.ledger.ordinal(of: DeviceName(app: device.app, user: [], device: device.device))
         if let generation = input.generation, generation > 0, row == nil, device.isNamed, plan.hasAllRecords {
-            let own: [CardRecord] = [plan.place(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
+            let own: [CardRecord] = [plan.ordinal(meantBy: device), guest].compactMap { $0.map(plan.ledger.record) }
             guard own.contains(where: { $0.mayHaveSent(generation) }) else { return true }
         }
-        guard let place = place(of: device, in: plan) else {
+        guard let ordinal = ordinal(of: device, in: plan) else {
             return guest.flatMap(plan.ledger.card)?.hasRetired(input.generation ?? 0) == true
         }
         var removal: TokenRemoval = TokenRemoval(token: .unknown, end: end, generation: input.generation)
         if let row {
             removal.token = row.isReplaced ? .replaced : .current
-        } else if !input.destination.place.isEmpty, tokens.reportedToken(of: plan.ledger[place], keyState) != nil {
+        } else if !input.destination.addressRange.isEmpty,
+            tokens.reportedToken(of: plan.ledger[ordinal], keyState) != nil
+        {
             removal.token = .other
         }
-        return collector.facts(of: plan.ledger.device(at: place), in: plan).rules.isOfOldCard(removal)
+        return collector.facts(of: plan.ledger.device(at: ordinal), in: plan).rules.isOfOldCard(removal)
     }
 
     /// Nil unless the device has a record with a card.
-    private func place(of device: DeviceName, in plan: StartPlan) -> Int? {
-        guard plan.ledger.hasCards, device.isNamed, let place = plan.place(meantBy: device) else { return nil }
-        return plan.ledger.card(at: place) == nil ? nil : place
+    private func ordinal(of device: DeviceName, in plan: StartPlan) -> Int? {
+        guard plan.ledger.hasCards, device.isNamed, let ordinal = plan.ordinal(meantBy: device) else { return nil }
+        return plan.ledger.card(at: ordinal) == nil ? nil : ordinal
     }
 }

@@ -10,16 +10,16 @@ package struct StartList: RandomAccessCollection {
     package var startIndex: Int { 0 }
     package var endIndex: Int { ledger.count }
 
-    package subscript(place: Int) -> ActivityStart {
-        let status: StoredStatus = ledger.status(at: place)
+    package subscript(ordinal: Int) -> ActivityStart {
+        let status: StoredStatus = ledger.status(at: ordinal)
         let isHidden: Bool = status.marks.contains(.elsewhere)
         return ActivityStart(
-            name: isHidden ? DeviceName(app: ledger.app, user: [], device: []) : ledger.device(at: place),
+            name: isHidden ? DeviceName(app: ledger.app, user: [], device: []) : ledger.device(at: ordinal),
             instance: instance, state: status.state, sinceMilliseconds: status.since,
             reason: status.reason)
     }
 
     package func start(on device: DeviceName) -> ActivityStart? {
-        ledger.place(of: device).map { self[$0] }.flatMap { $0.name.isNamed ? $0 : nil }
+        ledger.ordinal(of: device).map { self[$0] }.flatMap { $0.name.isNamed ? $0 : nil }
     }
 }

@@ -69,7 +69,7 @@ final class Audiences {
     /// The plans whose first pass has the device still ahead of it.
     func plans(awaitedBy name: DeviceName) -> [StartPlan] {
         let passing: [StartRequest] = open.requests(including: name, in: registry.table).filter { !$0.outcome.isFinal }
-        return Self.plans(of: passing).filter { $0.ledger.place(of: name) == nil }
+        return Self.plans(of: passing).filter { $0.ledger.ordinal(of: name) == nil }
     }
 
     func plans(of topics: [[UInt8]], app: UInt16) -> [StartPlan] {

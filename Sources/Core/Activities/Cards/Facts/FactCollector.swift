@@ -60,18 +60,18 @@ final class FactCollector {
 
     /// `stranger` is the standing of a device without a record that no open start includes.
     func facts(of name: DeviceName, in plan: StartPlan, stranger: Wanted.Audience = .never) -> CardFacts {
-        let place: Int? = plan.ledger.place(of: name)
-        let sent: CardRecord = place.map(plan.ledger.record) ?? CardRecord()
+        let ordinal: Int? = plan.ledger.ordinal(of: name)
+        let sent: CardRecord = ordinal.map(plan.ledger.record) ?? CardRecord()
         let request: StartRequest? = audiences.request(including: name, card: sent.card, in: plan)
         var wanted: Wanted = wanted(by: request, in: plan)
-        if request == nil { wanted.audience = place == nil ? stranger : departure(of: name, sent, from: plan) }
+        if request == nil { wanted.audience = ordinal == nil ? stranger : departure(of: name, sent, from: plan) }
         // A start that is not due yet does not keep the card of an ended topic.
         if wanted.stage == .scheduled, sent.phase.mayHaveCard, departure(of: name, sent, from: plan) == .dropped {
             wanted.audience = .dropped
         }
         if plan.hasEnded(now: context.now) { wanted.stage = .ended }
         var facts: CardFacts = facts(of: name, wanted, sent, request, in: plan)
-        facts.rules.seen.missingSince = place.flatMap { plan.missingSince[$0] }
+        facts.rules.seen.missingSince = ordinal.flatMap { plan.missingSince[$0] }
         if facts.device == nil, let signOut = registry.signOuts.covering(name),
             signOut.endsUpTo >= (sent.card?.sentAt ?? wanted.dueAt) - Self.lagMilliseconds, signOut.endsUpTo > 0
         {
@@ -81,7 +81,9 @@ final class FactCollector {
         if sent.phase.mayHaveCard, !facts.seen.hasToken, registry.hasEndedCards(of: name, since: sent.since) {
             facts.rules.wanted.audience = .signedOut
         }
-        if place != nil, sent.phase.isVacant, hasMovedOn(facts, from: plan) { facts.rules.wanted.audience = .signedOut }
+        if ordinal != nil, sent.phase.isVacant, hasMovedOn(facts, from: plan) {
+            facts.rules.wanted.audience = .signedOut
+        }
         if !plan.attempts.isEmpty, let token = facts.device?.token {
             facts.rules.isStartInLane = plan.attempts.contains(StartPlan.Token(token.destination))
         }
@@ -115,7 +117,7 @@ final class FactCollector {
                 wanted.hasFallback && sent.phase.isVacant && hadFallback(as: profile.formerNames, in: plan)
         }
         if device != nil, !plan.routineLists.isEmpty,
-            let entry = plan.ledger.place(of: name).flatMap({ plan.routineLists[$0] }),
+            let entry = plan.ledger.ordinal(of: name).flatMap({ plan.routineLists[$0] }),
             entry.reportedAt > seen.reportedAt
         {
             let card: ReportedCard = ReportedCard(
@@ -167,7 +169,7 @@ final class FactCollector {
     }
 
     private func hadFallback(as names: [StartTargets.Recipient], in plan: StartPlan) -> Bool {
-        StartTargets(recipients: names).names(app: plan.ledger.app).compactMap(plan.ledger.place).contains {
+        StartTargets(recipients: names).names(app: plan.ledger.app).compactMap(plan.ledger.ordinal).contains {
             plan.ledger.status(at: $0).marks.contains(.hadFallback)
         }
     }
@@ -224,19 +226,19 @@ final class FactCollector {
     }
 
     /// The record of a former name of the phone that the device may inherit.
-    func formerPlace(of facts: CardFacts, in plan: StartPlan) -> Int? {
+    func formerOrdinal(of facts: CardFacts, in plan: StartPlan) -> Int? {
         guard plan.ledger.hasAnonymous || facts.device?.hasCardFields == true else { return nil }
         let stored: [StartTargets.Recipient] = registry.table.profileWithoutTopics(of: facts.name)?.formerNames ?? []
         let guest: StartTargets.Recipient = StartTargets.Recipient(user: [], device: facts.name.device)
         for former in StartTargets(recipients: stored.reversed() + [guest]).names(app: facts.name.app) {
-            guard former != facts.name, let place = plan.ledger.place(of: former),
+            guard former != facts.name, let ordinal = plan.ledger.ordinal(of: former),
                 !registry.table.tokens(of: former).contains(where: { $0.destination.kind == .startToken })
             else { continue }
-            let record: CardRecord = plan.ledger.record(at: place)
+            let record: CardRecord = plan.ledger.record(at: ordinal)
             // A sign-out takes the card away, and the phone's next user is not the guest.
             let isOver: Bool = record.phase.mayHaveCard || former.user.isEmpty && !stored.contains(guest)
             if isOver, registry.hasEndedCards(of: former, since: record.since) { continue }
-            if CardRules.isWorthInheriting(record) { return place }
+            if CardRules.isWorthInheriting(record) { return ordinal }
         }
         return nil
     }
@@ -244,8 +246,8 @@ final class FactCollector {
     /// Whether a pushed card on this device was meant for another user, who had the phone when APNs stored the start.
     func isForeign(to name: DeviceName, _ plan: StartPlan) -> Bool {
         // A guest's card may be about to pass to this user, unless it has passed to another.
-        let guest: Int? = plan.ledger.place(of: name.asGuest)
-        return plan.ledger.place(of: name) == nil
+        let guest: Int? = plan.ledger.ordinal(of: name.asGuest)
+        return plan.ledger.ordinal(of: name) == nil
             && guest.map { plan.ledger.storedCard(at: $0)?.fate == .withdrawn } != false && plan.hasAllRecords
             && audiences.request(including: name, card: nil, in: plan) == nil
     }

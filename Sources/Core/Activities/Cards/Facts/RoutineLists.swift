@@ -14,15 +14,15 @@ struct RoutineLists {
 
     var isEmpty: Bool { words.isEmpty }
 
-    subscript(place: Int) -> Entry? {
-        guard place < words.count, case let word = words[place], word != 0 else { return nil }
+    subscript(ordinal: Int) -> Entry? {
+        guard ordinal < words.count, case let word = words[ordinal], word != 0 else { return nil }
         return Entry(
             reportedAt: Int64(word >> 17), generation: UInt16(truncatingIfNeeded: word), isRunning: word >> 16 & 1 == 1)
     }
 
-    mutating func set(_ entry: Entry, at place: Int) {
-        if place >= words.count { words += repeatElement(0, count: place + 1 - words.count) }
-        words[place] =
+    mutating func set(_ entry: Entry, at ordinal: Int) {
+        if ordinal >= words.count { words += repeatElement(0, count: ordinal + 1 - words.count) }
+        words[ordinal] =
             UInt64(clamping: entry.reportedAt) << 17 | (entry.isRunning ? 1 << 16 : 0) | UInt64(entry.generation)
     }
 }

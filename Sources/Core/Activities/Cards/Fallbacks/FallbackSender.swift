@@ -30,14 +30,14 @@ final class FallbackSender {
     }
 
     /// Queues a start's alert for a device's record. Returns false if there is no alert or no token to send it to.
-    @discardableResult func add(_ place: Int, of request: StartRequest) -> Bool {
-        let device = request.plan.ledger.device(at: place)
+    @discardableResult func add(_ ordinal: Int, of request: StartRequest) -> Bool {
+        let device = request.plan.ledger.device(at: ordinal)
         guard request.storedEvent.record.layout.hasAlert, request.closure == nil,
             let token = registry.table.token(of: device, .ordinaryToken, []),
             let candidate = registry.table.candidate(device, attributesType: request.options.attributesType),
             registry.mayUse(token, ifRefused: registry.mayTryDevices(device.app))
         else { return false }
-        editor.apply(.fallbackSent, at: place, in: request.plan)
+        editor.apply(.fallbackSent, at: ordinal, in: request.plan)
         if due.last?.event.request !== request {
             let event = FallbackEvent(request.storedEvent, of: request.keyState, request: request)
             // This holds the start's outcome back until `sendQueued` has counted the alerts.

@@ -12,7 +12,7 @@ extension CardRules {
     private static let repeatMilliseconds: Int64 = 16_000
 
     /// What has to happen before the card's successor can be started; nil if nothing.
-    func freeingOwnPlace(_ reason: CardReason) -> CardDecision? {
+    func freeingOwnRoom(_ reason: CardReason) -> CardDecision? {
         // Only the app can remove a card without a token, and its next check tells it to.
         guard let card = sent.card, !card.isOnChannel else { return .wait(.phoneFull) }
         if seen.hasToken, sent.phase.mayHaveCard { return .record(.endedForSuccessor, reason) }

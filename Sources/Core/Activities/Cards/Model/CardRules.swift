@@ -55,7 +55,7 @@ struct CardRules {
     func start(_ purpose: StartPurpose, isQuiet: Bool = true, _ reason: CardReason) -> CardDecision {
         if let obstacle { return .wait(obstacle.reason, until: obstacle == .limited ? retryTime : nil) }
         guard wanted.stage == .running else { return .wait(reason, until: retryTime) }
-        if seen.isFull, let step = freeingOwnPlace(reason) { return step }
+        if seen.isFull, let step = freeingOwnRoom(reason) { return step }
         return CardDecision(.start(purpose, isQuiet: isQuiet), reason)
     }
 

@@ -20,14 +20,14 @@ final class CardEditor {
 
     /// `attributesType` is that of the start, for the metric of overdue tokens.
     @discardableResult
-    func apply(_ event: CardEvent, at place: Int, in plan: StartPlan, attributesType: [UInt8] = []) -> CardEffects {
-        var record: CardRecord = plan.ledger.record(at: place)
+    func apply(_ event: CardEvent, at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) -> CardEffects {
+        var record: CardRecord = plan.ledger.record(at: ordinal)
         let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
-        perform(effects, of: record, at: place, in: plan, attributesType)
+        perform(effects, of: record, at: ordinal, in: plan, attributesType)
         return effects
     }
 
-    /// The same for a device that may have no record yet. A new one begins with `marks`. Returns its place.
+    /// The same for a device that may have no record yet. A new one begins with `marks`. Returns its ordinal.
     @discardableResult
     func apply(_ event: CardEvent, to device: DeviceName, at known: Int?, marks: CardMarks = [], in plan: StartPlan)
         -> Int
@@ -38,26 +38,26 @@ final class CardEditor {
         }
         var record: CardRecord = CardRecord(marks: marks)
         let effects: CardEffects = record.apply(event, now: context.now.wallMilliseconds)
-        let place: Int = records.add(record.storedStatus, of: device, in: plan)
-        perform(effects.subtracting(.store), of: record, at: place, in: plan, [])
-        return place
+        let ordinal: Int = records.add(record.storedStatus, of: device, in: plan)
+        perform(effects.subtracting(.store), of: record, at: ordinal, in: plan, [])
+        return ordinal
     }
 
     private func perform(
-        _ effects: CardEffects, of record: CardRecord, at place: Int, in plan: StartPlan, _ attributesType: [UInt8]
+        _ effects: CardEffects, of record: CardRecord, at ordinal: Int, in plan: StartPlan, _ attributesType: [UInt8]
     ) {
-        if effects.contains(.recallStart) { recallStarts(at: place, in: plan) }
-        if effects.contains(.endToken) { endToken(at: place, in: plan) }
-        if effects.contains(.unsubscribe) { unsubscribe(at: place, in: plan) }
+        if effects.contains(.recallStart) { recallStarts(at: ordinal, in: plan) }
+        if effects.contains(.endToken) { endToken(at: ordinal, in: plan) }
+        if effects.contains(.unsubscribe) { unsubscribe(at: ordinal, in: plan) }
         if !effects.isDisjoint(with: [.store, .storeCard]) {
-            records.store(record, withCard: effects.contains(.storeCard), at: place, in: plan)
+            records.store(record, withCard: effects.contains(.storeCard), at: ordinal, in: plan)
         }
-        if effects.contains(.endRetiredToken) { endToken(at: place, in: plan) }
-        if effects.contains(.awaitToken) { records.awaitToken(at: place, in: plan, attributesType: attributesType) }
-        if effects.contains(.review) { records.schedule.check(place, in: plan, at: context.now.wallMilliseconds) }
+        if effects.contains(.endRetiredToken) { endToken(at: ordinal, in: plan) }
+        if effects.contains(.awaitToken) { records.awaitToken(at: ordinal, in: plan, attributesType: attributesType) }
+        if effects.contains(.review) { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
         if effects.contains(.flush) { records.flushSoon() }
         if effects.contains(.reportDismissal), context.settings.emitsFeedback {
-            let (key, device) = (plan.keyState.key.with(instance: plan.instance), plan.ledger.device(at: place))
+            let (key, device) = (plan.keyState.key.with(instance: plan.instance), plan.ledger.device(at: ordinal))
             context.outbox.emit(.notice(.feedback(.dismissed(key, device, registry.table.provider(of: device)))))
         }
     }
@@ -65,9 +65,9 @@ final class CardEditor {
     // MARK: Starts
 
     /// Recalls the starts for all tokens of a record's device. Returns their requests.
-    @discardableResult func recallStarts(at place: Int, in plan: StartPlan) -> [StartRequest] {
+    @discardableResult func recallStarts(at ordinal: Int, in plan: StartPlan) -> [StartRequest] {
         guard !plan.attempts.isEmpty else { return [] }
-        return registry.table.tokens(of: plan.ledger.device(at: place)).compactMap {
+        return registry.table.tokens(of: plan.ledger.device(at: ordinal)).compactMap {
             recallStart(for: $0.destination, in: plan)
         }
     }
@@ -83,8 +83,8 @@ final class CardEditor {
 
     // MARK: Tokens
 
-    private func endToken(at place: Int, in plan: StartPlan) {
-        let device: DeviceName = plan.ledger.device(at: place)
+    private func endToken(at ordinal: Int, in plan: StartPlan) {
+        let device: DeviceName = plan.ledger.device(at: ordinal)
         guard let token = events.tokens.tokenToEnd(of: device, instance: plan.instance, plan.keyState) else { return }
         token.markReplaced()
         context.buffer.recall(from: token, of: plan.keyState)
@@ -94,27 +94,27 @@ final class CardEditor {
     }
 
     /// Removes the subscriber that a start has added. A token that an app has registered stays.
-    func unsubscribe(at place: Int, in plan: StartPlan) {
+    func unsubscribe(at ordinal: Int, in plan: StartPlan) {
         if events.tokens.quarantine.count > 0 {
-            for held in events.tokens.quarantine.destinations(of: owner(at: place, in: plan))
+            for held in events.tokens.quarantine.destinations(of: owner(at: ordinal, in: plan))
             where held.provider.subscribesAtStart {
                 events.tokens.removeQuarantined(held)
             }
         }
-        guard let token = subscriber(at: place, in: plan) else { return }
+        guard let token = subscriber(at: ordinal, in: plan) else { return }
         context.buffer.recall(from: token, of: plan.keyState)
         events.settler.removeToken(token.destination)
     }
 
-    func subscriber(at place: Int, in plan: StartPlan) -> TokenEntry? {
-        guard plan.keyState.tokenCount > 0, let token = events.tokens.active[owner(at: place, in: plan)] else {
+    func subscriber(at ordinal: Int, in plan: StartPlan) -> TokenEntry? {
+        guard plan.keyState.tokenCount > 0, let token = events.tokens.active[owner(at: ordinal, in: plan)] else {
             return nil
         }
         return token.destination.provider.subscribesAtStart ? token : nil
     }
 
-    private func owner(at place: Int, in plan: StartPlan) -> TokenOwner {
-        let name: DeviceName = plan.ledger.device(at: place)
+    private func owner(at ordinal: Int, in plan: StartPlan) -> TokenOwner {
+        let name: DeviceName = plan.ledger.device(at: ordinal)
         return TokenOwner(keyState: plan.keyState, instance: plan.instance, user: name.user, device: name.device)
     }
 }

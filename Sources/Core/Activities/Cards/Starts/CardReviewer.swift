@@ -8,7 +8,7 @@ import Wire
 
 /// Decides again about a record when its device has changed or its time has come, a bounded number in each turn.
 final class CardReviewer {
-    private typealias Due = (place: Int, facts: CardFacts, decision: CardDecision)
+    private typealias Due = (ordinal: Int, facts: CardFacts, decision: CardDecision)
 
     /// Some milliseconds' work, and what a check costs apart from its records.
     private static let recordsPerTurn: Int = 2_048
@@ -21,7 +21,7 @@ final class CardReviewer {
     /// Each with the topics that it has left, if that is the change.
     private var changed: FIFO<(device: DeviceName, topics: [[UInt8]])> = FIFO()
     /// The records that a routine list has been about.
-    private var listed: FIFO<(plan: StartPlan, place: Int)> = FIFO()
+    private var listed: FIFO<(plan: StartPlan, ordinal: Int)> = FIFO()
     /// The settings and the registry's version under which the checks were scheduled.
     private var policies: [UInt16: CardPolicy]
     private var registryVersion: Int = 0
@@ -73,16 +73,16 @@ final class CardReviewer {
     /// Gives a routine list to the device's records.
     func hear(_ list: CardList) {
         for plan in audiences.isEmpty ? [] : audiences.plans(including: list.device) {
-            guard let place = plan.ledger.place(of: list.device) else { continue }
+            guard let ordinal = plan.ledger.ordinal(of: list.device) else { continue }
             let card: ReportedCard? = list.cards.first {
                 $0.instance == plan.instance && $0.activity[...] == plan.keyState.stem.ownNameBytes
             }
             let entry: RoutineLists.Entry = RoutineLists.Entry(
                 reportedAt: list.reportedAt, generation: card?.generation ?? 0, isRunning: card?.status == .running)
-            guard entry.reportedAt >= plan.routineLists[place]?.reportedAt ?? 0 || isAhead(plan.routineLists[place])
+            guard entry.reportedAt >= plan.routineLists[ordinal]?.reportedAt ?? 0 || isAhead(plan.routineLists[ordinal])
             else { continue }
-            plan.routineLists.set(entry, at: place)
-            listed.append((plan, place))
+            plan.routineLists.set(entry, at: ordinal)
+            listed.append((plan, ordinal))
         }
     }
 
@@ -95,8 +95,8 @@ final class CardReviewer {
         lastTurnAt = now
         let hasNewSettings: Bool =
             policies != context.settings.cardPolicies || projectChangedAt != context.projectChangedAt
-        if wasClockSetBack || hasNewSettings || registryVersion != registry.generation {
-            (policies, registryVersion) = (context.settings.cardPolicies, registry.generation)
+        if wasClockSetBack || hasNewSettings || registryVersion != registry.tableVersion {
+            (policies, registryVersion) = (context.settings.cardPolicies, registry.tableVersion)
             projectChangedAt = context.projectChangedAt
             for (_, plan) in records.plans.all {
                 records.schedule.checkAll(of: plan, at: now, hasEndedTopics: registry.table.hasEndedTopics)
@@ -110,64 +110,64 @@ final class CardReviewer {
                 ? audiences.plans(including: device) : audiences.plans(of: topics, app: device.app)
             {
                 left -= 1
-                if let place = plan.ledger.place(of: device) { check(place..<place + 1, in: plan) }
+                if let ordinal = plan.ledger.ordinal(of: device) { check(ordinal..<ordinal + 1, in: plan) }
             }
         }
-        while left - effort.spent > Self.recordsPerTurn / 4, let (plan, place) = listed.removeFirst() {
+        while left - effort.spent > Self.recordsPerTurn / 4, let (plan, ordinal) = listed.removeFirst() {
             left -= 1
-            check(place..<place + 1, in: plan)
+            check(ordinal..<ordinal + 1, in: plan)
         }
-        while left > effort.spent, let (plan, places) = records.schedule.takeDue(now) {
-            left -= Self.checkCost + check(places, in: plan)
+        while left > effort.spent, let (plan, ordinals) = records.schedule.takeDue(now) {
+            left -= Self.checkCost + check(ordinals, in: plan)
         }
     }
 
     /// Returns how many records it has looked at.
     @discardableResult
-    private func check(_ places: Range<Int>, in plan: StartPlan) -> Int {
+    private func check(_ ordinals: Range<Int>, in plan: StartPlan) -> Int {
         // An Android card has no time limit, so it may still need a subscriber for the end.
         let hasEnded: Bool = plan.hasEnded(now: context.now)
-        guard !places.isEmpty, !hasEnded || plan.isCurrent && registry.table.hasAndroid else { return 0 }
+        guard !ordinals.isEmpty, !hasEnded || plan.isCurrent && registry.table.hasAndroid else { return 0 }
         let isFull: ByProvider<Bool> = ByProvider { plan.attemptCounts[$0] >= Self.inFlightMax }
         let hasRoom: Bool = !isFull[.apns] || registry.table.hasAndroid && !isFull[.fcm]
         guard context.shards.releases(plan.keyState.shard), context.knowsDevices, context.featureLevel.supports(.cards),
             hasRoom, plan.anchor.map(conditions.hasStaleRegistry) != true
         else {
             // Spreading the blocks over a second lets them use the room as it appears.
-            records.schedule.check(places.lowerBound, in: plan, at: now + 100 + Int64(places.lowerBound % 997))
+            records.schedule.check(ordinals.lowerBound, in: plan, at: now + 100 + Int64(ordinals.lowerBound % 997))
             return 0
         }
         var due: LargeMap<UInt64, [Due]> = LargeMap()
-        for place in places where plan.ledger.status(at: place).phase != .waiting || plan.ledger.card(at: place) != nil
-        {
-            if hasEnded, !registry.table.provider(of: plan.ledger.device(at: place)).subscribesAtStart { continue }
-            guard let start = review(place, in: plan), let request = start.facts.request else { continue }
+        for ordinal in ordinals
+        where plan.ledger.status(at: ordinal).phase != .waiting || plan.ledger.card(at: ordinal) != nil {
+            if hasEnded, !registry.table.provider(of: plan.ledger.device(at: ordinal)).subscribesAtStart { continue }
+            guard let start = review(ordinal, in: plan), let request = start.facts.request else { continue }
             if start.facts.sent.phase.isVacant, request.closure == nil {
                 reconciler.admit(start.facts.name, to: request)
             } else if isFull[start.facts.provider] {
-                records.schedule.check(place, in: plan, at: now + 1_000 + Int64(places.lowerBound % 997))
+                records.schedule.check(ordinal, in: plan, at: now + 1_000 + Int64(ordinals.lowerBound % 997))
             } else {
                 due.change(request.storedEvent.record.eventMark, from: []) { $0.append(start) }
             }
         }
         for (mark, starts) in due.all {
             guard let request = plan.requests[mark], let pause = reconciler.send(starts, of: request) else { continue }
-            records.schedule.check(places.lowerBound, in: plan, at: now + pause)
+            records.schedule.check(ordinals.lowerBound, in: plan, at: now + pause)
         }
-        return places.count
+        return ordinals.count
     }
 
     /// Carries out the decisions about one record, apart from a start, which it returns.
-    private func review(_ place: Int, in plan: StartPlan) -> Due? {
-        let name: DeviceName = plan.ledger.device(at: place)
+    private func review(_ ordinal: Int, in plan: StartPlan) -> Due? {
+        let name: DeviceName = plan.ledger.device(at: ordinal)
         // A start that a fast clock has dated would be neither renewed nor repeated until that time.
-        if let card = plan.ledger.card(at: place), context.now.isFarBefore(stored: card.sentAt) {
-            editor.apply(.clockCorrected, at: place, in: plan)
+        if let card = plan.ledger.card(at: ordinal), context.now.isFarBefore(stored: card.sentAt) {
+            editor.apply(.clockCorrected, at: ordinal, in: plan)
         }
         for _ in 0..<Self.stepsMax where name.isNamed {
             let facts: CardFacts = collector.facts(of: name, in: plan)
             let decision: CardDecision = collector.decision(on: facts)
-            plan.missingSince.removeValue(forKey: place)
+            plan.missingSince.removeValue(forKey: ordinal)
             switch decision.action {
             case .wait(let time):
                 let isMissing: Bool = decision.reason == .startLost || facts.rules.obstacle == .phoneFull
@@ -175,22 +175,22 @@ final class CardReviewer {
                 let lacksOnlyRoom: Bool = decision.reason == .phoneFull && facts.seen.missingSince != nil
                 let isRepeatNear: Bool = isMissing && time ?? .max < now + CardRules.freshMilliseconds
                 if facts.sent.phase.mayHaveCard, isRepeatNear || lacksOnlyRoom {
-                    plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: place)
+                    plan.missingSince.updateValue(facts.seen.missingSince ?? facts.seen.reportedAt, forKey: ordinal)
                 }
-                if let time { records.schedule.check(place, in: plan, at: max(time, now + 1)) }
+                if let time { records.schedule.check(ordinal, in: plan, at: max(time, now + 1)) }
                 return nil
-            case .subscribe: subscriptions.resume(facts, at: place, in: plan)
+            case .subscribe: subscriptions.resume(facts, at: ordinal, in: plan)
             // The card stays while its successor cannot leave.
             case .record(.endedForSuccessor) where facts.request.map(conditions.mayStartAgain) != true:
-                return (place, facts, decision)
+                return (ordinal, facts, decision)
             case .record(let event):
                 // Older nodes could not store that a card which has gone is to return.
                 guard decision.reason == .shown || context.featureLevel.supports(.cardControl) else { return nil }
-                editor.apply(event, at: place, in: plan)
+                editor.apply(event, at: ordinal, in: plan)
                 if event == .dropped, facts.rules.owesAlertOfDroppedStart, let request = facts.request {
-                    fallbacks.add(place, of: request)
+                    fallbacks.add(ordinal, of: request)
                 }
-            case .start, .fail, .adopt: return (place, facts, decision)
+            case .start, .fail, .adopt: return (ordinal, facts, decision)
             }
         }
         return nil

@@ -11,8 +11,8 @@ final class CardSchedule {
     var nextTime: Int64? { timers.first?.milliseconds }
 
     /// Has a record checked no later than `time`.
-    func check(_ place: Int, in plan: StartPlan, at time: Int64) {
-        let block: Int = place / Self.blockSize
+    func check(_ ordinal: Int, in plan: StartPlan, at time: Int64) {
+        let block: Int = ordinal / Self.blockSize
         while plan.cardChecks.count <= block { plan.cardChecks.append(.max) }
         guard time < plan.cardChecks[block] else { return }
         plan.cardChecks[block] = time
@@ -23,11 +23,11 @@ final class CardSchedule {
     /// Records without cards can change only if a device has left a topic together with its cards.
     func checkAll(of plan: StartPlan, at time: Int64, hasEndedTopics: Bool = false) {
         guard plan.ledger.hasCards || hasEndedTopics && !plan.topics.isEmpty else { return }
-        for place in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(place, in: plan, at: time) }
+        for ordinal in stride(from: 0, to: plan.ledger.count, by: Self.blockSize) { check(ordinal, in: plan, at: time) }
     }
 
     /// The records of the next due timer, which are none if it is obsolete.
-    func takeDue(_ time: Int64) -> (plan: StartPlan, places: Range<Int>)? {
+    func takeDue(_ time: Int64) -> (plan: StartPlan, ordinals: Range<Int>)? {
         guard let first = timers.first, let (plan, block) = timers.takeDue(time) else { return nil }
         guard Self.isValid(first) else { return (plan, 0..<0) }
         plan.cardChecks[block] = .max

@@ -20,16 +20,17 @@ struct OverdueStarts {
             let waited = now.bootMilliseconds - first.milliseconds
             guard waited >= context.settings.startTokenWaitMilliseconds else { return }
             records.tokenWaits.removeFirst()
-            let (plan, place, since, type) = first.item
-            guard plan.isCurrent, plan.ledger.status(at: place).awaitsToken,
-                plan.ledger.status(at: place).since == since
+            let (plan, ordinal, since, type) = first.item
+            guard plan.isCurrent, plan.ledger.status(at: ordinal).awaitsToken,
+                plan.ledger.status(at: ordinal).since == since
             else { continue }
             // Pages are written after the token's row, so a crash may have lost the report.
-            if place >= plan.pages.firstPlace, tokens.reportedToken(of: plan.ledger[place], plan.keyState) != nil {
-                editor.apply(.tokenRegistered(generation: nil, isCertain: false), at: place, in: plan)
+            if ordinal >= plan.pages.firstOrdinal, tokens.reportedToken(of: plan.ledger[ordinal], plan.keyState) != nil
+            {
+                editor.apply(.tokenRegistered(generation: nil, isCertain: false), at: ordinal, in: plan)
                 continue
             }
-            editor.apply(.tokenOverdue, at: place, in: plan)
+            editor.apply(.tokenOverdue, at: ordinal, in: plan)
             context.outbox.counters.startsOverdue += 1
             context.outbox.counters.startsByType.overdue(app: plan.ledger.app, type, now: now)
             if logged !== plan {

@@ -96,10 +96,10 @@ final class RecentTopicStarts {
 
     /// Nil unless the request is open, and a topic start has changed the device's record within the hour.
     private func status(of device: DeviceName, in request: StartRequest) -> StoredStatus? {
-        guard request.closure == nil, let place = request.plan.ledger.place(of: device) else { return nil }
-        var status: StoredStatus = request.plan.ledger.status(at: place)
+        guard request.closure == nil, let ordinal = request.plan.ledger.ordinal(of: device) else { return nil }
+        var status: StoredStatus = request.plan.ledger.status(at: ordinal)
         // Repeats and renewals change only the card.
-        if status.state != .sending, let card = request.plan.ledger.card(at: place), card.generation > 0 {
+        if status.state != .sending, let card = request.plan.ledger.card(at: ordinal), card.generation > 0 {
             // A start for the user has its own row.
             if request.plan.requests[card.request]?.hasTopics == false { return nil }
             (status.since, status.marks) = (card.sentAt, status.marks.union(.sent))

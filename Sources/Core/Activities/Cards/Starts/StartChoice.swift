@@ -2,7 +2,7 @@ import CarillonDevices
 
 /// A device that is to be started.
 struct StartChoice {
-    let place: Int
+    let ordinal: Int
     let device: StartCandidate
     let token: DeviceToken
     let key: StartPlan.Token

@@ -9,7 +9,7 @@ final class StartPlan {
     /// A start that a lane has.
     struct Attempt {
         let request: StartRequest
-        let place: Int
+        let ordinal: Int
         let offer: UInt64
         /// When it was offered, in milliseconds since boot.
         let offeredAt: Int64
@@ -81,11 +81,11 @@ final class StartPlan {
 
     /// The record that a registration means. One without a user is looked for only among the first records, since
     /// device names need not be unique in a large audience.
-    func place(meantBy device: DeviceName) -> Int? {
-        if let place = ledger.place(of: device) { return place }
+    func ordinal(meantBy device: DeviceName) -> Int? {
+        if let ordinal = ledger.ordinal(of: device) { return ordinal }
         guard device.user.isEmpty else { return nil }
-        return ledger.indices.prefix(DeviceTable.devicesPerUserMax).first { place in
-            ledger.withName(at: place) { $1.elementsEqual(device.device) }
+        return ledger.indices.prefix(DeviceTable.devicesPerUserMax).first { ordinal in
+            ledger.withName(at: ordinal) { $1.elementsEqual(device.device) }
         }
     }
 

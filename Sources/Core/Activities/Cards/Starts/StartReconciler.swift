@@ -119,8 +119,8 @@ final class StartReconciler {
     /// Passes devices that have got a token or a topic to the requests whose audience has them.
     func follow(_ new: [DeviceName]) {
         let mayAllHaveChanged: Bool =
-            registryVersion != registry.generation || projectChangedAt != context.projectChangedAt
-        (registryVersion, projectChangedAt) = (registry.generation, context.projectChangedAt)
+            registryVersion != registry.tableVersion || projectChangedAt != context.projectChangedAt
+        (registryVersion, projectChangedAt) = (registry.tableVersion, context.projectChangedAt)
         guard !index.isEmpty else { return changed = FIFO() }
         for request in mayAllHaveChanged ? index.all : [] {
             request.resetWalks()
@@ -145,12 +145,12 @@ final class StartReconciler {
     }
 
     /// Sends starts to devices that have a record. If they have to wait, it returns for how many milliseconds.
-    func send(_ due: [(place: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
+    func send(_ due: [(ordinal: Int, facts: CardFacts, decision: CardDecision)], of request: StartRequest) -> Int64? {
         guard conditions.mayStartAgain(request) else {
             return conditions.isSurelyAbandoned(request.plan) ? 3_600_000 : 10_000
         }
         if awaitsChannel(for: due.map(\.facts.name), of: request) { return 200 }
-        let choices: [StartChoice] = due.compactMap { selector.begin($0.decision, $0.facts, at: $0.place) }
+        let choices: [StartChoice] = due.compactMap { selector.begin($0.decision, $0.facts, at: $0.ordinal) }
         if !choices.isEmpty { sender.send(choices, of: request, counts: false) }
         return nil
     }
@@ -239,8 +239,8 @@ final class StartReconciler {
                 room, of: request.targets, for: request.keyState, in: registry.table)
             seen += max(request.hasTopics && request.partCount > 1 ? room / 2 : 0, 1, found.count)
             devices = found.filter { device in
-                guard let place = plan.ledger.place(of: device) else { return true }
-                let sent: CardRecord = plan.ledger.record(at: place)
+                guard let ordinal = plan.ledger.ordinal(of: device) else { return true }
+                let sent: CardRecord = plan.ledger.record(at: ordinal)
                 if !sent.phase.mayInherit { request.skip(sent) }
                 return sent.phase.mayInherit
             }

@@ -35,7 +35,7 @@ struct StartSelector {
             let devices = registry.table.devices(of: recipient, app: app)
             return (devices.isEmpty ? [named] : devices).contains { device in
                 let earlier = open(index.requests(naming: device))
-                let state = plan.flatMap { $0.ledger.place(of: device).map($0.ledger.status) }?.state
+                let state = plan.flatMap { $0.ledger.ordinal(of: device).map($0.ledger.status) }?.state
                 guard state?.mayBeStarted ?? true, earlier.allSatisfy(\.outcome.isFinal),
                     collector.updateToken(of: device, user: device.user, keyState) == nil
                 else { return false }
@@ -47,8 +47,8 @@ struct StartSelector {
     /// Whether a follower whose start has failed can be started now. Only the first failures are looked at.
     private func hasFailedFollower(of topics: [[UInt8]], _ attributesType: [UInt8], in ledger: StartLedger) -> Bool {
         guard ledger.totals.contains(where: \.status.state.hasFailed) else { return false }
-        return ledger.indices.lazy.filter { ledger.status(at: $0).state.hasFailed }.prefix(20_000).contains { place in
-            let device = ledger.device(at: place)
+        return ledger.indices.lazy.filter { ledger.status(at: $0).state.hasFailed }.prefix(20_000).contains { ordinal in
+            let device = ledger.device(at: ordinal)
             let candidate: StartCandidate? = registry.table.candidate(device, attributesType: attributesType)
             guard let token = candidate?.token, candidate?.activitiesEnabled != false else { return false }
             return token.fault == nil && registry.table.follows(device, anyOf: topics)
@@ -89,7 +89,7 @@ struct StartSelector {
         var chosen: [StartChoice] = []
         chosen.reserveCapacity(devices.count)
         for name in devices where registry.table.isServed(name, by: plan.keyState) {
-            var known: Int? = plan.ledger.place(of: name)
+            var known: Int? = plan.ledger.ordinal(of: name)
             var facts: CardFacts = collector.facts(
                 of: name, common, known.map(plan.ledger.record) ?? fresh, request, in: plan)
             if facts.sent.phase.mayInherit, let heir = inherit(facts, at: known, in: plan) {
@@ -119,14 +119,14 @@ struct StartSelector {
         guard case .start(let purpose, let isQuiet) = decision.action, let request = facts.request,
             let device = facts.device, registry.table.isServed(facts.name, by: request.keyState),
             let token = device.token, token.isOfOtherProject || registry.mayUse(token, ifRefused: true),
-            let place = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
+            let ordinal = purpose == .first ? record(.chosen, facts, at: known, in: request.plan) : known
         else { return nil }
         if token.isOfOtherProject { collector.projects.noteTrial(of: request) }
         if !facts.isCounted { limits.count(facts.name, for: request, after: facts.sent.card) }
         // The app keeps the highest generation, and may have one that the record lacks, as after a restore.
         let highest: UInt16 = max(facts.sent.card?.generation ?? 0, facts.seen.highestGeneration)
         return StartChoice(
-            place: place, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
+            ordinal: ordinal, device: device, token: token, key: StartPlan.Token(token.destination), purpose: purpose,
             generation: min(highest, .max - 2) + 1, isQuiet: isQuiet, isMuted: facts.wanted.isMuted)
     }
 
@@ -140,15 +140,15 @@ struct StartSelector {
             record(.adopted(ownCard(facts, for: request)), facts, at: known, in: plan)
             request.skip(CardRecord(.showing(.token)))
         case .fail(let failure):
-            let place: Int = record(.blocked(failure), facts, at: known, in: plan)
+            let ordinal: Int = record(.blocked(failure), facts, at: known, in: plan)
             request.skip(CardRecord(.failed(failure)))
             if failure == .limited { context.outbox.counters.startsLimited += 1 }
             if failure == .limited, facts.seen.listsCards {
-                records.schedule.check(place, in: plan, at: context.now.wallMilliseconds + 1_000)
+                records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds + 1_000)
             }
             // A fallback alerts like a start, so the hourly limit applies to it.
             guard facts.rules.decideFallback(for: .blocked), !limits.isLimited(facts.name, request.producer),
-                fallbacks.add(place, of: request)
+                fallbacks.add(ordinal, of: request)
             else { break }
             // A card that waits for room is counted when it is started.
             if failure != .phoneFull { limits.count(facts.name, for: request) }
@@ -159,9 +159,9 @@ struct StartSelector {
 
     @discardableResult
     private func record(_ event: CardEvent, _ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int {
-        let place: Int = editor.apply(event, to: facts.name, at: known, marks: facts.sent.marks, in: plan)
-        if facts.seen.hadFallbackBefore { editor.apply(.fallbackSent, at: place, in: plan) }
-        return place
+        let ordinal: Int = editor.apply(event, to: facts.name, at: known, marks: facts.sent.marks, in: plan)
+        if facts.seen.hadFallbackBefore { editor.apply(.fallbackSent, at: ordinal, in: plan) }
+        return ordinal
     }
 
     /// A card that the app started itself is renewed with the attributes of the start that it made unnecessary.
@@ -171,9 +171,9 @@ struct StartSelector {
         return Card(request: request.storedEvent.record.eventMark, sentAt: since, generation: generation)
     }
 
-    /// Moves the record of the phone's former name to its present one, and returns its place.
+    /// Moves the record of the phone's former name to its present one, and returns its ordinal.
     private func inherit(_ facts: CardFacts, at known: Int?, in plan: StartPlan) -> Int? {
-        guard let former = collector.formerPlace(of: facts, in: plan),
+        guard let former = collector.formerOrdinal(of: facts, in: plan),
             let event = facts.rules.decideInheritance(
                 from: plan.ledger.record(at: former),
                 hasSameDeviceID: plan.ledger.device(at: former).device == facts.name.device, hasRecord: known != nil)

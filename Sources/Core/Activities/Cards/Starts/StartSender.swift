@@ -58,13 +58,13 @@ final class StartSender {
         for choice in choices {
             // The token has moved to this device while the same phone is being started under its former key.
             guard !plan.attempts.contains(choice.key) else {
-                editor.apply(.answerLost, at: choice.place, in: plan)
+                editor.apply(.answerLost, at: choice.ordinal, in: plan)
                 continue
             }
             let hasChannels: Bool = !context.settings.isInOtherEnvironment(choice.token.destination)
             var variant = composer.variant(
                 for: choice.device, token: choice.token, hasChannels: hasChannels, isMuted: choice.isMuted)
-            variant.adapt(to: choice, after: plan.ledger.card(at: choice.place), identifies: policy != nil)
+            variant.adapt(to: choice, after: plan.ledger.card(at: choice.ordinal), identifies: policy != nil)
             groups.change(variant, from: []) { $0.append(choice) }
         }
         keyState.numberOffer()
@@ -135,7 +135,7 @@ final class StartSender {
             request: request.storedEvent.record.eventMark, sentAt: now.wallMilliseconds,
             expiresAt: max(now.wallMilliseconds, item.expirationSeconds * 1_000), generation: variant.generation,
             isOnChannel: isOnChannel, isMuted: isOnChannel && variant.isMuted)
-        for choice in group { editor.apply(.offered(new, variant.purpose), at: choice.place, in: request.plan) }
+        for choice in group { editor.apply(.offered(new, variant.purpose), at: choice.ordinal, in: request.plan) }
         if variant.purpose == .repeated { context.outbox.counters.startsRepeated += UInt64(group.count) }
         if case .renewal = variant.purpose { context.outbox.counters.renewals += UInt64(group.count) }
     }
@@ -152,9 +152,9 @@ final class StartSender {
         }
         for choice in group {
             let attempt = StartPlan.Attempt(
-                request: request, place: choice.place, offer: item.offer.number, offeredAt: now.bootMilliseconds,
+                request: request, ordinal: choice.ordinal, offer: item.offer.number, offeredAt: now.bootMilliseconds,
                 state: state, renewsToken: !request.hasTopics || registry.needsRenewal(choice.token),
-                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.place), card: card)
+                purpose: choice.purpose, formerCard: plan.ledger.card(at: choice.ordinal), card: card)
             plan.attempts.updateValue(attempt, forKey: choice.key)
             request.windows[choice.token.destination.provider].take()
             plan.attemptCounts[choice.token.destination.provider] += 1
@@ -225,11 +225,11 @@ final class StartSender {
     }
 
     private func record(_ report: LaneReport, _ attempt: StartPlan.Attempt) {
-        let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
+        let (request, plan, ordinal) = (attempt.request, attempt.request.plan, attempt.ordinal)
         if context.mutant == .startNotPutBack, attempt.purpose == .first, report.outcome == .superseded { return }
         let answer: StartAnswer = answer(to: attempt, report)
         let effects: CardEffects = editor.apply(
-            .answered(answer, attempt.purpose, subscribes: attempt.card != nil), at: place, in: plan,
+            .answered(answer, attempt.purpose, subscribes: attempt.card != nil), at: ordinal, in: plan,
             attributesType: request.options.attributesType)
         if effects.contains(.checkBroadcast), let current = plan.keyState.current,
             current.originalSequence != attempt.state
@@ -240,8 +240,8 @@ final class StartSender {
             considerFallback(for: attempt, isFirstPass: report.offer.counts)
         }
         guard report.isGivenBack, attempt.purpose != .first else { return }
-        limits.uncount(plan.ledger.device(at: place), for: request, after: attempt.formerCard)
-        records.schedule.check(place, in: plan, at: now.wallMilliseconds + 1_000)
+        limits.uncount(plan.ledger.device(at: ordinal), for: request, after: attempt.formerCard)
+        records.schedule.check(ordinal, in: plan, at: now.wallMilliseconds + 1_000)
     }
 
     private func answer(to attempt: StartPlan.Attempt, _ report: LaneReport) -> StartAnswer {
@@ -260,7 +260,7 @@ final class StartSender {
     /// Queues a first start again that has certainly not arrived, or else returns why it has failed.
     private func takeBack(_ attempt: StartPlan.Attempt, _ report: LaneReport) -> String? {
         let request = attempt.request
-        let device = request.plan.ledger.device(at: attempt.place)
+        let device = request.plan.ledger.device(at: attempt.ordinal)
         limits.uncount(device, for: request, after: attempt.formerCard)
         if attempt.isObsolete || !device.isNamed { return "unregistered" }
         guard report.outcome != .expired, request.closure == nil else {
@@ -276,13 +276,13 @@ final class StartSender {
     }
 
     private func considerFallback(for attempt: StartPlan.Attempt, isFirstPass: Bool) {
-        let (request, plan, place) = (attempt.request, attempt.request.plan, attempt.place)
+        let (request, plan, ordinal) = (attempt.request, attempt.request.plan, attempt.ordinal)
         var wanted: Wanted = collector.wanted(by: request, in: plan)
         wanted.isFirstPass = isFirstPass
         let facts: CardFacts = collector.facts(
-            of: plan.ledger.device(at: place), wanted, plan.ledger.record(at: place), request, in: plan)
+            of: plan.ledger.device(at: ordinal), wanted, plan.ledger.record(at: ordinal), request, in: plan)
         if facts.rules.decideFallback(for: .refused(wasRecalled: attempt.isObsolete)) {
-            fallbacks.add(place, of: request)
+            fallbacks.add(ordinal, of: request)
         }
     }
 

@@ -23,10 +23,10 @@ struct StartSubscriptions {
 
     /// Call it when a start may have reached the device, after its record has been updated.
     func subscribe(_ device: Destination, after attempt: StartPlan.Attempt) {
-        let (plan, place): (StartPlan, Int) = (attempt.request.plan, attempt.place)
-        let wasSubscribed: Bool = editor.subscriber(at: place, in: plan)?.destination.deviceToken == device
-        guard let address = attempt.card, let sentAt = plan.ledger.card(at: place)?.sentAt,
-            let token = add(address, of: device, at: place, in: plan, start: attempt.request),
+        let (plan, ordinal): (StartPlan, Int) = (attempt.request.plan, attempt.ordinal)
+        let wasSubscribed: Bool = editor.subscriber(at: ordinal, in: plan)?.destination.deviceToken == device
+        guard let address = attempt.card, let sentAt = plan.ledger.card(at: ordinal)?.sentAt,
+            let token = add(address, of: device, at: ordinal, in: plan, start: attempt.request),
             let newest = plan.keyState.newest, !newest.isStart
         else { return }
         // A phone that has had the card may know the start's timestamp with an older state, and then drops the start's.
@@ -41,7 +41,7 @@ struct StartSubscriptions {
     }
 
     /// Subscribes a device that may have its card already. It gets the newest event, which can also create the card.
-    func resume(_ facts: CardFacts, at place: Int, in plan: StartPlan) {
+    func resume(_ facts: CardFacts, at ordinal: Int, in plan: StartPlan) {
         guard let card = facts.sent.card, let device = facts.device?.token?.destination,
             let start = plan.requests[card.request] ?? plan.anchor,
             registry.table.isServed(facts.name, by: plan.keyState)
@@ -49,18 +49,18 @@ struct StartSubscriptions {
         let address: CardAddress = CardAddress(
             start: CardEnvelopes.id(ofStart: card.request, instance: plan.instance, in: plan.keyState),
             generation: card.generation, floor: card.floor)
-        guard let token = add(address, of: device, at: place, in: plan, start: start) else { return }
+        guard let token = add(address, of: device, at: ordinal, in: plan, start: start) else { return }
         if plan.keyState.newest?.isStart == false { events.settler.welcome(token) }
     }
 
     /// Replaces the record's subscriber. The limits were checked before the start, so the starts in flight can exceed
     /// them. Nil if the card is no longer wanted.
     private func add(
-        _ address: CardAddress, of device: Destination, at place: Int, in plan: StartPlan, start: StartRequest
+        _ address: CardAddress, of device: Destination, at ordinal: Int, in plan: StartPlan, start: StartRequest
     ) -> TokenEntry? {
-        let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: place))
-        guard name.isNamed, let card = plan.ledger.card(at: place) else { return nil }
-        editor.unsubscribe(at: place, in: plan)
+        let (keyState, name): (KeyState, DeviceName) = (plan.keyState, plan.ledger.device(at: ordinal))
+        guard name.isNamed, let card = plan.ledger.card(at: ordinal) else { return nil }
+        editor.unsubscribe(at: ordinal, in: plan)
         let destination: Destination = address.subscriber(of: device)
         guard events.tokens.active[destination] == nil else {
             context.outbox.counters.startsDropped += 1
@@ -73,13 +73,13 @@ struct StartSubscriptions {
             registeredAtMilliseconds: isCurrent ? registry.timeAfterSignOut(of: name) : card.sentAt, user: name.user,
             device: name.device)
         row.producer = start.storedEvent.record.producer
-        row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: place))
+        row.isReplaced = !CardRules.keepsSubscriber(of: address.generation, plan.ledger.record(at: ordinal))
         let token: TokenEntry = events.tokens.addToken(destination, keyState, row)
         token.setServed(true)
         context.buffer.write(keyState.shard, token.stored)
         guard !row.isReplaced else { return nil }
-        editor.apply(.subscribed, at: place, in: plan)
-        if !isCurrent { records.schedule.check(place, in: plan, at: context.now.wallMilliseconds) }
+        editor.apply(.subscribed, at: ordinal, in: plan)
+        if !isCurrent { records.schedule.check(ordinal, in: plan, at: context.now.wallMilliseconds) }
         return token
     }
 }

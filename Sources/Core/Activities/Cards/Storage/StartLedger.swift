@@ -3,7 +3,7 @@ import CarillonPrimitives
 
 /// The start records of one activity instance: one for each device, in the order in which they were added.
 ///
-/// An instance may have millions, so a record is packed into 24 bytes and its device's name. A record's *place* is
+/// An instance may have millions, so a record is packed into 24 bytes and its device's name. A record's *ordinal* is
 /// its index here. It never changes: an erased record only loses its name.
 struct StartLedger: RandomAccessCollection {
     /// A status without its time. `reason` is an index into `reasons`.
@@ -40,11 +40,11 @@ struct StartLedger: RandomAccessCollection {
     var startIndex: Int { 0 }
     var endIndex: Int { entries.count }
 
-    subscript(place: Int) -> DeviceStart {
-        let status = status(at: place)
+    subscript(ordinal: Int) -> DeviceStart {
+        let status = status(at: ordinal)
         return DeviceStart(
-            name: device(at: place), instance: instance, state: status.state, sinceMilliseconds: status.since,
-            reason: status.reason, card: storedCard(at: place))
+            name: device(at: ordinal), instance: instance, state: status.state, sinceMilliseconds: status.since,
+            reason: status.reason, card: storedCard(at: ordinal))
     }
 
     /// How many records have each status.
@@ -52,42 +52,43 @@ struct StartLedger: RandomAccessCollection {
         counts.filter { $0.count > 0 }.map { (status($0.code), $0.count) }
     }
 
-    func status(at place: Int) -> StoredStatus { status(entries[place].code, since: entries[place].since) }
+    func status(at ordinal: Int) -> StoredStatus { status(entries[ordinal].code, since: entries[ordinal].since) }
 
-    func record(at place: Int) -> CardRecord { CardRecord(status(at: place), storedCard(at: place)) }
+    func record(at ordinal: Int) -> CardRecord { CardRecord(status(at: ordinal), storedCard(at: ordinal)) }
 
     var hasCards: Bool { !cards.isEmpty }
 
-    func card(at place: Int) -> Card? { storedCard(at: place)?.card }
+    func card(at ordinal: Int) -> Card? { storedCard(at: ordinal)?.card }
 
-    func storedCard(at place: Int) -> StoredCard? { place < cards.count ? cards[place] : nil }
+    func storedCard(at ordinal: Int) -> StoredCard? { ordinal < cards.count ? cards[ordinal] : nil }
 
-    mutating func setCard(_ card: StoredCard?, at place: Int) {
-        if card?.revocation == .user || storedCard(at: place)?.revocation == .user {
-            let user: [UInt8] = device(at: place).user
-            let places: [Int] =
-                (revokedUsers[user] ?? []).filter { $0 != place } + (card?.revocation == .user ? [place] : [])
-            revokedUsers[user] = places.isEmpty ? nil : places
+    mutating func setCard(_ card: StoredCard?, at ordinal: Int) {
+        if card?.revocation == .user || storedCard(at: ordinal)?.revocation == .user {
+            let user: [UInt8] = device(at: ordinal).user
+            let ordinals: [Int] =
+                (revokedUsers[user] ?? []).filter { $0 != ordinal } + (card?.revocation == .user ? [ordinal] : [])
+            revokedUsers[user] = ordinals.isEmpty ? nil : ordinals
         }
-        while card != nil, cards.count <= place { cards.append(nil) }
-        if place < cards.count { cards[place] = card }
+        while card != nil, cards.count <= ordinal { cards.append(nil) }
+        if ordinal < cards.count { cards[ordinal] = card }
     }
 
-    func device(at place: Int) -> DeviceName {
-        withName(at: place) { DeviceName(app: app, user: Array($0), device: Array($1)) }
+    func device(at ordinal: Int) -> DeviceName {
+        withName(at: ordinal) { DeviceName(app: app, user: Array($0), device: Array($1)) }
     }
 
-    func place(of name: DeviceName) -> Int? {
+    func ordinal(of name: DeviceName) -> Int? {
         name.withParts { user, device in
-            index.position(hash: Self.hash(user, device)) { place in
-                withName(at: place) { $0.elementsEqual(user) && $1.elementsEqual(device) }
+            index.position(hash: Self.hash(user, device)) { ordinal in
+                withName(at: ordinal) { $0.elementsEqual(user) && $1.elementsEqual(device) }
             }
         }
     }
 
     /// Lends the user and the device of a record.
-    func withName<Result>(at place: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result {
-        let entry = entries[place]
+    func withName<Result>(at ordinal: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Result) -> Result
+    {
+        let entry = entries[ordinal]
         let middle = entry.nameOffset + Int(entry.userLength)
         return names.withUnsafeBytes { all in
             body(
@@ -110,18 +111,18 @@ struct StartLedger: RandomAccessCollection {
         count(code, 1)
     }
 
-    mutating func eraseName(at place: Int) {
-        setCard(nil, at: place)
-        index.remove(hash: withName(at: place, Self.hash), position: place)
-        (entries[place].userLength, entries[place].deviceLength) = (0, 0)
+    mutating func eraseName(at ordinal: Int) {
+        setCard(nil, at: ordinal)
+        index.remove(hash: withName(at: ordinal, Self.hash), position: ordinal)
+        (entries[ordinal].userLength, entries[ordinal].deviceLength) = (0, 0)
     }
 
-    mutating func set(_ status: StoredStatus, at place: Int) {
+    mutating func set(_ status: StoredStatus, at ordinal: Int) {
         let code = code(status)
-        count(entries[place].code, -1)
+        count(entries[ordinal].code, -1)
         count(code, 1)
-        entries[place].code = code
-        entries[place].since = status.since
+        entries[ordinal].code = code
+        entries[ordinal].since = status.since
     }
 
     private func status(_ code: Code, since: Int64 = 0) -> StoredStatus {

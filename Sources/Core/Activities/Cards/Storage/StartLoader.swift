@@ -102,18 +102,18 @@ struct StartLoader {
         records.count(plan, 1)
         summary.starts += plan.ledger.count
         var lastSent: Int64 = 0
-        for place in plan.ledger.indices {
-            if plan.ledger.status(at: place).phase == .sending {
-                let unsent: StartAnswer = .givenBack(former: plan.ledger.card(at: place), reason: nil)
+        for ordinal in plan.ledger.indices {
+            if plan.ledger.status(at: ordinal).phase == .sending {
+                let unsent: StartAnswer = .givenBack(former: plan.ledger.card(at: ordinal), reason: nil)
                 let isSentAgain: Bool = context.mutant == .startSentAgain
                 editor.apply(
-                    isSentAgain ? .answered(unsent, .first, subscribes: false) : .answerLost, at: place, in: plan)
+                    isSentAgain ? .answered(unsent, .first, subscribes: false) : .answerLost, at: ordinal, in: plan)
                 summary.startsUnknown += 1
             }
-            records.awaitToken(at: place, in: plan)
-            let status = plan.ledger.status(at: place)
+            records.awaitToken(at: ordinal, in: plan)
+            let status = plan.ledger.status(at: ordinal)
             if status.marks.contains(.sent) { lastSent = max(lastSent, status.since) }
-            lastSent = max(lastSent, plan.ledger.card(at: place)?.sentAt ?? 0)
+            lastSent = max(lastSent, plan.ledger.card(at: ordinal)?.sentAt ?? 0)
         }
         followStarts(of: plan.keyState, sentUpTo: lastSent)
         for (key, value) in parts where key.part == .anchor || key.part == .request {
@@ -140,7 +140,7 @@ struct StartLoader {
         guard let ranges = StartPageRows.decodeNames(names), let (states, cards) = StartPageRows.decodeStates(states),
             ranges.count == states.count
         else { return false }
-        plan.pages.load(number: number, places: plan.ledger.count..<plan.ledger.count + ranges.count)
+        plan.pages.load(number: number, ordinals: plan.ledger.count..<plan.ledger.count + ranges.count)
         let first: Int = plan.ledger.count
         names.withUnsafeBytes { bytes in
             for (name, status) in zip(ranges, states) {
@@ -149,7 +149,7 @@ struct StartLoader {
                     device: UnsafeRawBufferPointer(rebasing: bytes[name.device]), status)
             }
         }
-        for (place, card) in zip(first..., cards) { plan.ledger.setCard(card, at: place) }
+        for (ordinal, card) in zip(first..., cards) { plan.ledger.setCard(card, at: ordinal) }
         return true
     }
 

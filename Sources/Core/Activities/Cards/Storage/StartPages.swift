@@ -5,7 +5,7 @@
 struct StartPages {
     struct Page {
         let number: UInt64
-        fileprivate(set) var places: Range<Int>
+        fileprivate(set) var ordinals: Range<Int>
         fileprivate(set) var hasNewNames: Bool = false
         fileprivate var isDirty: Bool = false
     }
@@ -18,41 +18,42 @@ struct StartPages {
     private var dirty: [Int] = []
     private var lastTouched: Int = 0
 
-    /// The records before this place have their own rows.
-    var firstPlace: Int { all.first?.places.lowerBound ?? .max }
+    /// The records before this ordinal have their own rows.
+    var firstOrdinal: Int { all.first?.ordinals.lowerBound ?? .max }
     var isDirty: Bool { !dirty.isEmpty }
 
-    mutating func load(number: UInt64, places: Range<Int>) { all.append(Page(number: number, places: places)) }
+    mutating func load(number: UInt64, ordinals: Range<Int>) { all.append(Page(number: number, ordinals: ordinals)) }
 
     /// Puts the ledger's last record into a page. The caller then touches it.
-    mutating func append(_ place: Int) {
-        let hasRoom = all.last.map { $0.places.count < ($0.hasNewNames ? Self.recordsMax : Self.reopenedMax) } ?? false
-        if !hasRoom { load(number: all.last.map { $0.number &+ 1 } ?? 0, places: place..<place) }
+    mutating func append(_ ordinal: Int) {
+        let hasRoom =
+            all.last.map { $0.ordinals.count < ($0.hasNewNames ? Self.recordsMax : Self.reopenedMax) } ?? false
+        if !hasRoom { load(number: all.last.map { $0.number &+ 1 } ?? 0, ordinals: ordinal..<ordinal) }
         let last = all.count - 1
-        all[last].places = all[last].places.lowerBound..<place + 1
+        all[last].ordinals = all[last].ordinals.lowerBound..<ordinal + 1
         all[last].hasNewNames = true
     }
 
-    /// Notes that the record at `place` has changed.
-    mutating func touch(_ place: Int) {
-        var (low, high) = all[lastTouched].places.contains(place) ? (lastTouched, lastTouched) : (0, all.count - 1)
+    /// Notes that the record at `ordinal` has changed.
+    mutating func touch(_ ordinal: Int) {
+        var (low, high) = all[lastTouched].ordinals.contains(ordinal) ? (lastTouched, lastTouched) : (0, all.count - 1)
         while low < high {
             let middle = (low + high) / 2
-            if all[middle].places.upperBound <= place { low = middle + 1 } else { high = middle }
+            if all[middle].ordinals.upperBound <= ordinal { low = middle + 1 } else { high = middle }
         }
         if !all[low].isDirty { dirty.append(low) }
         all[low].isDirty = true
         lastTouched = low
     }
 
-    mutating func touchName(_ place: Int) {
-        touch(place)
+    mutating func touchName(_ ordinal: Int) {
+        touch(ordinal)
         all[lastTouched].hasNewNames = true
     }
 
     mutating func takeDirty() -> [Page] {
         let taken = dirty.map { all[$0] }
-        for page in dirty { all[page] = Page(number: all[page].number, places: all[page].places) }
+        for page in dirty { all[page] = Page(number: all[page].number, ordinals: all[page].ordinals) }
         dirty = []
         return taken
     }

@@ -21,7 +21,7 @@ final class StartRecords {
     private(set) var flushAt: Int64 = .max
     let schedule: CardSchedule = CardSchedule()
     /// The records that await an update token, by the boot clock. `since` identifies the phase that began the wait.
-    var tokenWaits: TimeLine<(plan: StartPlan, place: Int, since: Int64, attributesType: [UInt8])> = TimeLine()
+    var tokenWaits: TimeLine<(plan: StartPlan, ordinal: Int, since: Int64, attributesType: [UInt8])> = TimeLine()
     private var dirty: LargeMap<KeyState, StartPlan> = LargeMap()
     private var serial: UInt64 = 0
 
@@ -58,42 +58,44 @@ final class StartRecords {
 
     // MARK: Records
 
-    /// Adds the record of a device that has none, and returns its place.
+    /// Adds the record of a device that has none, and returns its ordinal.
     func add(_ status: StoredStatus, of device: DeviceName, in plan: StartPlan) -> Int {
-        let place = plan.ledger.count
+        let ordinal = plan.ledger.count
         device.withParts { plan.ledger.append(user: $0, device: $1, status) }
-        let isLarge = place >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)
-        if place > plan.pages.firstPlace || isLarge && plan.anchor?.storage == .ownRow { plan.pages.append(place) }
+        let isLarge = ordinal >= DeviceTable.devicesPerUserMax || status.marks.contains(.ofTopic)
+        if ordinal > plan.pages.firstOrdinal || isLarge && plan.anchor?.storage == .ownRow {
+            plan.pages.append(ordinal)
+        }
         count(status, 1, plan)
-        write(place, plan)
-        return place
+        write(ordinal, plan)
+        return ordinal
     }
 
     /// Stores a record that an event has changed.
-    func store(_ record: CardRecord, withCard: Bool, at place: Int, in plan: StartPlan) {
+    func store(_ record: CardRecord, withCard: Bool, at ordinal: Int, in plan: StartPlan) {
         let status: StoredStatus = record.storedStatus
-        count(plan.ledger.status(at: place), -1, plan)
+        count(plan.ledger.status(at: ordinal), -1, plan)
         count(status, 1, plan)
-        plan.ledger.set(status, at: place)
-        if withCard { setCard(record.storedCard, at: place, in: plan) }
-        write(place, plan)
+        plan.ledger.set(status, at: ordinal)
+        if withCard { setCard(record.storedCard, at: ordinal, in: plan) }
+        write(ordinal, plan)
     }
 
     /// Adds a record as an export has it.
     func restore(_ status: StoredStatus, _ card: StoredCard?, of device: DeviceName, in plan: StartPlan) {
-        let place: Int = add(status, of: device, in: plan)
-        awaitToken(at: place, in: plan)
+        let ordinal: Int = add(status, of: device, in: plan)
+        awaitToken(at: ordinal, in: plan)
         guard let card else { return }
-        setCard(card, at: place, in: plan)
-        write(place, plan)
+        setCard(card, at: ordinal, in: plan)
+        write(ordinal, plan)
     }
 
     /// Removes the device from a record, which goes on counting in the funnel.
-    func eraseName(at place: Int, in plan: StartPlan) {
-        let device = plan.ledger.device(at: place)
-        plan.ledger.eraseName(at: place)
-        write(place, plan)
-        guard place < plan.pages.firstPlace else { return plan.pages.touchName(place) }
+    func eraseName(at ordinal: Int, in plan: StartPlan) {
+        let device = plan.ledger.device(at: ordinal)
+        plan.ledger.eraseName(at: ordinal)
+        write(ordinal, plan)
+        guard ordinal < plan.pages.firstOrdinal else { return plan.pages.touchName(ordinal) }
         context.buffer.write(plan.keyState, .start, DeviceStartRows.startKey(plan.keyState.rowKey, device), nil)
     }
 
@@ -102,25 +104,27 @@ final class StartRecords {
     func policy(of plan: StartPlan) -> CardPolicy? { context.settings.cardPolicies[plan.ledger.app] }
 
     /// No card is added while a member could not read it.
-    private func setCard(_ card: StoredCard?, at place: Int, in plan: StartPlan) {
+    private func setCard(_ card: StoredCard?, at ordinal: Int, in plan: StartPlan) {
         guard context.featureLevel.supports(.cards) || plan.ledger.hasCards else { return }
-        plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: place)
-        scheduleRenewal(at: place, in: plan)
+        plan.ledger.setCard(context.featureLevel.supports(.cardControl) ? card : card?.basic, at: ordinal)
+        scheduleRenewal(at: ordinal, in: plan)
     }
 
     /// Begins the wait that `OverdueStarts` ends, if the record awaits a token.
-    func awaitToken(at place: Int, in plan: StartPlan, attributesType: [UInt8] = []) {
-        let status: StoredStatus = plan.ledger.status(at: place)
+    func awaitToken(at ordinal: Int, in plan: StartPlan, attributesType: [UInt8] = []) {
+        let status: StoredStatus = plan.ledger.status(at: ordinal)
         guard status.awaitsToken else { return }
         let time: Int64 = context.now.bootMilliseconds(ofStored: status.since)
-        tokenWaits.append(TimeLine.Entry(item: (plan, place, status.since, attributesType), milliseconds: time))
+        tokenWaits.append(TimeLine.Entry(item: (plan, ordinal, status.since, attributesType), milliseconds: time))
     }
 
     /// One that is overdue waits a second, so that starts which the lanes give back are not offered in a loop.
-    func scheduleRenewal(at place: Int, in plan: StartPlan) {
-        guard let card = plan.ledger.card(at: place), let time = policy(of: plan)?.renewalTime(of: card) else { return }
+    func scheduleRenewal(at ordinal: Int, in plan: StartPlan) {
+        guard let card = plan.ledger.card(at: ordinal), let time = policy(of: plan)?.renewalTime(of: card) else {
+            return
+        }
         let soon: Int64 = context.now.wallMilliseconds + 1_000
-        schedule.check(place, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))
+        schedule.check(ordinal, in: plan, at: context.now.isFarBefore(stored: card.sentAt) ? soon : max(time, soon))
     }
 
     // MARK: Counts
@@ -168,11 +172,11 @@ final class StartRecords {
         if dirty.isEmpty { flushAt = .max }
         for page in plan.pages.takeDirty() {
             if page.hasNewNames {
-                let names = StartPageRows.encodeNames(page.places, of: plan.ledger)
+                let names = StartPageRows.encodeNames(page.ordinals, of: plan.ledger)
                 context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .names, page.number).bytes, names)
             }
             let states = StartPageRows.encodeStates(
-                page.places, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes))
+                page.ordinals, of: plan.ledger, withWaits: context.featureLevel.supports(.waitTimes))
             context.buffer.write(plan.keyState, .startPlan, StartRowKey(plan, .states, page.number).bytes, states)
         }
         holdHandoff(plan.keyState.shard)
@@ -186,15 +190,15 @@ final class StartRecords {
         flushAt = .max
     }
 
-    private func write(_ place: Int, _ plan: StartPlan) {
+    private func write(_ ordinal: Int, _ plan: StartPlan) {
         let keyState = plan.keyState
-        guard place < plan.pages.firstPlace else {
+        guard ordinal < plan.pages.firstOrdinal else {
             if !plan.pages.isDirty { dirty.updateValue(plan, forKey: keyState) }
-            plan.pages.touch(place)
+            plan.pages.touch(ordinal)
             let delay = context.shards[keyState.shard].isPaused ? 0 : Self.flushMilliseconds
             return flushAt = min(flushAt, context.now.bootMilliseconds + delay)
         }
-        let start = plan.ledger[place]
+        let start = plan.ledger[ordinal]
         guard start.name.isNamed else { return }
         let value = start.state == .wanted && start.card?.card.floor ?? 0 == 0 ? nil : DeviceStartRows.startValue(start)
         context.buffer.write(keyState, .start, DeviceStartRows.startKey(keyState.rowKey, start.name), value)

@@ -90,10 +90,10 @@ enum StartPageRows {
     /// Where a record's user and device lie in the row of names.
     typealias NameRanges = (user: Range<Int>, device: Range<Int>)
 
-    static func encodeNames(_ places: Range<Int>, of ledger: StartLedger) -> [UInt8] {
-        Coder.encode(capacity: 96 * places.count) { coder in
-            _ = codeHead(places.count, &coder)
-            for place in places { _ = ledger.withName(at: place) { codeName($0, $1, &coder) } }
+    static func encodeNames(_ ordinals: Range<Int>, of ledger: StartLedger) -> [UInt8] {
+        Coder.encode(capacity: 96 * ordinals.count) { coder in
+            _ = codeHead(ordinals.count, &coder)
+            for ordinal in ordinals { _ = ledger.withName(at: ordinal) { codeName($0, $1, &coder) } }
         }
     }
 
@@ -107,12 +107,12 @@ enum StartPageRows {
     }
 
     /// `withWaits` needs `FeatureLevel.Feature.waitTimes`.
-    static func encodeStates(_ places: Range<Int>, of ledger: StartLedger, withWaits: Bool = true) -> [UInt8] {
-        var states = places.map(ledger.status)
+    static func encodeStates(_ ordinals: Range<Int>, of ledger: StartLedger, withWaits: Bool = true) -> [UInt8] {
+        var states = ordinals.map(ledger.status)
         let latest: Int64 = states.reduce(0) { max($0, $1.since) }
         let hasWaits: Bool = withWaits && states.contains { $0.awaitsToken && latest - $0.since >= 1_000 }
-        var cards: [StoredCard?] = ledger.hasCards ? places.map(ledger.storedCard) : []
-        return Coder.encode(capacity: 16 + 2 * places.count + 4 * cards.count) { coder in
+        var cards: [StoredCard?] = ledger.hasCards ? ordinals.map(ledger.storedCard) : []
+        return Coder.encode(capacity: 16 + 2 * ordinals.count + 4 * cards.count) { coder in
             code(&states, &coder)
             if !cards.isEmpty || hasWaits { StoredCard.code(&cards, &coder) }
             if hasWaits { codeWaits(&states, &coder) }

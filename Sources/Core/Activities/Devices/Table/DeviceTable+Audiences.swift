@@ -16,7 +16,7 @@ extension DeviceTable {
         filter: ((UInt32) -> Bool)? = nil, provider: PushProvider? = nil
     ) -> [DeviceName] {
         guard !cursor.isFinished else { return [] }
-        let first: Int = cursor.generation == generation ? cursor.nextSlot : 0
+        let first: Int = cursor.tableVersion == tableVersion ? cursor.nextSlot : 0
         let (slots, homes): (SlotSet, [UInt32]) = (topics.slots(of: topic, app: app), homes)
         let (android, wanted): (SlotSet, PushProvider?) = (android, provider == .apns && !hasAndroid ? nil : provider)
         let (found, next): ([Int], Int?) =
@@ -25,7 +25,7 @@ extension DeviceTable {
             : slots.page(from: first, atMost: atMost, testing: atMost * Self.testsPerDevice) { slot in
                 filter?(homes[slot]) != false && (wanted == nil || android.contains(slot) == (wanted == .fcm))
             }
-        cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, generation: generation)
+        cursor = TopicCursor(isFinished: next == nil, nextSlot: next ?? 0, tableVersion: tableVersion)
         return found.compactMap(name(at:))
     }
 

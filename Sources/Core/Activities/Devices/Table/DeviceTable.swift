@@ -35,7 +35,7 @@ package final class DeviceTable {
     package static let devicesPerUserMax: Int = 64
     package static let tokensPerDeviceMax: Int = 32
 
-    let generation: Int
+    let tableVersion: Int
     private var entries: Slab<Device> = Slab(blank: Device())
     private var tokenEntries: Slab<Token> = Slab(blank: Token())
     private var byName: HashIndex = HashIndex()
@@ -69,7 +69,7 @@ package final class DeviceTable {
     /// Each producer's part of `load`, as far as it was registered on this node.
     private(set) var holdings: Holdings = Holdings()
 
-    init(generation: Int = 0) { self.generation = generation }
+    init(tableVersion: Int = 0) { self.tableVersion = tableVersion }
 
     /// The number of tokens.
     package var count: Int { byToken.count }

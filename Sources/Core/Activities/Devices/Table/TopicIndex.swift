@@ -4,12 +4,12 @@ import CarillonPrimitives
 package struct TopicCursor: Hashable, Sendable {
     package var isFinished: Bool = false
     package var nextSlot: Int = 0
-    var generation: Int = 0
+    var tableVersion: Int = 0
 
     package init() {}
 
-    init(isFinished: Bool, nextSlot: Int, generation: Int) {
-        (self.isFinished, self.nextSlot, self.generation) = (isFinished, nextSlot, generation)
+    init(isFinished: Bool, nextSlot: Int, tableVersion: Int) {
+        (self.isFinished, self.nextSlot, self.tableVersion) = (isFinished, nextSlot, tableVersion)
     }
 }
 
@@ -67,9 +67,9 @@ package struct SlotSet {
 
     mutating func insert(_ slot: Int) {
         if runs.isEmpty { runs = [[]] }
-        let (run, place) = position(of: slot)
-        guard place == runs[run].count || runs[run][place] != slot else { return }
-        runs[run].insert(Int32(slot), at: place)
+        let (run, offset) = position(of: slot)
+        guard offset == runs[run].count || runs[run][offset] != slot else { return }
+        runs[run].insert(Int32(slot), at: offset)
         count += 1
         guard runs[run].count == Self.runMax else { return }
         let (full, half) = (runs[run], Self.runMax / 2)
@@ -78,24 +78,24 @@ package struct SlotSet {
 
     mutating func remove(_ slot: Int) {
         guard count > 0 else { return }
-        let (run, place) = position(of: slot)
-        guard place < runs[run].count, runs[run][place] == slot else { return }
-        runs[run].remove(at: place)
+        let (run, offset) = position(of: slot)
+        guard offset < runs[run].count, runs[run][offset] == slot else { return }
+        runs[run].remove(at: offset)
         count -= 1
         if runs[run].isEmpty { runs.remove(at: run) }
     }
 
     func contains(_ slot: Int) -> Bool {
         guard count > 0 else { return false }
-        let (run, place) = position(of: slot)
-        return place < runs[run].count && runs[run][place] == slot
+        let (run, offset) = position(of: slot)
+        return offset < runs[run].count && runs[run][offset] == slot
     }
 
     /// The number of slots from `first` on.
     package func count(from first: Int) -> Int {
         guard count > 0, first > 0 else { return count }
-        let (run, place) = position(of: first)
-        return runs[run...].reduce(-place) { $0 + $1.count }
+        let (run, offset) = position(of: first)
+        return runs[run...].reduce(-offset) { $0 + $1.count }
     }
 
     /// The lowest slots from `first` on, and the one that follows them.
@@ -109,10 +109,10 @@ package struct SlotSet {
     ) {
         var tests: Int = tests
         guard count > 0 else { return ([], nil) }
-        let (run, place) = position(of: first)
+        let (run, offset) = position(of: first)
         var found: [Int] = []
         for index in run..<runs.count {
-            for slot in runs[index].dropFirst(index == run ? place : 0) {
+            for slot in runs[index].dropFirst(index == run ? offset : 0) {
                 guard found.count < most, tests > 0 else { return (found, Int(slot)) }
                 tests -= 1
                 if isWanted(Int(slot)) { found.append(Int(slot)) }
@@ -121,7 +121,7 @@ package struct SlotSet {
         return (found, nil)
     }
 
-    private func position(of slot: Int) -> (run: Int, place: Int) {
+    private func position(of slot: Int) -> (run: Int, offset: Int) {
         let run = bisect(runs.count - 1) { Int(runs[$0 + 1][0]) > slot }
         let slots = runs[run]
         return (run, bisect(slots.count) { Int(slots[$0]) >= slot })

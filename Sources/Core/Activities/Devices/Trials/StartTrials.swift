@@ -25,20 +25,20 @@ package struct StartTrials: Sendable {
     /// Tokens that were part of a mass refusal and have not been accepted since.
     private(set) var massRefused: Set<Destination> = []
 
-    private func hasPlaces(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
+    private func hasOpenWindow(_ now: Int64) -> Bool { window.size > 0 && now - leftAt < Self.idleMilliseconds }
 
     /// Whether answers are still expected. After `responseMilliseconds` they count as lost.
     private func hasAwaited(_ now: Int64) -> Bool { awaited > 0 && now - leftAt < Self.responseMilliseconds }
 
     /// Whether the refused tokens of one more start may be tried.
-    func isOpen(now: Int64) -> Bool { hasPlaces(now) || !hasAwaited(now) && now >= openAt }
+    func isOpen(now: Int64) -> Bool { hasOpenWindow(now) || !hasAwaited(now) && now >= openAt }
 
     /// Whether the next start for refused tokens should wait for the scouts' answers.
-    func isUndecided(now: Int64) -> Bool { !hasPlaces(now) && hasAwaited(now) }
+    func isUndecided(now: Int64) -> Bool { !hasOpenWindow(now) && hasAwaited(now) }
 
     /// Records that a trial is sent.
     mutating func leave(now: Int64) {
-        if !hasPlaces(now), !hasAwaited(now) {
+        if !hasOpenWindow(now), !hasAwaited(now) {
             window.resetSize()
             awaited = 0
         }

@@ -132,11 +132,11 @@ package struct TokenTrials: Sendable {
             nextAt = now + window.backOff()
         }
         (taken, refused) = (0, 0)
-        var places = window.size
-        while places > 0, let next = hopeful.removeFirst() {
+        var capacity = window.size
+        while capacity > 0, let next = hopeful.removeFirst() {
             guard waits(next.destination) else { continue }
             due.append(next.destination)
-            places -= 1
+            capacity -= 1
         }
         return due
     }

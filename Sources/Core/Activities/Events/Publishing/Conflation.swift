@@ -21,7 +21,7 @@ final class Conflation {
     func makeWay(_ keyState: KeyState, for next: PublishInput) -> KeyTimestamps.Rule {
         guard let old = keyState.newest else { return .next }
         var freed = next.waits(now) ? nil : endStanding(keyState)
-        let alertTimestamp = keyState.protected.flatMap { $0.yieldsPlace ? $0.unusedTimestamp : nil }
+        let alertTimestamp = keyState.protected.flatMap { $0.yieldsProtectedSlot ? $0.unusedTimestamp : nil }
         if let alert = keyState.protected, next.replacesAlert(alert, now) {
             freed = alertTimestamp
             if !alert.isReleased { context.outbox.counters.conflated += 1 }
@@ -49,7 +49,7 @@ final class Conflation {
     @discardableResult func endStanding(_ keyState: KeyState) -> Int64? {
         guard let standing = keyState.endStanding() else { return nil }
         // An important record or an alert keeps its place until it has reached its followers.
-        if standing.keepsPlace, keyState.isAwaited(standing) { return nil }
+        if standing.needsProtectedSlot, keyState.isAwaited(standing) { return nil }
         let unused = standing.unusedTimestamp
         settler.dropProtected(keyState)
         return unused

@@ -37,18 +37,18 @@ package struct StagedRows: Sendable {
             guard StoredTimeline(stored: value[...]) != nil else { return false }
             timelines.append((shard, stored))
         case .token:
-            guard let row = TokenRow(stored), let place = TokenRow.destination(key: key, apps: apps)
+            guard let row = TokenRow(stored), let address = TokenRow.destination(key: key, apps: apps)
             else { return false }
-            tokens.append((shard, place.moved(into: stored), row))
+            tokens.append((shard, address.moved(into: stored), row))
         case .behind:
-            guard let place = TokenRow.destination(key: key, apps: apps) else {
+            guard let address = TokenRow.destination(key: key, apps: apps) else {
                 return false
             }
             if let rejection = RejectionRecord(bytes: value) {
-                rejectionRecords[place] = rejection
+                rejectionRecords[address] = rejection
             } else {
-                behind.append((shard, place))
-                if let row = UnalertedRow(bytes: value) { unalerted[shard, default: [:]][place] = row }
+                behind.append((shard, address))
+                if let row = UnalertedRow(bytes: value) { unalerted[shard, default: [:]][address] = row }
             }
         default: return false
         }

@@ -25,10 +25,10 @@ package final class TokenLoader {
     package func readAhead(tokens rows: ArraySlice<RowContent>, of shard: UInt16) -> [RowContent] {
         rows.filter { row in
             guard let token = TokenRow(row), token.fault == nil,
-                let place = TokenRow.destination(key: row.key, apps: context.appIndex), tokens.active[place] == nil,
-                tokens.quarantine[place] == nil, let keyState = keyState(of: token, in: shard)
+                let address = TokenRow.destination(key: row.key, apps: context.appIndex), tokens.active[address] == nil,
+                tokens.quarantine[address] == nil, let keyState = keyState(of: token, in: shard)
             else { return true }
-            tokens.load(place.moved(into: row), token, to: keyState)
+            tokens.load(address.moved(into: row), token, to: keyState)
             return false
         }
     }

@@ -11,7 +11,7 @@ extension PushItem {
     ) {
         self.init(
             ticket: event.ticket, sequence: event.sequence, timestampSeconds: timestamp,
-            event: event.record.event, important: event.keepsPlace, quiet: false,
+            event: event.record.event, important: event.needsProtectedSlot, quiet: false,
             priority: event.record.priority,
             expirationSeconds: Self.expiration(of: event, keyState, timestamp, storedSeconds),
             expiresAtMilliseconds: event.record.expiresAtMilliseconds, payload: payload, layout: layout)

@@ -93,11 +93,11 @@ package final class StoredEvent {
     /// Whether it is a start, an end, or marked as important. These may use the reserve of the budgets.
     package var isImportant: Bool { record.important || record.event != .update }
     /// Whether a plain update may not conflate it away.
-    package var keepsPlace: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
+    package var needsProtectedSlot: Bool { isImportant && !isStart || record.flags.contains(.keepsAlert) }
     /// Whether only its alert earns it the second slot, which it then gives up to any record that needs it.
-    package var yieldsPlace: Bool { record.flags.contains(.keepsAlert) && !stands }
+    package var yieldsProtectedSlot: Bool { record.flags.contains(.keepsAlert) && !stands }
     /// Whether subscribers that it has not reached lose something if another owner has to finish it.
-    var isFragile: Bool { !isStart && (record.layout.hasAlert || keepsPlace) }
+    var isFragile: Bool { !isStart && (record.layout.hasAlert || needsProtectedSlot) }
     /// Whether it leaves only after an intent is stored, so that a record without one was never sent. That lets a
     /// later owner tell whether an event has expired unsent.
     package var needsIntent: Bool { isStart || record.layout.hasAlert || record.expiresAtMilliseconds != nil }

@@ -36,7 +36,7 @@ extension KeyState {
     /// Whether subscribers get nothing newer until their lanes have delivered the older record. A lane has only one
     /// place to wait in, so the newer record would replace it.
     func holdsBack(_ older: StoredEvent) -> Bool {
-        older.keepsPlace && !isApart(older) && !isEndedByNewest(older)
+        older.needsProtectedSlot && !isApart(older) && !isEndedByNewest(older)
     }
 
     /// The subscribers that a record is meant for.

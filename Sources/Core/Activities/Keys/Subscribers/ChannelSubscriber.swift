@@ -47,6 +47,6 @@ extension KeyState {
     /// For an activity with a channel. Plain updates and tokens that catch up must not use up a goal's budget.
     package func channelCharge(of turn: Turn) -> ChannelCharge {
         guard turn.releases else { return subscribers.channels.contains(where: \.isPending) ? .broadcast : .free }
-        return waiting?.keepsPlace == true ? .broadcast : .routineBroadcast
+        return waiting?.needsProtectedSlot == true ? .broadcast : .routineBroadcast
     }
 }

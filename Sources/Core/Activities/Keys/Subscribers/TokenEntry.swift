@@ -50,7 +50,8 @@ package final class TokenEntry: Subscriber {
     /// The row as the shard's table has it.
     package var stored: RowContent {
         RowContent(
-            kind: StoredKind.token.rawValue, storage: destination.storage, keyCount: destination.place.upperBound)
+            kind: StoredKind.token.rawValue, storage: destination.storage, keyCount: destination.addressRange.upperBound
+        )
     }
 
     /// Points into another copy of its row, so that its own can be freed. Any other row is ignored.
@@ -100,7 +101,7 @@ package final class TokenEntry: Subscriber {
     /// Reads the user and the device in place, for a pass over a whole audience.
     package var deviceParts: (user: ArraySlice<UInt8>, device: ArraySlice<UInt8>) {
         let bytes: [UInt8] = destination.storage.array
-        let activity: Range<Int> = bytes.field(at: destination.place.upperBound + 1)
+        let activity: Range<Int> = bytes.field(at: destination.addressRange.upperBound + 1)
         let user = bytes.field(at: activity.upperBound + MemoryLayout<UInt32>.size + MemoryLayout<Int64>.size)
         return (bytes[user], bytes[bytes.field(at: user.upperBound)])
     }

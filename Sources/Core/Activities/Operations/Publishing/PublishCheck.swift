@@ -127,6 +127,8 @@ final class PublishCheck {
         if isNext, cards.isStillEnding(keyState) {
             return Fault(.overloaded, "the previous instance is still ending; retry in a second")
         }
-        return keyState.lackOfPlace(for: event, beginsInstance: isNext, now: now).map { Fault(.overloaded, $0) }
+        return keyState.protectedSlotConflict(for: event, beginsInstance: isNext, now: now).map {
+            Fault(.overloaded, $0)
+        }
     }
 }

@@ -93,7 +93,7 @@ package final class Publisher {
             // Only an activity that has lost data can be behind its partition.
             guard isNext || instance == keyState.instance && !(isState && isFinal) else { return true }
             if isNext, cards.isStillEnding(keyState) { return false }
-            if isNext || isState, keyState.lackOfPlace(for: event, beginsInstance: isNext, now: now) != nil {
+            if isNext || isState, keyState.protectedSlotConflict(for: event, beginsInstance: isNext, now: now) != nil {
                 return !isNext && isReplaced
             }
         }

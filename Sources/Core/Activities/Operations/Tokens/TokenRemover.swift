@@ -33,7 +33,7 @@ package final class TokenRemover {
             return context.buffer.respondAfterWrites(
                 shard, input.origin, .unregistered(wasKnown: false, instance: 0, tokens: 0))
         }
-        let hasToken = !input.destination.place.isEmpty
+        let hasToken = !input.destination.addressRange.isEmpty
         guard hasToken || !input.user.isEmpty || !input.device.isEmpty else {
             return context.outbox.refuse(input.origin, .badField, "name a token, a user or a device", at: "token")
         }

@@ -98,7 +98,7 @@ package struct TokenRow: Hashable {
 extension Destination {
     /// The same token with its address in its row, whose key ends with it.
     package func moved(into row: RowContent) -> Destination {
-        Destination(kind: kind, app: app, address: row.keyCount - place.count..<row.keyCount, in: row.storage)
+        Destination(kind: kind, app: app, address: row.keyCount - addressRange.count..<row.keyCount, in: row.storage)
             .with(environment)
     }
 }

@@ -88,15 +88,15 @@ struct Gate: Sendable {
         let number = Int(shard)
         let last = queues[number].last
         let batch = last < 0 ? batch : max(batch, items[Int(last)].batch)
-        let place = take(Item(batch: batch, next: -1, effect: effect, second: second))
+        let index = take(Item(batch: batch, next: -1, effect: effect, second: second))
         if last < 0 {
-            queues[number].first = place
+            queues[number].first = index
             queues[number].position = waiting.count
             waiting.append(shard)
         } else {
-            items[Int(last)].next = place
+            items[Int(last)].next = index
         }
-        queues[number].last = place
+        queues[number].last = index
         changeCount(number, by: 1)
     }
 
@@ -105,17 +105,17 @@ struct Gate: Sendable {
             items.append(item)
             return Int32(truncatingIfNeeded: items.count - 1)
         }
-        let place = unused
-        unused = items[Int(place)].next
-        items[Int(place)] = item
-        return place
+        let index = unused
+        unused = items[Int(index)].next
+        items[Int(index)] = item
+        return index
     }
 
-    private mutating func release(_ place: Int32, _ number: Int) {
-        items[Int(place)].effect = nil
-        items[Int(place)].second = nil
-        items[Int(place)].next = unused
-        unused = place
+    private mutating func release(_ index: Int32, _ number: Int) {
+        items[Int(index)].effect = nil
+        items[Int(index)].second = nil
+        items[Int(index)].next = unused
+        unused = index
         changeCount(number, by: -1)
         // Free the memory of a burst once the pool is empty.
         guard count == 0, items.count > 4096 else { return }
@@ -132,17 +132,17 @@ struct Gate: Sendable {
         let number = Int(shard)
         resetLooks(number)
         while queues[number].first >= 0 {
-            let place = queues[number].first
-            guard items[Int(place)].batch <= batch else { return }
-            let next = items[Int(place)].next
-            if let effect = items[Int(place)].effect.take() {
-                if let second = items[Int(place)].second {
+            let index = queues[number].first
+            guard items[Int(index)].batch <= batch else { return }
+            let next = items[Int(index)].next
+            if let effect = items[Int(index)].effect.take() {
+                if let second = items[Int(index)].second {
                     seconds.append((effect, second))
                 } else {
                     effects.append(effect)
                 }
             }
-            release(place, number)
+            release(index, number)
             queues[number].first = next
         }
         closeQueue(number)
@@ -162,27 +162,27 @@ struct Gate: Sendable {
         for shard in waiting {
             let number = Int(shard)
             var former: Int32 = -1
-            var place = queues[number].first
-            while place >= 0 {
-                let next = items[Int(place)].next
-                if items[Int(place)].batch >= batch, let effect = items[Int(place)].effect, isChosen(effect) {
+            var index = queues[number].first
+            while index >= 0 {
+                let next = items[Int(index)].next
+                if items[Int(index)].batch >= batch, let effect = items[Int(index)].effect, isChosen(effect) {
                     taken.append(effect)
-                    unlink(place, after: former, number)
+                    unlink(index, after: former, number)
                 } else {
-                    former = place
+                    former = index
                 }
-                place = next
+                index = next
             }
         }
         for shard in waiting where queues[Int(shard)].first < 0 { closeQueue(Int(shard)) }
         return taken
     }
 
-    private mutating func unlink(_ place: Int32, after former: Int32, _ number: Int) {
-        let next = items[Int(place)].next
+    private mutating func unlink(_ index: Int32, after former: Int32, _ number: Int) {
+        let next = items[Int(index)].next
         if former < 0 { queues[number].first = next } else { items[Int(former)].next = next }
         if next < 0 { queues[number].last = former }
-        release(place, number)
+        release(index, number)
     }
 
     private mutating func closeQueue(_ number: Int) {

@@ -9,21 +9,21 @@ package final class OwnedShards {
     /// How often a shard was adopted or finished loading.
     package private(set) var openCount: Int = 0
     package private(set) var shardSeed: (UInt64, UInt64)
-    private var places = [ShardPlace](repeating: ShardPlace(), count: Int(Shard.registry) + 1)
+    private var states = [OwnedShardState](repeating: OwnedShardState(), count: Int(Shard.registry) + 1)
 
     init(seed: (UInt64, UInt64)) {
         shardSeed = seed
     }
 
     /// Shards that are served here, the registry among them.
-    package var shardCount: Int { places.count { $0.isOwned } }
+    package var shardCount: Int { states.count { $0.isOwned } }
 
-    package subscript(shard: UInt16) -> ShardPlace { places[Int(shard)] }
+    package subscript(shard: UInt16) -> OwnedShardState { states[Int(shard)] }
 
     /// Sets the seed that hashes keys to shards, for a node that started without the cluster's charter. Ignored once a
     /// shard is owned.
     package func setShardSeed(_ seed: (UInt64, UInt64)) {
-        guard !places.contains(where: \.isOwned) else { return }
+        guard !states.contains(where: \.isOwned) else { return }
         shardSeed = seed
     }
 
@@ -31,10 +31,10 @@ package final class OwnedShards {
     package func shard(of key: Key) -> UInt16 { Wire.shard(of: key, seed: shardSeed) }
 
     /// Whether the shard is served here.
-    package func owns(_ shard: UInt16) -> Bool { Int(shard) < places.count && places[Int(shard)].isOwned }
+    package func owns(_ shard: UInt16) -> Bool { Int(shard) < states.count && states[Int(shard)].isOwned }
 
     /// Whether nothing of the shard waits for copies.
-    package func isCommitted(_ shard: UInt16) -> Bool { places[Int(shard)].written <= places[Int(shard)].committed }
+    package func isCommitted(_ shard: UInt16) -> Bool { states[Int(shard)].written <= states[Int(shard)].committed }
 
     /// Whether a producer's `count` has reached its limit `most`. The limit assumes an even share of the shards, so it
     /// grows in proportion while this node also serves the shards of nodes that are down.
@@ -45,18 +45,18 @@ package final class OwnedShards {
     }
 
     /// Whether the shard is owned and all its rows are loaded.
-    package func serves(_ shard: UInt16) -> Bool { owns(shard) && !places[Int(shard)].isReadAhead }
+    package func serves(_ shard: UInt16) -> Bool { owns(shard) && !states[Int(shard)].isReadAhead }
 
     /// Takes ownership of a shard, or ends its read-ahead. Returns whether its rows are to be loaded.
     package func open(_ adoption: Adoption) -> Bool {
-        guard Int(adoption.shard) < places.count else { return false }
+        guard Int(adoption.shard) < states.count else { return false }
         openCount += 1
         guard !owns(adoption.shard) else {
-            defer { places[Int(adoption.shard)].isReadAhead = false }
-            return places[Int(adoption.shard)].isReadAhead
+            defer { states[Int(adoption.shard)].isReadAhead = false }
+            return states[Int(adoption.shard)].isReadAhead
         }
-        let earlier = places[Int(adoption.shard)].adoption
-        places[Int(adoption.shard)] = ShardPlace(
+        let earlier = states[Int(adoption.shard)].adoption
+        states[Int(adoption.shard)] = OwnedShardState(
             isOwned: true, epoch: adoption.epoch, replicaCount: adoption.replicaCount, adoption: earlier + 1)
         return true
     }
@@ -64,35 +64,35 @@ package final class OwnedShards {
     /// Goes on with a served shard in its next epoch, in which an acknowledged event has so many replicas.
     package func renew(_ shard: UInt16, epoch: UInt64, replicaCount: Int) {
         guard owns(shard) else { return }
-        (places[Int(shard)].epoch, places[Int(shard)].replicaCount) = (epoch, replicaCount)
+        (states[Int(shard)].epoch, states[Int(shard)].replicaCount) = (epoch, replicaCount)
     }
 
     /// Whether this run has acknowledged an event. One that is not committed is refused when its shard goes; its
     /// producer sends it again, and may get receipts for that.
     package func isAcknowledged(_ origin: UInt64?, _ firstBatch: UInt64, in shard: UInt16) -> Bool {
-        origin != nil && firstBatch <= places[Int(shard)].committed
+        origin != nil && firstBatch <= states[Int(shard)].committed
     }
 
     /// Whether the shard is served here and not paused.
-    package func releases(_ shard: UInt16) -> Bool { serves(shard) && !places[Int(shard)].isPaused }
+    package func releases(_ shard: UInt16) -> Bool { serves(shard) && !states[Int(shard)].isPaused }
 
-    package func beginReadAhead(of shard: UInt16) { places[Int(shard)].isReadAhead = true }
+    package func beginReadAhead(of shard: UInt16) { states[Int(shard)].isReadAhead = true }
 
-    package func pause(_ shard: UInt16) { places[Int(shard)].isPaused = true }
+    package func pause(_ shard: UInt16) { states[Int(shard)].isPaused = true }
 
-    package func close(_ shard: UInt16) { places[Int(shard)].isOwned = false }
+    package func close(_ shard: UInt16) { states[Int(shard)].isOwned = false }
 
-    package func noteWrite(to shard: UInt16, batch: UInt64) { places[Int(shard)].written = batch }
+    package func noteWrite(to shard: UInt16, batch: UInt64) { states[Int(shard)].written = batch }
 
-    func noteCommit(of shard: UInt16, upTo batch: UInt64) { places[Int(shard)].committed = batch }
+    func noteCommit(of shard: UInt16, upTo batch: UInt64) { states[Int(shard)].committed = batch }
 
-    package func notePutBack(in shard: UInt16, batch: UInt64) { places[Int(shard)].putBack = batch }
+    package func notePutBack(in shard: UInt16, batch: UInt64) { states[Int(shard)].putBack = batch }
 
     /// Remembers the deletion if the channel's shard is still loading.
     package func noteDeletedChannel(_ key: Key) {
         let shard = shard(of: key)
-        if owns(shard), !serves(shard) { places[Int(shard)].deletedChannels.append(key) }
+        if owns(shard), !serves(shard) { states[Int(shard)].deletedChannels.append(key) }
     }
 
-    package func takeDeletedChannel(of shard: UInt16) -> Key? { places[Int(shard)].deletedChannels.popLast() }
+    package func takeDeletedChannel(of shard: UInt16) -> Key? { states[Int(shard)].deletedChannels.popLast() }
 }

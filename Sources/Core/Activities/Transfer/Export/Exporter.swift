@@ -70,21 +70,21 @@ package struct Exporter {
 
     /// Returns false if the page is full before the item is complete.
     private func write(_ item: Item, to page: inout ExportPage, epoch: UInt64, _ visits: inout Int) -> Bool {
-        var place: ExportCursor.Position = page.next.position
-        defer { page.next.position = place }
-        if place.item != item.sortKey || place.epoch != epoch {
-            place = ExportCursor.Position()
-            (place.item, place.epoch, place.instance) = (item.sortKey, epoch, item.instance)
+        var progress: ExportCursor.Position = page.next.position
+        defer { page.next.position = progress }
+        if progress.item != item.sortKey || progress.epoch != epoch {
+            progress = ExportCursor.Position()
+            (progress.item, progress.epoch, progress.instance) = (item.sortKey, epoch, item.instance)
         }
-        for section in item.sections(place.instance) where section.id >= place.section {
-            if section.id > place.section || section.id == 0 && place.size == 0 {
-                (place.section, place.size, place.done) = (section.id, UInt32(clamping: section.count), 0)
+        for section in item.sections(progress.instance) where section.id >= progress.section {
+            if section.id > progress.section || section.id == 0 && progress.size == 0 {
+                (progress.section, progress.size, progress.done) = (section.id, UInt32(clamping: section.count), 0)
             }
-            while place.done < place.size {
+            while progress.done < progress.size {
                 guard !page.isFull, visits < Self.visitsMax else { return false }
-                let index = Int(section.isReadBackward ? place.size - 1 - place.done : place.done)
+                let index = Int(section.isReadBackward ? progress.size - 1 - progress.done : progress.done)
                 if index < section.count, let record = section.record(index) { page.append(record) }
-                place.done += 1
+                progress.done += 1
                 visits += 1
             }
         }

@@ -168,18 +168,18 @@ package final class KeyInspector {
         let used: [Subscriber] = keyState.tokens
         let started: StartList = cards.queries.starts(of: keyState)
         let total: Int = held.count + used.count + started.count
-        var place = min(max(0, first), total)
-        let end = min(total, place + Self.lookMax)
+        var index = min(max(0, first), total)
+        let end = min(total, index + Self.lookMax)
         var rows: [ActivityToken] = []
-        while place < end {
+        while index < end {
             var found: ActivityToken?
-            if place < held.count {
-                if let entry = events.tokens.quarantine[held[place]] { found = ActivityToken(held[place], entry.row) }
-            } else if place < held.count + used.count {
-                let destination = used[place - held.count].destination
+            if index < held.count {
+                if let entry = events.tokens.quarantine[held[index]] { found = ActivityToken(held[index], entry.row) }
+            } else if index < held.count + used.count {
+                let destination = used[index - held.count].destination
                 if let entry = events.tokens.active[destination] { found = ActivityToken(entry) }
             } else {
-                let start = started[place - held.count - used.count]
+                let start = started[index - held.count - used.count]
                 if events.tokens.reportedToken(of: start.name, instance: start.instance, keyState) == nil,
                     let token = registry.table.tokens(of: start.name).first
                 {
@@ -191,9 +191,9 @@ package final class KeyInspector {
                 if rows.count == count { break }
                 rows.append(found)
             }
-            place += 1
+            index += 1
         }
-        return (rows, place < total ? place : nil)
+        return (rows, index < total ? index : nil)
     }
 
     /// One key; nil when nothing is known of it here.

@@ -1,7 +1,7 @@
 import Wire
 
 /// What the core of an owner knows of one shard.
-package struct ShardPlace {
+package struct OwnedShardState {
     /// Whether it is served here.
     var isOwned = false
     /// True while it has only tokens that were read ahead of its adoption.

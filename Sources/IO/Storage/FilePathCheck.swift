@@ -3,7 +3,7 @@ import Codes
 
 /// Checks that an open file is still at its path. The kernel keeps accepting writes to a file that was deleted or whose
 /// volume was unmounted, and they are all lost when the process ends.
-struct FilePlace {
+struct FilePathCheck {
     private struct Identity: Equatable {
         let device: UInt64
         let number: UInt64

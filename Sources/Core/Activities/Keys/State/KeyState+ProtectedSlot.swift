@@ -3,9 +3,9 @@ import CarillonDelivery
 package import CarillonPrimitives
 import LiveActivity
 
-/// Which record keeps the place beside the newest.
+/// Which record keeps the slot beside the newest.
 extension KeyState {
-    /// How long a settled end keeps its place for tokens that registered late, in milliseconds. This is a safety bound,
+    /// How long a settled end keeps its slot for tokens that registered late, in milliseconds. This is a safety bound,
     /// so that no key is blocked for ever.
     private static let lateTokensMilliseconds: Int64 = 60_000
 
@@ -28,7 +28,7 @@ extension KeyState {
     /// The record that devices are to show now.
     package var current: StoredEvent? { standing ?? newest }
 
-    /// Whether the place is held by an end that may not yield it.
+    /// Whether the slot is held by an end that may not yield it.
     private func holdsEnd(now: Moment) -> Bool {
         guard let protected, protected.isEnd else { return false }
         return protected.isUnsent || protected.inLanes > 0 || isPendingForLateTokens(protected, now: now)
@@ -42,13 +42,13 @@ extension KeyState {
         return end.heldSubscribers > 0 && !hasEnded || pendingSubscribers.contains { next(for: $0, now: now) === end }
     }
 
-    /// Whether the record in the place has yet to be handed to a lane for some subscriber.
+    /// Whether the record in the slot has yet to be handed to a lane for some subscriber.
     private func holdsUnsent(now: Moment) -> Bool {
         guard let protected, !protected.isExpired(now: now) else { return false }
         return protected.isUnsent
     }
 
-    /// Whether the record in the place has reached one provider's subscribers, and waits only in the other's lanes. It
+    /// Whether the record in the slot has reached one provider's subscribers, and waits only in the other's lanes. It
     /// then gives way, so that a slow provider costs the other no event.
     private func waitsForOneProvider(now: Moment) -> Bool {
         guard let protected, !holdsUnsent(now: now) else { return false }
@@ -63,13 +63,13 @@ extension KeyState {
     /// What becomes of the newest record when another event arrives.
     package enum Fate {
         case replaced
-        /// The record moves to the place beside the newest until its subscribers have it.
+        /// The record moves to the slot beside the newest until its subscribers have it.
         case kept
-        /// The record moves to the place beside the newest until the new event is due.
+        /// The record moves to the slot beside the newest until the new event is due.
         case stands
     }
 
-    /// An important record and an end are kept. The older one keeps the place until lanes have it, but yields
+    /// An important record and an end are kept. The older one keeps the slot until lanes have it, but yields
     /// to an end, which keeps it until all its tokens have it. An alert is kept too, unless one of those has the slot
     /// or a newer alert arrives.
     package func fateOfNewest(before next: PublishInput, now: Moment) -> Fate {
@@ -78,20 +78,20 @@ extension KeyState {
         // Otherwise only a new instance can follow an end, so one that is scheduled for later is kept and sent early.
         guard old.isReleased || old.isDue(now: now) || old.isEnd else { return .replaced }
         let stands = next.waits(now) && old.record.event == .update && next.audience == nil
-        guard stands || old.keepsPlace && isAwaited(old) else { return .replaced }
-        if old.yieldsPlace, !stands,
+        guard stands || old.needsProtectedSlot && isAwaited(old) else { return .replaced }
+        if old.yieldsProtectedSlot, !stands,
             next.replacesAlert(old, now) || protected?.isImportant == true && !waitsForOneProvider(now: now)
         {
             return .replaced
         }
-        if let protected, !protected.yieldsPlace {
-            let takesPlace = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
-            guard takesPlace, !holdsEnd(now: now) else { return .replaced }
+        if let protected, !protected.yieldsProtectedSlot {
+            let takesSlot = old.isEnd || !holdsUnsent(now: now) && (stands || old.isUnsent)
+            guard takesSlot, !holdsEnd(now: now) else { return .replaced }
         }
         return stands ? .stands : .kept
     }
 
-    /// Moves the newest record to the empty place beside it.
+    /// Moves the newest record to the empty slot beside it.
     package func moveAside(stands: Bool) {
         guard let old = newest else { return }
         old.stands = stands
@@ -101,7 +101,7 @@ extension KeyState {
         protected = old
     }
 
-    /// Empties the place. Subscribers that its record held may get the newest now.
+    /// Empties the slot. Subscribers that its record held may get the newest now.
     package func clearProtected(now: Moment) {
         let held = heldCount > 0 ? protected : nil
         protected = nil
@@ -111,8 +111,8 @@ extension KeyState {
 
     /// Why an event has to be refused for now: accepting it would drop a record that must not be dropped, because the
     /// place is taken. Nil if there is no such reason.
-    package func lackOfPlace(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
-        guard let protected, !protected.yieldsPlace, let newest else { return nil }
+    package func protectedSlotConflict(for event: PublishInput, beginsInstance: Bool, now: Moment) -> String? {
+        guard let protected, !protected.yieldsProtectedSlot, let newest else { return nil }
         if beginsInstance {
             return holdsEnd(now: now) && isAwaited(newest) ? "the ends of two instances are still being sent" : nil
         }
@@ -132,7 +132,7 @@ extension PublishInput {
 
     /// Whether its alert takes the place of an older one. Lanes still send what they have of that.
     package func replacesAlert(_ older: StoredEvent, _ now: Moment) -> Bool {
-        keepsAlert && !waits(now) && older.yieldsPlace
+        keepsAlert && !waits(now) && older.yieldsProtectedSlot
     }
 
     /// Whether it is not to be sent yet.
