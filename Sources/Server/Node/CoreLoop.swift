@@ -49,7 +49,7 @@ actor CoreLoop {
         let book: Lock<ProducerBook>
         let members: Lock<ProducerBook>
         let store: Store
-        let apns: APNsService
+        let apns: ProviderService
         let rules: Lock<GatewaySettings>
         let core: NodeCore
         let mailboxes: Mailboxes

@@ -17,7 +17,7 @@ private struct Bench {
     let loop: ManagementLoop
     let watch: ManagementWatch
     let resolver: Resolver
-    let notices = Lock<[APNsNotice]>([])
+    let notices = Lock<[ProviderNotice]>([])
 
     init(
         names: [String] = ["localhost"], caOf other: TestApp? = nil, resolver: Resolver = Resolver(),

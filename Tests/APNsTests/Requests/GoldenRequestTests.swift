@@ -125,7 +125,7 @@ import Testing
                 turn.respond(request, body: #"{"channels":[]}"#)
             }
         }
-        let service = try APNsService(settings: app.settings(port: server.port))
+        let service = try ProviderService(settings: app.settings(port: server.port))
         service.start { _ in }
         #expect(try await service.manage(.list, app: 0) == .listed([]))
         var iterator = stream.makeAsyncIterator()

@@ -9,7 +9,7 @@ import Testing
 @testable import CarillonAPNs
 
 @Suite struct RefusalTests {
-    private func firstOutcome(status: Int, body: String) throws -> (LaneReport.Outcome?, [APNsNotice]) {
+    private func firstOutcome(status: Int, body: String) throws -> (LaneReport.Outcome?, [ProviderNotice]) {
         let bench = try ServiceBench { turn in
             for request in turn.requests { turn.respond(request, status, body: body) }
         }
@@ -139,7 +139,7 @@ import Testing
         var settings = app.settings(port: 1)
         settings.apps[0].keyFile = "/nowhere.p8"
         #expect(throws: Fault(.providerKeyMissing, "No such file or directory", at: "/nowhere.p8")) {
-            try APNsService(settings: settings)
+            try ProviderService(settings: settings)
         }
     }
 }

@@ -9,13 +9,13 @@ import Testing
 
 @testable import CarillonAPNs
 
-/// A whole `APNsService` in front of a scripted server.
+/// A whole `ProviderService` in front of a scripted server.
 struct ServiceBench {
     let app: TestApp
     let server: ScriptedServer
-    let service: APNsService
+    let service: ProviderService
     let reports = Lock<[LaneReport]>([])
-    let notices = Lock<[APNsNotice]>([])
+    let notices = Lock<[ProviderNotice]>([])
     private let dead: [DeadAddress]
 
     /// The server's name also has the addresses `deadHosts`, which come first.
@@ -34,7 +34,7 @@ struct ServiceBench {
         change(&settings)
         dead = try deadHosts.map { [server] in try DeadAddress($0, port: server.port) }
         let resolver = deadHosts.isEmpty ? Resolver() : .fixed(deadHosts + ["127.0.0.1"])
-        service = try APNsService(settings: settings, resolver: resolver) { [notices] notice in
+        service = try ProviderService(settings: settings, resolver: resolver) { [notices] notice in
             notices.withLock { $0.append(notice) }
         }
         service.start { [reports] batch in reports.withLock { $0 += batch } }

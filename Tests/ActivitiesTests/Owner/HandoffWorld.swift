@@ -242,7 +242,7 @@ struct HandoffWorld {
 
     private func respond(_ flight: Flight, _ status: UInt16, _ reason: String?) {
         let verdict = ResponseClassifier.classify(
-            .device, APNsResponse(status: status, reason: reason.map { Reason($0) }))
+            .device, ProviderResponse(status: status, reason: reason.map { Reason($0) }))
         lanes.answered(flight.id, verdict, now: driver.now)
     }
 

@@ -117,7 +117,7 @@ struct SubscriberWorld {
 
     private mutating func respond(_ id: SendID, _ status: UInt16, _ reason: String?, _ out: inout [LaneEffect]) {
         let verdict = ResponseClassifier.classify(
-            .device, APNsResponse(status: status, reason: reason.map { Reason($0) }))
+            .device, ProviderResponse(status: status, reason: reason.map { Reason($0) }))
         lanes.answered(id, verdict, now: driver.now)
         out += lanes.takeEffects()
     }

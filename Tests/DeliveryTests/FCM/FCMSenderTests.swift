@@ -9,7 +9,7 @@ import Testing
 private final class FCMWorld {
     let sender = Sender(lanes: .fcm(lanesMax: 100_000), timeoutMilliseconds: 10_000, seed: 1)
     let budget = UnlockedSendBudget(AdmissionSettings(), provider: .fcm)
-    var respond: (PushRequest) -> APNsResponse? = { _ in APNsResponse(status: 200) }
+    var respond: (PushRequest) -> ProviderResponse? = { _ in ProviderResponse(status: 200) }
     private(set) var sent: [(at: Int64, request: PushRequest)] = []
     private(set) var reports: [LaneReport] = []
     private(set) var time: Int64 = 0
@@ -106,10 +106,11 @@ private final class FCMWorld {
         let reasons = [(FCMClassifier.deviceQuota, 2), ("QUOTA_EXCEEDED", 2), (FCMClassifier.projectQuota, 1)]
         for (reason, expected) in reasons {
             let world = FCMWorld()
-            world.respond = { _ in APNsResponse(status: 429, reason: Reason(reason), retryAfterMilliseconds: 30_000) }
+            world.respond = { _ in ProviderResponse(status: 429, reason: Reason(reason), retryAfterMilliseconds: 30_000)
+            }
             world.offer(to: 1)
             world.run(for: 1_000)
-            world.respond = { _ in APNsResponse(status: 200) }
+            world.respond = { _ in ProviderResponse(status: 200) }
             world.offer(to: 2)
             world.run(for: 28_000)
             #expect(world.sent.count == expected)
@@ -132,7 +133,7 @@ private final class FCMWorld {
     @Test(arguments: [(1, [1, 1, 2]), (100, [1, 1, 1, 2])] as [(Int, [UInt64])])
     func aLostAlertIsRepeatedBeforeANewerState(losses: Int, expected: [UInt64]) {
         let world = FCMWorld()
-        world.respond = { [unowned world] _ in world.sent.count > losses ? APNsResponse(status: 200) : nil }
+        world.respond = { [unowned world] _ in world.sent.count > losses ? ProviderResponse(status: 200) : nil }
         world.offer(to: 1, important: true)
         world.run(for: 1_000)
         world.offer(to: 1)
@@ -159,7 +160,7 @@ private final class FCMWorld {
     }
 
     @Test func retriesWaitTenSecondsKeepTheAlertAndStopWithinAnHour() {
-        for response in [nil, APNsResponse(status: 503)] {
+        for response in [nil, ProviderResponse(status: 503)] {
             let world = FCMWorld()
             world.respond = { _ in response }
             world.offer(to: 1, important: true)

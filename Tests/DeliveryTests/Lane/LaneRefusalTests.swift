@@ -51,8 +51,8 @@ import Testing
     @Test func whatOneLoopAcceptsSpeaksForAll() {
         let late = moment(9_000)
         var (one, other) = (RefusalRecord(), RefusalRecord())
-        one.refuse(item(1), channel(1), APNsResponse(status: 413), moment(1_000))
-        other.refuse(item(1), channel(2), APNsResponse(status: 413), moment(5_000))
+        one.refuse(item(1), channel(1), ProviderResponse(status: 413), moment(1_000))
+        other.refuse(item(1), channel(2), ProviderResponse(status: 413), moment(5_000))
         let both = one.merged(with: other)
         #expect(both.streak?.isWide == true && both.refusedMilliseconds(now: 9_000, within: 60_000) == 8_000)
         other.accept(late)

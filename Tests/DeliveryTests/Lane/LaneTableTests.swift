@@ -231,7 +231,7 @@ struct LaneBench {
             sent.id,
             ResponseClassifier.classify(
                 .broadcast,
-                APNsResponse(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: 3_000)),
+                ProviderResponse(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: 3_000)),
             now: bench.now)
         bench.effects += bench.table.takeEffects()
         bench.offer(item(2))

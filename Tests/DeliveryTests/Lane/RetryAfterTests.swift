@@ -10,7 +10,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
-        let response = APNsResponse(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
+        let response = ProviderResponse(status: status, reason: Reason(reason), retryAfterMilliseconds: 1_800_000)
         bench.table.answered(
             sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)
         bench.effects += bench.table.takeEffects()
@@ -25,7 +25,7 @@ import Testing
         var bench = LaneBench()
         bench.offer(item(1))
         let sent = try bench.sent()
-        let response = APNsResponse(
+        let response = ProviderResponse(
             status: 503, reason: Reason("ServiceUnavailable"), retryAfterMilliseconds: 86_400_000)
         bench.table.answered(
             sent.id, ResponseClassifier.classify(.broadcast, response), now: bench.now)

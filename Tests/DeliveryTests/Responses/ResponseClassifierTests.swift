@@ -152,11 +152,12 @@ import Testing
     }
 
     @Test func particulars() {
-        let gone = APNsResponse(status: 410, reason: Reason("Unregistered"), sinceMilliseconds: 1_789_999_000_123)
+        let gone = ProviderResponse(status: 410, reason: Reason("Unregistered"), sinceMilliseconds: 1_789_999_000_123)
         #expect(
             ResponseClassifier.classify(.device, gone).reaction == .dropToken(sinceMilliseconds: 1_789_999_000_123))
         for (asked, believed) in [(5000, 5000), (-1, 0), (Int64.max, 3_600_000)] as [(Int64, Int64)] {
-            let response = APNsResponse(status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: asked)
+            let response = ProviderResponse(
+                status: 429, reason: Reason("TooManyRequests"), retryAfterMilliseconds: asked)
             #expect(ResponseClassifier.classify(.broadcast, response).reaction == .later(milliseconds: believed))
         }
     }

@@ -31,7 +31,7 @@ import Testing
     }
 
     private func accept(_ requests: [PushRequest]) {
-        for request in requests { sender.answered(request.id, APNsResponse(status: 200), now: moment(0)) }
+        for request in requests { sender.answered(request.id, ProviderResponse(status: 200), now: moment(0)) }
     }
 
     @Test func thePoolDoesNotGrowWhileResponsesKeepUp() {

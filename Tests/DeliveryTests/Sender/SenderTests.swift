@@ -21,15 +21,15 @@ import Testing
     @Test func aResponseEndsItsRequestOnce() throws {
         let departure = Departure(tokenSerial: 7, nanoseconds: 9)
         let request = try #require(dispatch(at: 0, with: departure).first)
-        #expect(sender.answered(request.id, APNsResponse(status: 200), now: moment(5))?.departure == departure)
-        #expect(sender.answered(request.id, APNsResponse(status: 200), now: moment(5)) == nil)
+        #expect(sender.answered(request.id, ProviderResponse(status: 200), now: moment(5))?.departure == departure)
+        #expect(sender.answered(request.id, ProviderResponse(status: 200), now: moment(5)) == nil)
         #expect(!sender.failed(request.id, mayHaveArrived: true, isCutOff: false, now: moment(5)))
         #expect(sender.takeReports().map(\.outcome) == [.accepted])
         #expect(sender.inFlight == 0 && sender.routes[0].pool.inUse == 0)
     }
 
     @Test func fewRequestsLeaveWhileAHugeAudienceArrives() throws {
-        sender.answered(try #require(dispatch(at: 0).first).id, APNsResponse(status: 200), now: moment(1))
+        sender.answered(try #require(dispatch(at: 0).first).id, ProviderResponse(status: 200), now: moment(1))
         var huge = item(1)
         huge.isHuge = true
         for number in 0..<10_000 {
@@ -66,7 +66,7 @@ import Testing
             sender.tick(now: moment(time))
             #expect(sender.takeEffects() == effects)
         }
-        sender.answered(request.id, APNsResponse(status: 200), now: moment(1_012))
+        sender.answered(request.id, ProviderResponse(status: 200), now: moment(1_012))
         #expect(sender.takeReports().map(\.outcome) == [.accepted])
     }
 

@@ -51,13 +51,13 @@ private final class BusySender {
 
     func accept(where isChosen: (PushRequest) -> Bool = { _ in true }) throws {
         inFlight.removeAll {
-            isChosen($0) && sender.answered($0.id, APNsResponse(status: 200), now: moment(time)) != nil
+            isChosen($0) && sender.answered($0.id, ProviderResponse(status: 200), now: moment(time)) != nil
         }
         try run()
     }
 
     func refuseCredentials() throws {
-        let refusal = APNsResponse(status: 403, reason: Reason("InvalidProviderToken"))
+        let refusal = ProviderResponse(status: 403, reason: Reason("InvalidProviderToken"))
         for request in inFlight.prefix(4) { sender.answered(request.id, refusal, now: moment(time)) }
         for request in inFlight.dropFirst(4) {
             sender.failed(request.id, mayHaveArrived: false, isCutOff: true, now: moment(time))

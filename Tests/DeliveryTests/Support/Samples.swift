@@ -31,7 +31,7 @@ func item(
 
 func verdict(_ status: UInt16, _ reason: String? = nil, _ operation: CarillonDelivery.Operation = .broadcast) -> Verdict
 {
-    ResponseClassifier.classify(operation, APNsResponse(status: status, reason: reason.map { Reason($0) }))
+    ResponseClassifier.classify(operation, ProviderResponse(status: status, reason: reason.map { Reason($0) }))
 }
 
 extension SplitMix64 {

@@ -101,7 +101,7 @@ struct SendingWorld {
         guard let request = flights.removeValue(forKey: id) else { return }
         switch reply {
         case .response(let status, let reason, let retryAfter):
-            let response = APNsResponse(
+            let response = ProviderResponse(
                 status: status, reason: reason.map { Reason($0) }, retryAfterMilliseconds: retryAfter)
             if status == 200 {
                 arrived[request.destination] = max(arrived[request.destination] ?? 0, request.item.sequence)

@@ -60,7 +60,7 @@ import Wire
         (settings.limits.dispatchQueue, settings.delivery.loops) = (2, 1)
         // The service is not started, so nothing empties its mailbox.
         let dispatcher = Dispatcher(
-            apns: try APNsService(settings: APNsSettings(settings)), reports: Mailbox(capacity: 1),
+            apns: try ProviderService(settings: APNsSettings(settings)), reports: Mailbox(capacity: 1),
             tasks: TaskThread(name: "tasks"), wakeup: Wakeup(), settings: settings)
         let item = PushItem(
             ticket: 7, sequence: 1, timestampSeconds: 0, event: .update, important: false, quiet: false, priority: 5,
@@ -81,7 +81,7 @@ import Wire
         let reloader = Reloader(
             settings: settings, schemas: schemas, nodeName: "n1",
             rules: Lock(GatewaySettings(settings, node: "n1", schemas)),
-            apns: try APNsService(settings: APNsSettings(settings)), log: world.logger,
+            apns: try ProviderService(settings: APNsSettings(settings)), log: world.logger,
             readSettings: { .success(LoadedSettings(settings: file.withLock { $0 })) })
         var applied: [UInt64] = []
         for (number, reader) in [reloader.beginReading(), reloader.beginReading()].reversed() {

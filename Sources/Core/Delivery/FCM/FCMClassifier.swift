@@ -15,23 +15,23 @@ package enum FCMClassifier {
     private static let quotaWaitMilliseconds: Int64 = 60_000
 
     /// The reason is FCM's own error code if there is one, and otherwise Google's general status.
-    package static func read(status: UInt16, body: [UInt8], retryAfterMilliseconds: Int64?) -> APNsResponse {
+    package static func read(status: UInt16, body: [UInt8], retryAfterMilliseconds: Int64?) -> ProviderResponse {
         let error: GoogleError = GoogleError(body)
         var reason: String? = error.code
         if status == 400, error.blamesToken { reason = invalidToken }
         if status == 429 { reason = error.blamesDevice ? deviceQuota : error.blamesProject ? projectQuota : reason }
-        return APNsResponse(
+        return ProviderResponse(
             status: status, reason: reason.map { Reason($0) },
             retryAfterMilliseconds: retryAfterMilliseconds ?? (status == 429 ? quotaWaitMilliseconds : nil))
     }
 
     /// FCM does not close connections over errors, so none is a burden.
-    package static func classify(_ response: APNsResponse) -> Verdict {
+    package static func classify(_ response: ProviderResponse) -> Verdict {
         let (reaction, pace): (Reaction, Verdict.Pace) = reaction(to: response)
         return Verdict(response: response, reaction: reaction, burden: .none, closesConnection: false, pace: pace)
     }
 
-    private static func reaction(to response: APNsResponse) -> (Reaction, Verdict.Pace) {
+    private static func reaction(to response: ProviderResponse) -> (Reaction, Verdict.Pace) {
         if (200..<300).contains(response.status) { return (.accepted, .never) }
         let reason: String = response.reason?.text ?? ""
         if reason == "UNREGISTERED" || reason == invalidToken || foreignTokenReasons.contains(reason) {

@@ -300,7 +300,7 @@ public final class LaneTable {
     }
 
     /// The destination is dead.
-    private func dropDeadDestination(_ lane: Lane, _ response: APNsResponse) {
+    private func dropDeadDestination(_ lane: Lane, _ response: ProviderResponse) {
         let outcome = LaneReport.Outcome.gone(
             status: response.status, reason: response.text, sinceMilliseconds: response.sinceMilliseconds)
         lane.finish(outcome, &reports)
@@ -315,7 +315,7 @@ public final class LaneTable {
         goOn(lane, again: false)
     }
 
-    private func refuse(_ lane: Lane, _ response: APNsResponse, _ now: Moment) {
+    private func refuse(_ lane: Lane, _ response: ProviderResponse, _ now: Moment) {
         noteRefused(lane, response, now)
         conclude(lane, .failed(status: response.status, reason: response.text))
     }
@@ -530,7 +530,7 @@ public final class LaneTable {
         outlet.index < outlets.count ? outlets[outlet.index].refusals : nil
     }
 
-    private func noteRefused(_ lane: Lane, _ response: APNsResponse, _ now: Moment) {
+    private func noteRefused(_ lane: Lane, _ response: ProviderResponse, _ now: Moment) {
         guard let item = lane.current?.item, !lane.key.isInOtherEnvironment else { return }
         let destination = lane.destination
         // The outlet exists, because the lane has sent a request.

@@ -32,7 +32,7 @@ public struct RefusalRecord: Hashable, Sendable {
         if streak != nil { streak = nil }
     }
 
-    mutating func refuse(_ item: PushItem, _ destination: Destination, _ response: APNsResponse, _ now: Moment) {
+    mutating func refuse(_ item: PushItem, _ destination: Destination, _ response: ProviderResponse, _ now: Moment) {
         let reason = response.text(now: now)
         guard var known = streak else {
             streak = Streak(

@@ -461,7 +461,7 @@ public final class ConnectionPool {
 
     /// APNs may report a bad certificate only in a GOAWAY (Docs/APNs.md 1.4), so its reason is classified too.
     private func considerGoAway(_ reason: Reason, _ now: Moment) {
-        let verdict = ResponseClassifier.classify(.device, APNsResponse(status: 400, reason: reason))
+        let verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: reason))
         guard case .configuration(.credentials) = verdict.reaction else { return }
         refuse(reason.text, now, atOnce: true)
     }
@@ -499,7 +499,7 @@ public final class ConnectionPool {
     }
 
     /// A request was not served, for which its connection may be to blame.
-    private func blame(_ at: Int, _ degradation: Degradation, _ response: APNsResponse?, _ now: Moment) {
+    private func blame(_ at: Int, _ degradation: Degradation, _ response: ProviderResponse?, _ now: Moment) {
         // A draining or closing connection needs no diagnosis.
         guard connections[at].isOpen else { return connections[at].health.end(now, settings) }
         connections[at].health.fail(degradation, now, settings)

@@ -9,13 +9,13 @@ public enum ResponseClassifier {
     public static let layoutMismatch = "LayoutMismatch"
 
     /// What `response` to `operation` calls for. Total: every status and every reason has a verdict.
-    public static func classify(_ operation: Operation, _ response: APNsResponse) -> Verdict {
+    public static func classify(_ operation: Operation, _ response: ProviderResponse) -> Verdict {
         if (200..<300).contains(response.status) { return verdict(response, .accepted, .none) }
         if let reason = response.reason, let known = byReason(operation, reason.text, response) { return known }
         return byStatus(operation, response)
     }
 
-    private static func byReason(_ operation: Operation, _ reason: String, _ response: APNsResponse) -> Verdict? {
+    private static func byReason(_ operation: Operation, _ reason: String, _ response: ProviderResponse) -> Verdict? {
         switch reason {
         // Apple documents ChannelNotRegistered for a channel that is already gone, but sends this.
         case "BadPath" where operation == .deleteChannel: channel(operation, response)
@@ -50,7 +50,7 @@ public enum ResponseClassifier {
         }
     }
 
-    private static func byStatus(_ operation: Operation, _ response: APNsResponse) -> Verdict {
+    private static func byStatus(_ operation: Operation, _ response: ProviderResponse) -> Verdict {
         switch response.status {
         case 401, 403: return verdict(response, .configuration(.topic), pace: .configuration)
         case 408, 425, 429: return later(response, .throttled)
@@ -65,23 +65,24 @@ public enum ResponseClassifier {
     }
 
     private static func verdict(
-        _ response: APNsResponse, _ reaction: Reaction, _ burden: Verdict.Burden = .error, closes: Bool = false,
+        _ response: ProviderResponse, _ reaction: Reaction, _ burden: Verdict.Burden = .error, closes: Bool = false,
         pace: Verdict.Pace = .never
     ) -> Verdict {
         Verdict(response: response, reaction: reaction, burden: burden, closesConnection: closes, pace: pace)
     }
 
-    private static func later(_ response: APNsResponse, _ pace: Verdict.Pace) -> Verdict {
+    private static func later(_ response: ProviderResponse, _ pace: Verdict.Pace) -> Verdict {
         verdict(response, .later(milliseconds: response.waitMilliseconds), .error, pace: pace)
     }
 
     /// Drops the token. If the request had no token, the response is treated as a bug of ours.
-    private static func token(_ operation: Operation, _ response: APNsResponse, _ burden: Verdict.Burden) -> Verdict {
+    private static func token(_ operation: Operation, _ response: ProviderResponse, _ burden: Verdict.Burden) -> Verdict
+    {
         guard operation.namesToken else { return verdict(response, .fix) }
         return verdict(response, .dropToken(sinceMilliseconds: response.sinceMilliseconds), burden)
     }
 
-    private static func channel(_ operation: Operation, _ response: APNsResponse) -> Verdict {
+    private static func channel(_ operation: Operation, _ response: ProviderResponse) -> Verdict {
         switch operation {
         case .deleteChannel: verdict(response, .accepted)
         case .broadcast, .readChannel: verdict(response, .channelGone)

@@ -57,7 +57,7 @@ public struct Verdict: Hashable, Sendable {
     }
 
     /// The response.
-    public var response: APNsResponse
+    public var response: ProviderResponse
     /// What to do.
     public var reaction: Reaction
     /// How much it counts against the connection.

@@ -3,7 +3,7 @@ import CarillonPrimitives
 /// What a sender does differently for each provider: the bodies of requests, and the meaning of responses.
 struct Dialect {
     /// The verdict for 200, computed once because nearly all answers are 200.
-    private static let accepted: Verdict = ResponseClassifier.classify(.device, APNsResponse(status: 200))
+    private static let accepted: Verdict = ResponseClassifier.classify(.device, ProviderResponse(status: 200))
 
     private let provider: PushProvider
     private var apnsBodies: BodyCache = BodyCache()
@@ -21,16 +21,16 @@ struct Dialect {
     /// Stands for the response to an item that cannot be rendered.
     var verdictWithoutBody: Verdict {
         let reason: String = provider == .apns ? ResponseClassifier.layoutMismatch : FCMClassifier.tooLarge
-        return verdict(on: APNsResponse(status: 400, reason: Reason(reason)), to: .device)
+        return verdict(on: ProviderResponse(status: 400, reason: Reason(reason)), to: .device)
     }
 
-    func verdict(on response: APNsResponse, to operation: Operation) -> Verdict {
+    func verdict(on response: ProviderResponse, to operation: Operation) -> Verdict {
         guard response.status != 200 else { return Self.accepted }
         return provider == .apns ? ResponseClassifier.classify(operation, response) : FCMClassifier.classify(response)
     }
 
     /// Draws from a 429 what concerns all of the app's requests.
-    static func slowDown(_ budget: inout AppBudget, after response: APNsResponse, to: Destination, _ now: Int64) {
+    static func slowDown(_ budget: inout AppBudget, after response: ProviderResponse, to: Destination, _ now: Int64) {
         switch response.reason?.text {
         case "TooManyProviderTokenUpdates", FCMClassifier.deviceQuota: break
         case FCMClassifier.projectQuota: budget.pause(until: now + (response.waitMilliseconds ?? 0))

@@ -295,7 +295,7 @@ public final class Sender {
     /// APNs has answered a request. Returns what the answer means and how the request left; nil if the request is not
     /// under way.
     @discardableResult
-    public func answered(_ id: FlightID, _ response: APNsResponse, now: Moment) -> (
+    public func answered(_ id: FlightID, _ response: ProviderResponse, now: Moment) -> (
         verdict: Verdict, departure: Departure
     )? {
         guard let flight = flights.remove(id) else { return nil }

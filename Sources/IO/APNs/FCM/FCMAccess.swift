@@ -62,7 +62,7 @@ struct FCMAccess: Sendable {
     }
 
     /// `Retry-After` may be a number of seconds or a date.
-    static func read(_ response: ClientResponse, nowMilliseconds: Int64) -> APNsResponse {
+    static func read(_ response: ClientResponse, nowMilliseconds: Int64) -> ProviderResponse {
         let wait: Int64? = response.headers["retry-after"].flatMap { text in
             ResponseReader.seconds(text).map { $0 * 1_000 }
                 ?? HTTPDate.seconds(text).map { max(0, $0 * 1_000 - nowMilliseconds) }

@@ -65,7 +65,7 @@ private final class FCMClient: ProviderClient {
         return request.map { connection.submit($0, tag: push.id.rawValue) } ?? false
     }
 
-    func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse {
+    func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse {
         FCMAccess.read(response, nowMilliseconds: now.wallMilliseconds)
     }
 

@@ -21,7 +21,7 @@ package struct FCMProbe {
     package var warning: Fault? { access.account.exposure }
 
     /// Gets an access token, and has FCM validate a message for a token that no phone has.
-    package func validate() throws(Fault) -> APNsResponse {
+    package func validate() throws(Fault) -> ProviderResponse {
         var request: ClientRequest = access.request(
             with: try access.fetchToken(timeoutMilliseconds: timeoutMilliseconds))
         request.body = Array(Self.message.utf8)

@@ -6,7 +6,7 @@ internal import Loops
 /// One app's way to FCM, over all loops.
 package struct FCMStatistics: Sendable {
     package let project: String
-    package var sending: APNsStatistics.App
+    package var sending: ProviderStatistics.App
     /// Why nothing can be sent, in words; nil while FCM accepts requests or none is made.
     package var failure: String?
 }
@@ -52,13 +52,15 @@ package final class FCMService: Sendable {
 
     init(
         _ settings: APNsSettings, fence: SendFence, resolver: Resolver,
-        onNotice: @escaping @Sendable (APNsNotice) -> Void
+        onNotice: @escaping @Sendable (ProviderNotice) -> Void
     ) throws(Fault) {
         let keys: Keys = try Keys(settings.android)
         (self.settings, self.fence, self.resolver, state) = (settings, fence, resolver, Lock(State(keys: keys)))
         budget = LockedSendBudget(perApp: APNsSettings(apps: []).appBudget, provider: .fcm)
         reporter = Reporter { notice in
-            if let fault = Self.reworded(notice.fault) { onNotice(APNsNotice(notice.level, fault, app: notice.app)) }
+            if let fault = Self.reworded(notice.fault) {
+                onNotice(ProviderNotice(notice.level, fault, app: notice.app))
+            }
         }
         noteExposures(keys)
     }
@@ -124,7 +126,8 @@ package final class FCMService: Sendable {
         let now: Int64 = Clock.bootMilliseconds()
         return contexts.compactMapValues { context in
             guard let source = context.source.withLock({ $0 }) else { return nil }
-            var app: APNsStatistics.App = APNsStatistics.App(sumOf: parts.filter { $0.index == context.index }, now)
+            var app: ProviderStatistics.App = ProviderStatistics.App(
+                sumOf: parts.filter { $0.index == context.index }, now)
             app.budget = budget.withBudget { $0.usage(of: context.index, now: now) }
             app.tokenAgeMilliseconds = source.ageMilliseconds
             return FCMStatistics(
@@ -167,7 +170,7 @@ package final class FCMService: Sendable {
         }
     }
 
-    private static func failure(of app: APNsStatistics.App, _ source: AccessTokenSource) -> String? {
+    private static func failure(of app: ProviderStatistics.App, _ source: AccessTokenSource) -> String? {
         if let fault = source.fault ?? app.connectFault {
             return [fault.place, fault.detail.isEmpty ? fault.code.slug : fault.detail].filter { !$0.isEmpty }.joined(
                 separator: ": ")

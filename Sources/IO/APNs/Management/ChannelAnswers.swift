@@ -37,7 +37,7 @@ extension ChannelJob {
 
     /// Whether a create may have been carried out although APNs reports an error. Apple does not say that a server
     /// which fails has done nothing. Only a 503 is taken so, because that server is not serving at all.
-    func mayHaveMadeChannel(despite response: APNsResponse) -> Bool {
+    func mayHaveMadeChannel(despite response: ProviderResponse) -> Bool {
         !isIdempotent && response.status >= 500 && response.status != 503
     }
 

@@ -157,7 +157,7 @@ final class ManagementSession {
 
     private func replace(_ reason: String, _ now: Moment) {
         trust.gaveUp(now.bootMilliseconds)
-        let replacement = APNsStatistics.Replacement(
+        let replacement = ProviderStatistics.Replacement(
             connection: connectionNumber, reason: reason, atMilliseconds: now.wallMilliseconds)
         for context in contexts { context.management.note(replacement) }
         let detail = "management connection \(connectionNumber): \(reason)"

@@ -16,13 +16,13 @@ final class ManagementWatch: Sendable {
     private static let recentMilliseconds: Int64 = 300_000
 
     private let state = Lock<Failure?>(nil)
-    private let replaced = Lock<(count: Int, last: APNsStatistics.Replacement?)>((count: 0, last: nil))
+    private let replaced = Lock<(count: Int, last: ProviderStatistics.Replacement?)>((count: 0, last: nil))
 
     /// How many management connections were replaced because they were sick, and the last of them.
-    var replacements: (count: Int, last: APNsStatistics.Replacement?) { replaced.withLock { $0 } }
+    var replacements: (count: Int, last: ProviderStatistics.Replacement?) { replaced.withLock { $0 } }
 
     /// A sick management connection was replaced.
-    func note(_ replacement: APNsStatistics.Replacement) {
+    func note(_ replacement: ProviderStatistics.Replacement) {
         replaced.withLock { known in
             known.count += 1
             known.last = replacement
@@ -51,10 +51,10 @@ final class ManagementWatch: Sendable {
     }
 
     /// The current trouble; nil after a success, or if no operation has failed recently.
-    func problem(bootMilliseconds now: Int64) -> APNsStatistics.Problem? {
+    func problem(bootMilliseconds now: Int64) -> ProviderStatistics.Problem? {
         state.withLock { $0 }.flatMap { failure in
             guard now - failure.last <= Self.recentMilliseconds else { return nil }
-            return APNsStatistics.Problem(milliseconds: max(0, now - failure.since), reason: failure.reason)
+            return ProviderStatistics.Problem(milliseconds: max(0, now - failure.since), reason: failure.reason)
         }
     }
 }

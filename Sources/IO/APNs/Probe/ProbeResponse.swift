@@ -6,7 +6,7 @@ internal import Loops
 /// What APNs responded to a request of `APNsProbe`.
 public struct ProbeResponse: Sendable {
     /// Status and reason.
-    public var response: APNsResponse
+    public var response: ProviderResponse
     /// The `apns-id` header.
     public var id: String?
     /// The `apns-unique-id` header, which only the sandbox sends.
@@ -20,7 +20,7 @@ public struct ProbeResponse: Sendable {
     public static var skewSecondsMin: Int64 { ClockSkew.skewSecondsMin }
 
     /// Creates a response without headers.
-    public init(response: APNsResponse) { self.response = response }
+    public init(response: ProviderResponse) { self.response = response }
 
     init(_ response: ClientResponse) {
         self.response = ResponseReader.read(response)

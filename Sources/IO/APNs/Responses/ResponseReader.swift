@@ -1,14 +1,14 @@
 internal import CarillonDelivery
 internal import CarillonHTTP2
 
-/// Converts an HTTP/2 response into the `APNsResponse` that Delivery classifies.
+/// Converts an HTTP/2 response into the `ProviderResponse` that Delivery classifies.
 enum ResponseReader {
     /// The response in `response`. A success has no body worth reading.
-    static func read(_ response: ClientResponse) -> APNsResponse {
+    static func read(_ response: ClientResponse) -> ProviderResponse {
         let status = UInt16(clamping: response.status)
-        if (200..<300).contains(response.status) { return APNsResponse(status: status) }
+        if (200..<300).contains(response.status) { return ProviderResponse(status: status) }
         let (reason, timestamp) = ResponseBody.reason(in: response.body)
-        return APNsResponse(
+        return ProviderResponse(
             status: status, reason: reason.map { Reason($0) },
             retryAfterMilliseconds: response.headers["retry-after"].flatMap { seconds($0) }.map { $0 * 1000 },
             sinceMilliseconds: timestamp)

@@ -57,7 +57,7 @@ final class APNsClient: ProviderClient {
             on: connection, tag: request.id.rawValue)
     }
 
-    func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse { ResponseReader.read(response) }
+    func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse { ResponseReader.read(response) }
 
     func note(_ verdict: Verdict, serial: UInt32, _ now: Moment) {
         if verdict.isAccepted { hasAccepted = true } else { context.judge(verdict, tokenSerial: serial, now) }

@@ -115,7 +115,7 @@ public struct APNsApp: Sendable, Hashable {
     var broadcastEndpoint: APNsEndpoint { broadcast ?? send }
 }
 
-/// Everything `APNsService` is told at its start.
+/// Everything `ProviderService` is told at its start.
 public struct APNsSettings: Sendable, Hashable {
     /// The apps; a `Destination.app` is an index into this list.
     public var apps: [APNsApp]
@@ -156,8 +156,8 @@ public struct APNsSettings: Sendable, Hashable {
     /// under load: the first after a pause leaves at once. 0 to 5000.
     public var coalescingMicroseconds: Int64 = 500
 
-    /// The end of the initial lease, in milliseconds since boot, until `APNsService.lease` is called: `Int64.max` if
-    /// leases are not used, 0 on a node that needs one.
+    /// The end of the initial lease, in milliseconds since boot, until `ProviderService.lease` is called: `Int64.max`
+    /// if leases are not used, 0 on a node that needs one.
     public var leasedUntilBootMilliseconds: Int64 = .max
     /// The rate limit of each app over all loops. The default is never reached.
     package var appBudget: Budget = Budget(capacity: .max, refillPerSecond: .max)

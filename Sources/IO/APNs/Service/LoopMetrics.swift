@@ -21,7 +21,7 @@ struct AppMetrics: Sendable {
     var latency = LatencyHistogram()
     private var refused: [Refusal: UInt64] = [:]
 
-    mutating func countRefusal(_ response: APNsResponse) {
+    mutating func countRefusal(_ response: ProviderResponse) {
         var refusal = Refusal(status: response.status, reason: response.reason?.text ?? "")
         if refused[refusal] == nil, refused.count >= Self.refusalsMax { refusal = Refusal(status: 0, reason: "other") }
         refused[refusal, default: 0] += 1
@@ -39,8 +39,8 @@ struct AppMetrics: Sendable {
     }
 
     /// The refusals by status and reason.
-    var refusals: [APNsStatistics.ResponseCount] {
-        refused.map { APNsStatistics.ResponseCount(status: $0.key.status, reason: $0.key.reason, count: $0.value) }
+    var refusals: [ProviderStatistics.ResponseCount] {
+        refused.map { ProviderStatistics.ResponseCount(status: $0.key.status, reason: $0.key.reason, count: $0.value) }
             .sorted { ($0.status, $0.reason) < ($1.status, $1.reason) }
     }
 }
@@ -51,9 +51,9 @@ struct LoopMetrics: Sendable {
         var index: UInt16
         var metrics: AppMetrics
         var pool: PoolCounters
-        var connections: [APNsStatistics.Connection]
+        var connections: [ProviderStatistics.Connection]
         var problem: PoolProblem?
-        var lastReplaced: APNsStatistics.Replacement?
+        var lastReplaced: ProviderStatistics.Replacement?
         var broadcasts = RefusalRecord()
         var pushes = RefusalRecord()
         var connectFault: Fault?

@@ -18,7 +18,7 @@ final class Origin {
     private(set) var heldUntilMilliseconds: Int64 = 0
     var metrics = AppMetrics()
     /// The last connection that was replaced because it was sick.
-    var lastReplaced: APNsStatistics.Replacement?
+    var lastReplaced: ProviderStatistics.Replacement?
     /// Why no connection could be opened since the last one that succeeded.
     var connectFault: Fault?
 

@@ -32,7 +32,7 @@ protocol ProviderClient: AnyObject {
     /// Returns false if the connection does not take the request.
     func submit(_ request: PushRequest, _ identifiers: RequestIdentifiers, on connection: ClientConnection) -> Bool
     /// Reads a response other than 200.
-    func read(_ response: ClientResponse, _ now: Moment) -> APNsResponse
+    func read(_ response: ClientResponse, _ now: Moment) -> ProviderResponse
     /// Draws from a response what concerns the credentials of that serial.
     func note(_ verdict: Verdict, serial: UInt32, _ now: Moment)
     /// Passes on the successes of a turn.

@@ -35,14 +35,14 @@ final class Reporter: Sendable {
     }
 
     private let state = Lock(State())
-    private let sink: @Sendable (APNsNotice) -> Void
+    private let sink: @Sendable (ProviderNotice) -> Void
 
     private let clock: @Sendable () -> Int64
 
     /// `clock` tells the milliseconds since boot.
     init(
         clock: @escaping @Sendable () -> Int64 = { Clock.bootMilliseconds() },
-        _ sink: @escaping @Sendable (APNsNotice) -> Void
+        _ sink: @escaping @Sendable (ProviderNotice) -> Void
     ) {
         self.clock = clock
         self.sink = sink
@@ -50,12 +50,13 @@ final class Reporter: Sendable {
 
     /// A reporter with its own state, whose errors are only warnings.
     func forOtherEnvironments() -> Reporter {
-        Reporter(clock: clock) { [sink] in sink(APNsNotice($0.level == .info ? .info : .warning, $0.fault, app: $0.app))
+        Reporter(clock: clock) { [sink] in
+            sink(ProviderNotice($0.level == .info ? .info : .warning, $0.fault, app: $0.app))
         }
     }
 
     /// Reports `fault`, unless its code is already raised for this topic and app.
-    func raise(_ topic: Topic, _ level: APNsNotice.Level, _ fault: Fault, app: UInt16?) {
+    func raise(_ topic: Topic, _ level: ProviderNotice.Level, _ fault: Fault, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)
         let now = clock()
         let isNews = state.withLock { state in
@@ -68,7 +69,7 @@ final class Reporter: Sendable {
             if topic.pauseMilliseconds > 0 { state.said[subject] = (fault.code, now) }
             return true
         }
-        if isNews { sink(APNsNotice(level, fault, app: app)) }
+        if isNews { sink(ProviderNotice(level, fault, app: app)) }
     }
 
     /// Clears an app's refusals after APNs accepted a request, so that a later refusal is reported again.
@@ -78,15 +79,15 @@ final class Reporter: Sendable {
     }
 
     /// Reports a fault without deduplication; for rare events.
-    func tell(_ level: APNsNotice.Level, _ fault: Fault, app: UInt16?) {
-        sink(APNsNotice(level, fault, app: app))
+    func tell(_ level: ProviderNotice.Level, _ fault: Fault, app: UInt16?) {
+        sink(ProviderNotice(level, fault, app: app))
     }
 
     /// Clears a topic and, if it was raised, reports `fault` as the notice of recovery.
     func clear(_ topic: Topic, saying fault: Fault?, app: UInt16?) {
         let subject = Subject(topic: topic, app: app)
         let changed = state.withLock { $0.raised.removeValue(forKey: subject) != nil }
-        if changed, let fault { sink(APNsNotice(.info, fault, app: app)) }
+        if changed, let fault { sink(ProviderNotice(.info, fault, app: app)) }
     }
 
     /// Compares a `Date` header with our clock. Cheap, but there is no need to call it for every answer.
@@ -95,11 +96,11 @@ final class Reporter: Sendable {
         let change = state.withLock { $0.skew.observe(serverSeconds: server, wallSeconds: wallMilliseconds / 1000) }
         switch change {
         case nil: break
-        case .agrees: sink(APNsNotice(.info, Fault(.clockAgrees)))
+        case .agrees: sink(ProviderNotice(.info, Fault(.clockAgrees)))
         case .skewed(let seconds):
             let side = seconds > 0 ? "behind" : "ahead"
             let detail = "the clock is \(abs(seconds)) s \(side) by the Date header"
-            sink(APNsNotice(.error, Fault(.clockSkew, detail)))
+            sink(ProviderNotice(.error, Fault(.clockSkew, detail)))
         }
     }
 

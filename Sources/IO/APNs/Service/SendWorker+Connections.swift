@@ -52,7 +52,7 @@ extension SendWorker {
             resolver.memory.note(origins[index].endpoint) { $0.noteNotServing(address, now: now) }
         }
         let reason = degradation.text + (response.map { " (\($0))" } ?? "")
-        origins[index].lastReplaced = APNsStatistics.Replacement(
+        origins[index].lastReplaced = ProviderStatistics.Replacement(
             connection: id.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         let host = origins[index].host
         let detail = "connection \(id.rawValue) for \(origins[index].client.subject): \(reason)"

@@ -38,7 +38,7 @@ extension SendWorker {
     }
 
     func answered(_ response: ClientResponse, _ origin: Origin) {
-        let reply = response.status == 200 ? APNsResponse(status: 200) : origin.client.read(response, now)
+        let reply = response.status == 200 ? ProviderResponse(status: 200) : origin.client.read(response, now)
         trace(response, reply)
         guard let (verdict, departure) = sender.answered(FlightID(rawValue: response.tag), reply, now: now) else {
             return
@@ -52,7 +52,7 @@ extension SendWorker {
         }
     }
 
-    private func trace(_ response: ClientResponse, _ reply: APNsResponse) {
+    private func trace(_ response: ClientResponse, _ reply: ProviderResponse) {
         guard let subject = sender.subject(of: FlightID(rawValue: response.tag)),
             sampler.keeps(subject, isAccepted: reply.status == 200)
         else { return }
@@ -78,7 +78,7 @@ extension SendWorker {
         let reason =
             "payloads of \(finding.lost) bytes or more time out while those up to \(finding.arrived) succeed: "
             + "the network drops large packets (MTU)"
-        origin.lastReplaced = APNsStatistics.Replacement(
+        origin.lastReplaced = ProviderStatistics.Replacement(
             connection: id.connection.rawValue, reason: reason, atMilliseconds: now.wallMilliseconds)
         origin.host.reporter.raise(
             .size, .warning, Fault(.apnsConnectionReplaced, reason, at: origin.endpoint.authority),

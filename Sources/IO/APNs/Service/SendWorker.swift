@@ -309,7 +309,7 @@ final class SendWorker {
             LoopMetrics.App(
                 index: origin.host.app, metrics: origin.metrics, pool: origin.pool.counters,
                 connections: origin.links.filter(\.isOpen).map {
-                    APNsStatistics.Connection(
+                    ProviderStatistics.Connection(
                         streamsInUse: $0.connection.openStreams,
                         streamsAllowed: origin.pool.allowed($0.id.connection) ?? 0)
                 }, problem: sender.problem(of: origin.route), lastReplaced: origin.lastReplaced,

@@ -22,7 +22,7 @@ enum AndroidDoctor {
         }
     }
 
-    private static func diagnosis(of response: APNsResponse, project: String) -> Diagnosis {
+    private static func diagnosis(of response: ProviderResponse, project: String) -> Diagnosis {
         let refusal: String = "FCM answers \(response.text) for project \(project)"
         switch FCMClassifier.classify(response).reaction {
         case .accepted, .dropToken, .fix:

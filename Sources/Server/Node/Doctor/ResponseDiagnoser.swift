@@ -90,7 +90,7 @@ struct ResponseDiagnoser {
         return result
     }
 
-    private func remedy(_ response: APNsResponse) -> String {
+    private func remedy(_ response: ProviderResponse) -> String {
         let (section, environment) = ("[app.\(app.name)]", app.environment.rawValue)
         return switch response.reason?.text {
         case _ where response.reason?.isBroadcastDisabled == true:

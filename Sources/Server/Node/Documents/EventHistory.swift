@@ -13,14 +13,14 @@ internal import Wire
 /// Feeds the in-memory histories behind traces, timelines and charts.
 final class EventHistory {
     private let core: NodeCore
-    private let apns: APNsService
+    private let apns: ProviderService
     private(set) var trace = EventTrace()
     private(set) var eventLog: EventLog = EventLog()
     private(set) var traffic: TrafficHistory = TrafficHistory()
     private(set) var sentStates = SentStates()
     private(set) var responseNanoseconds = LatencyHistogram()
 
-    init(core: NodeCore, apns: APNsService) {
+    init(core: NodeCore, apns: ProviderService) {
         self.core = core
         self.apns = apns
     }

@@ -163,7 +163,7 @@ struct StatusDocument {
     }
 
     /// Why the app's sends fail, what APNs has refused, and which connection was replaced last.
-    private func writeProblem(of app: APNsStatistics.App, _ json: inout JSONWriter) {
+    private func writeProblem(of app: ProviderStatistics.App, _ json: inout JSONWriter) {
         if let problem = app.problem { json.member("failing_reason", problem.reason) }
         Metrics.appRefusals.write(each: app.refused, &json) { response, json in
             json.count("status", response.status)

@@ -24,7 +24,7 @@ final class HealthMonitor {
     private let producers: ProducerListener
     private let mesh: MeshTransport
     private let store: Store
-    private let apns: APNsService
+    private let apns: ProviderService
     private let allowLists: [AllowList]
     private let log: Logger
     /// When the node restarted after moving an outdated data directory aside, in milliseconds since boot.
@@ -38,7 +38,7 @@ final class HealthMonitor {
 
     init(
         core: NodeCore, reloader: Reloader, producers: ProducerListener, mesh: MeshTransport, store: Store,
-        apns: APNsService, allowLists: [AllowList], log: Logger, begunAnewAt: Int64?
+        apns: ProviderService, allowLists: [AllowList], log: Logger, begunAnewAt: Int64?
     ) {
         self.core = core
         self.reloader = reloader
@@ -173,7 +173,7 @@ final class HealthMonitor {
         let channels = core.channelProblems(now: now)
         let keys = core.owner.status.keyCount
         let silent = core.owner.counters.startsByType.silent(now: now)
-        let statistics: APNsStatistics = apns.statistics()
+        let statistics: ProviderStatistics = apns.statistics()
         let sending = statistics.apps
         let exhausted = sending.indices.filter {
             sending[$0].budget.waiting > 0 || statistics.android[UInt16($0)]?.sending.budget.waiting ?? 0 > 0

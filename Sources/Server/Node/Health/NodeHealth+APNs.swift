@@ -45,7 +45,7 @@ extension NodeHealth {
     /// Whether `text` quotes an APNs reason that concerns the app's key, team or topic, and so not a single device.
     static func blamesCredentials(_ text: String) -> Bool {
         text.split { !$0.isLetter }.contains { word in
-            switch ResponseClassifier.classify(.device, APNsResponse(status: 400, reason: Reason(String(word))))
+            switch ResponseClassifier.classify(.device, ProviderResponse(status: 400, reason: Reason(String(word))))
                 .reaction
             {
             case .configuration, .signAgain: true

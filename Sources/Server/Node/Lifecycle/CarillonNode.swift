@@ -34,7 +34,7 @@ package final class CarillonNode: Sendable {
 
     let loop: CoreLoop
     let store: Store
-    let apns: APNsService
+    let apns: ProviderService
     let web: WebService?
     private let context: MessagingContext
     let authenticator: Authenticator?
@@ -46,7 +46,7 @@ package final class CarillonNode: Sendable {
     private var tasks: TaskThread { loop.handle.tasks }
 
     private init(
-        loop: CoreLoop, store: Store, apns: APNsService, web: WebService?, context: MessagingContext,
+        loop: CoreLoop, store: Store, apns: ProviderService, web: WebService?, context: MessagingContext,
         authenticator: Authenticator?, log: Logger, endpoint: String
     ) {
         self.loop = loop
@@ -82,7 +82,7 @@ package final class CarillonNode: Sendable {
         let phoneKeys = try PhoneKeys(settings, node: name)
         let rules = Lock(GatewaySettings(settings, node: name, schemas))
         log.noteProxy(settings)
-        let apns = try APNsService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
+        let apns = try ProviderService(settings: APNsSettings(settings)) { log.note($0, apps: rules.withLock(\.apps)) }
         let webhooks = try Webhooks(settings, log: log)
         try DataMigration.runAtStart(settings, node, log: log)
         let store = try Store.open(

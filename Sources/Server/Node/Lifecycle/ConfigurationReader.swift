@@ -11,7 +11,7 @@ struct ConfigurationReader: Sendable {
         let appsBefore: Int
         let change: SettingsChange
         let schemas: AppSchemas
-        let keys: APNsService.Keys
+        let keys: ProviderService.Keys
         let appFiles: StartFiles
         let phoneKeys: PhoneKeys
     }
@@ -20,11 +20,11 @@ struct ConfigurationReader: Sendable {
     private let nodeName: String
     private let startFiles: StartFiles
     private let filesBefore: StartFiles
-    private let apns: APNsService
+    private let apns: ProviderService
     private let readSettings: ReadSettings
 
     init(
-        running: Settings, nodeName: String, startFiles: StartFiles, filesBefore: StartFiles, apns: APNsService,
+        running: Settings, nodeName: String, startFiles: StartFiles, filesBefore: StartFiles, apns: ProviderService,
         readSettings: @escaping ReadSettings
     ) {
         self.running = running
@@ -69,14 +69,14 @@ struct ConfigurationReader: Sendable {
     }
 
     /// An app that moves to another environment keeps its loaded key, because its file may hold the next one.
-    private func readKeys(_ change: SettingsChange) throws(Fault) -> APNsService.Keys {
+    private func readKeys(_ change: SettingsChange) throws(Fault) -> ProviderService.Keys {
         // The keys that wait are checked all the same, because the node could not restart without them.
         for app in change.moving + change.moving.compactMap(change.settings.inOtherEnvironment) {
             _ = try ProviderKey.load(for: APNsApp(app, change.settings))
         }
         let kept = change.moving.compactMap { app in change.settings.apps.firstIndex { $0.name == app.name } }
         let read: APNsSettings = APNsSettings(change.settings)
-        var keys: APNsService.Keys = try apns.readKeys(
+        var keys: ProviderService.Keys = try apns.readKeys(
             read.apps, otherEnvironments: read.otherEnvironments, keeping: Set(kept))
         keys.fcm = try FCMService.Keys(read.android)
         return keys

@@ -40,7 +40,9 @@ package enum NodeCheck {
             attempt { () throws(Fault) in _ = try PhoneKeys(alone, node: name) }
             if SimulatorFiles.areMadeAtStart(alone) { continue }
             attempt { () throws(Fault) in
-                _ = try APNsService(settings: APNsSettings(alone)) { note in notes.withLock { $0.append(note.fault) } }
+                _ = try ProviderService(settings: APNsSettings(alone)) { note in
+                    notes.withLock { $0.append(note.fault) }
+                }
             }
         }
         if !settings.cluster.insecure {

@@ -18,12 +18,12 @@ final class Reloader {
     private(set) var configuration: ConfigurationState
     let nodeName: String
     private let log: Logger
-    private let apns: APNsService
+    private let apns: ProviderService
     /// The gateway's settings, shared with the web thread, which also lints payloads.
     private let rules: Lock<GatewaySettings>
 
     init(
-        settings: Settings, schemas: AppSchemas, nodeName: String, rules: Lock<GatewaySettings>, apns: APNsService,
+        settings: Settings, schemas: AppSchemas, nodeName: String, rules: Lock<GatewaySettings>, apns: ProviderService,
         log: Logger, readSettings: @escaping ReadSettings
     ) {
         self.settings = settings
@@ -52,7 +52,7 @@ final class Reloader {
     /// Returns false when the files must be read again, because another reload has numbered new apps meanwhile.
     func finishReading(
         _ number: UInt64, _ reading: ConfigurationReader.Reading?, _ report: ReloadReport,
-        apply: (APNsService.Keys) -> Void
+        apply: (ProviderService.Keys) -> Void
     ) -> Bool {
         guard number > configuration.readingTaken else { return true }
         if let reading, reading.appsBefore != settings.apps.count { return false }

@@ -287,7 +287,7 @@ extension StoreSettings {
 
 extension Logger {
     /// Logs a notice from the APNs or FCM client. An app whose key is only being checked is not in `apps` yet.
-    func note(_ notice: APNsNotice, apps: [String]) {
+    func note(_ notice: ProviderNotice, apps: [String]) {
         let app: String = notice.app.flatMap { apps.dropFirst(Int($0)).first } ?? ""
         let level: LogLevel =
             switch notice.level {

@@ -29,7 +29,7 @@ extension Metrics {
             },
         ])
 
-    static let androidRefusals: MetricSection<APNsStatistics.ResponseCount> = MetricSection(
+    static let androidRefusals: MetricSection<ProviderStatistics.ResponseCount> = MetricSection(
         [eachAndroidApp, MetricStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
             .counter("count", "Requests that FCM rejected with this status and reason.", metric: fcmResponses()) {

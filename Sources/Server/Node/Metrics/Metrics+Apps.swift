@@ -10,7 +10,7 @@ extension Metrics {
         Series("carillon_apns_requests_total", help: "APNs requests by response status and reason.", labels)
     }
 
-    static let apps = MetricSection<(name: String, environment: String, channels: Int, apns: APNsStatistics.App)>(
+    static let apps = MetricSection<(name: String, environment: String, channels: Int, apns: ProviderStatistics.App)>(
         [eachApp],
         [
             .gauge("channels", "Channels of the app.") { $0.channels },
@@ -53,11 +53,11 @@ extension Metrics {
             ) { replacements($0.apns) },
         ])
 
-    private static func replacements(_ app: APNsStatistics.App) -> [(String, Int)] {
+    private static func replacements(_ app: ProviderStatistics.App) -> [(String, Int)] {
         app.replaced.map { ($0.reason, $0.count) } + [("management", app.managementReplaced.count)]
     }
 
-    static let appRefusals = MetricSection<APNsStatistics.ResponseCount>(
+    static let appRefusals = MetricSection<ProviderStatistics.ResponseCount>(
         [eachApp, MetricStep(each: "refused", by: [("status", "status"), ("reason", "reason")])],
         [
             .counter("count", "Requests that APNs rejected with this status and reason.", metric: responses()) {

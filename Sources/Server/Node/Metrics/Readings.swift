@@ -44,7 +44,7 @@ struct Readings {
     let shards: ShardCounters
     let loop: LoopCounters
     let ackNanoseconds: LatencyHistogram
-    let apns: APNsStatistics
+    let apns: ProviderStatistics
     let store: StoreStatistics
     let lostLogLines: UInt64
 }

@@ -17,7 +17,7 @@ final class Dispatcher {
     /// Large audiences fill a mailbox only this far, so that a sending thread's turns stay short.
     private static let largeOffersMax: Int = 16_384
 
-    private let apns: APNsService
+    private let apns: ProviderService
     /// Where the sending threads post their results.
     let reports: Mailbox<[LaneReport]>
     private let tasks: TaskThread
@@ -37,7 +37,7 @@ final class Dispatcher {
     /// How often offers began to back up because a sending thread's mailbox was full.
     private(set) var queueFullCount: UInt64 = 0
 
-    init(apns: APNsService, reports: Mailbox<[LaneReport]>, tasks: TaskThread, wakeup: Wakeup, settings: Settings) {
+    init(apns: ProviderService, reports: Mailbox<[LaneReport]>, tasks: TaskThread, wakeup: Wakeup, settings: Settings) {
         self.apns = apns
         self.reports = reports
         self.tasks = tasks
@@ -59,9 +59,9 @@ final class Dispatcher {
     var budget: LockedSendBudget { apns.budget }
     var fcm: FCMService { apns.fcm }
 
-    func statistics() -> APNsStatistics { apns.statistics() }
+    func statistics() -> ProviderStatistics { apns.statistics() }
 
-    func use(_ settings: Settings, _ keys: APNsService.Keys) {
+    func use(_ settings: Settings, _ keys: ProviderService.Keys) {
         queueLimit = settings.limits.dispatchQueue
         apns.use(keys)
     }

@@ -43,7 +43,7 @@ struct APNsPage {
             \(verdict)
             \(connections)
             <div class="pair">
-            <section><h2>APNs responses</h2>\(APNsResponses(known).table)</section>
+            <section><h2>APNs responses</h2>\(ProviderResponses(known).table)</section>
             <div>\(channels)\(starts)</div>
             </div>
             \(fcm)
@@ -60,7 +60,7 @@ struct APNsPage {
         }
         guard !rows.isEmpty else { return "" }
         let table: HTML = .table([.text("App"), .number("Open"), .number("Waiting for quota")], rows)
-        let responses: HTML = .section("FCM responses", APNsResponses(known, on: .android).table)
+        let responses: HTML = .section("FCM responses", ProviderResponses(known, on: .android).table)
         return "<div class=\"pair\">\(responses)\(.section("FCM connections", table))</div>"
     }
 

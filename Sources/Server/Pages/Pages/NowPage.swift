@@ -135,9 +135,9 @@ struct NowPage {
     }
 
     private var answers: HTML {
-        let responses = APNsResponses(known)
+        let responses = ProviderResponses(known)
         let fcm: HTML =
-            known.platform() == .ios ? "" : .section("FCM responses", APNsResponses(known, on: .android).table)
+            known.platform() == .ios ? "" : .section("FCM responses", ProviderResponses(known, on: .android).table)
         return """
             <div><section><h2>APNs responses</h2>\(responses.table)
             <p class="after"><a href="/console/apns">\(known.platform().services) details</a></p></section>\(fcm)</div>

@@ -28,7 +28,7 @@ final class FCMLoop {
             if dice.chance(perMille: 3) {
                 sender.failed(id, mayHaveArrived: true, isCutOff: true, now: now)
             } else {
-                sender.answered(id, APNsResponse(status: 200), now: now)
+                sender.answered(id, ProviderResponse(status: 200), now: now)
             }
         }
         sender.tick(now: now)

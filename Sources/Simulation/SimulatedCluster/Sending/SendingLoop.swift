@@ -139,7 +139,7 @@ final class SendingLoop {
         if !stream.isWritten { outbox.removeAll { $0 == id } }
         let mayHaveArrived = stream.isWritten && !isRefused
         if mayHaveArrived, givesUp(stream.request) {
-            sender.answered(id, APNsResponse(status: 413), now: lease.corrected(now))
+            sender.answered(id, ProviderResponse(status: 413), now: lease.corrected(now))
         } else {
             sender.failed(id, mayHaveArrived: mayHaveArrived, isCutOff: isCutOff, now: lease.corrected(now))
         }

@@ -114,7 +114,7 @@ struct ManagementUnderWay: Sendable {
 /// An event on a connection to APNs, delivered to a node's sending loop.
 enum AppleNews: Sendable {
     case opened(LinkID)
-    case answered(FlightID, CarillonDelivery.APNsResponse)
+    case answered(FlightID, CarillonDelivery.ProviderResponse)
     case reset(FlightID, isRefused: Bool)
     case streams(LinkID, Int)
     case goAway(LinkID, reason: String?, unprocessed: [FlightID])

@@ -83,7 +83,7 @@ extension World {
             if response.status == 200 { noteAccepted(push) } else { noteRefused(push, response) }
             guard !push.losesResponse else { return }
             guard !push.isReset else { return reset(push) }
-            let read = APNsResponse(
+            let read = ProviderResponse(
                 status: UInt16(response.status), reason: response.reason.map { Reason($0) },
                 sinceMilliseconds: response.sinceMilliseconds)
             plan(.apple(node.index, run: run, .answered(push.id, read)), after: back)

@@ -63,7 +63,7 @@ private final class BatchClient {
     private static let layout = PayloadLayout(stampOffset: 20, stampLength: 10, stampInsertion: .replace)
 
     private let load: TransportBenchmark.Load
-    private let service: APNsService
+    private let service: ProviderService
     private let reports = Mailbox<[LaneReport]>(capacity: 1_000_000)
     private let poller = Poller()
     private let destinations: [Destination]
@@ -88,7 +88,7 @@ private final class BatchClient {
                 keyID: "ABC123DEFG", teamID: "DEF123GHIJ", send: endpoint, manage: endpoint,
                 caFile: directory + "/ca.pem", connections: load.connections, streamsPerConnection: load.streams)
         ])
-        service = try APNsService(settings: settings) { print("notice: \($0.fault)") }
+        service = try ProviderService(settings: settings) { print("notice: \($0.fault)") }
         poller.add(reports.wakeup.descriptor, tag: 0)
     }
 

@@ -2,7 +2,7 @@ internal import CarillonOverview
 internal import LiveActivity
 
 /// What APNs or FCM said to the requests of all nodes, by app and reason.
-struct APNsResponses {
+struct ProviderResponses {
     private struct Row {
         let app: String
         let reason: String

@@ -1,7 +1,7 @@
 public import CarillonPrimitives
 
 /// What came back for one request, already read from headers and body by the shell.
-public struct APNsResponse: Hashable, Sendable {
+public struct ProviderResponse: Hashable, Sendable {
     /// The HTTP status.
     public var status: UInt16
     /// `reason` of the body; nil when there was none or it could not be read.

@@ -10,7 +10,7 @@ internal import Loops
 ///
 /// Start it once, offer batches, stop it once. Threads: `apns-0`… send, `apns-manage` manages channels,
 /// those called `apns-resolver` resolve names; everything public may be called from any thread.
-public final class APNsService: Sendable {
+public final class ProviderService: Sendable {
     private enum Phase {
         case fresh
         case running
@@ -38,13 +38,15 @@ public final class APNsService: Sendable {
     /// `onNotice` gets what an operator should know, once per change of state, on any thread. Fails with the first
     /// thing that cannot work: `apns-settings-invalid`, a `provider-key-…` code, or `tls-settings`.
     public convenience init(
-        settings: APNsSettings, onNotice: @escaping @Sendable (APNsNotice) -> Void = { _ in }
+        settings: APNsSettings, onNotice: @escaping @Sendable (ProviderNotice) -> Void = { _ in }
     ) throws(Fault) {
-        let fallback = Resolver.Fallback(warn: { onNotice(APNsNotice(.warning, $0)) })
+        let fallback = Resolver.Fallback(warn: { onNotice(ProviderNotice(.warning, $0)) })
         try self.init(settings: settings, resolver: Resolver(fallback: fallback), onNotice: onNotice)
     }
 
-    init(settings: APNsSettings, resolver: Resolver, onNotice: @escaping @Sendable (APNsNotice) -> Void) throws(Fault) {
+    init(settings: APNsSettings, resolver: Resolver, onNotice: @escaping @Sendable (ProviderNotice) -> Void)
+        throws(Fault)
+    {
         self.settings = settings
         self.resolver = resolver
         reporter = Reporter(onNotice)
@@ -176,13 +178,13 @@ public final class APNsService: Sendable {
     }
 
     /// What was done so far.
-    public func statistics() -> APNsStatistics {
+    public func statistics() -> ProviderStatistics {
         let snapshots = loops.map { loop in loop.metrics.withLock { $0 } }
-        var statistics = APNsStatistics()
+        var statistics = ProviderStatistics()
         statistics.clockSkewSeconds = reporter.skewSeconds
         statistics.loops = allLoops.map { loop in
             let metrics: LoopMetrics = loop.metrics.withLock { $0 }
-            return APNsStatistics.Loop(
+            return ProviderStatistics.Loop(
                 offersWaiting: loop.offers.count, lanes: metrics.lanes, counters: metrics.counters)
         }
         statistics.android = fcm.statistics()
@@ -196,8 +198,9 @@ public final class APNsService: Sendable {
         return statistics
     }
 
-    private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, _ boot: Int64) -> APNsStatistics.App {
-        var app: APNsStatistics.App = APNsStatistics.App(sumOf: parts, boot)
+    private static func sum(_ parts: [LoopMetrics.App], _ context: AppContext, _ boot: Int64) -> ProviderStatistics.App
+    {
+        var app: ProviderStatistics.App = ProviderStatistics.App(sumOf: parts, boot)
         app.management = context.management.problem(bootMilliseconds: boot)
         app.managementReplaced = context.management.replacements
         (app.tokenAgeMilliseconds, app.tokensSigned) = context.tokens.metrics(bootMilliseconds: boot)

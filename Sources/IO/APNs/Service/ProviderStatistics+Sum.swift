@@ -3,9 +3,9 @@ internal import CarillonTelemetry
 internal import Codes
 
 /// Adds up what the sending loops have published about one app.
-extension APNsStatistics.App {
+extension ProviderStatistics.App {
     init(sumOf parts: [LoopMetrics.App], _ boot: Int64) {
-        var app = APNsStatistics.App()
+        var app = ProviderStatistics.App()
         var metrics = AppMetrics()
         for part in parts {
             metrics.merge(part.metrics)
@@ -26,7 +26,7 @@ extension APNsStatistics.App {
             if let problem = part.problem, problem.isRecent(bootMilliseconds: boot),
                 problem.milliseconds > app.problem?.milliseconds ?? .min
             {
-                app.problem = APNsStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
+                app.problem = ProviderStatistics.Problem(milliseconds: problem.milliseconds, reason: problem.reason)
             }
         }
         app.refusals = Self.refusals(parts, boot)
@@ -53,13 +53,13 @@ extension APNsStatistics.App {
     private static let refusalMilliseconds: Int64 = 1_000_000
 
     /// Non-nil if APNs refuses all of an app's broadcasts or all of its pushes, over all loops.
-    private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> APNsStatistics.Refusals? {
-        let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> APNsStatistics.Refusals? in
+    private static func refusals(_ parts: [LoopMetrics.App], _ boot: Int64) -> ProviderStatistics.Refusals? {
+        let found = [\LoopMetrics.App.broadcasts, \.pushes].compactMap { way -> ProviderStatistics.Refusals? in
             let record = parts.reduce(RefusalRecord()) { $0.merged(with: $1[keyPath: way]) }
             guard let streak = record.streak,
                 let time = record.refusedMilliseconds(now: boot, within: refusalMilliseconds)
             else { return nil }
-            return APNsStatistics.Refusals(milliseconds: time, reason: streak.reason, isWide: streak.isWide)
+            return ProviderStatistics.Refusals(milliseconds: time, reason: streak.reason, isWide: streak.isWide)
         }
         return found.max { ($0.isWide ? 1 : 0, $0.milliseconds) < ($1.isWide ? 1 : 0, $1.milliseconds) }
     }

@@ -2,7 +2,7 @@ public import CarillonDelivery
 public import Codes
 
 /// What the APNs side of a node did so far and has under way; at most a tenth of a second old.
-public struct APNsStatistics: Sendable {
+public struct ProviderStatistics: Sendable {
     /// One connection at the moment of the snapshot.
     public struct Connection: Sendable, Hashable {
         /// Requests under way.
