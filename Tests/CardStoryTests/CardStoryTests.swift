@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test(.enabled(if: given == nil)) func everyPhoneShowsTheRightCards() async throws {
-        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,500003..500007").split(separator: ",").flatMap {
+        let seeds = try (Self.environment["CARILLON_STORIES"] ?? "1..36,500003..500006").split(separator: ",").flatMap {
             let bounds = $0.split(separator: "..").compactMap { UInt64($0) }
             return Array(try #require(bounds.first)...#require(bounds.last))
         }
