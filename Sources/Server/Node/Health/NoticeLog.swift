@@ -32,7 +32,6 @@ final class NoticeLog {
 
     /// Writes what the core found worth logging.
     func note(_ notice: Notice) {
-        func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
         switch notice {
         case .feedback: break
         case .storeFailed(let batch):
@@ -44,6 +43,33 @@ final class NoticeLog {
         case .plansLost(let count):
             let text: LogValue = "list them with carillon activity list --status lost, and publish them again"
             log.warning("scheduled events lost", stage: .replicate, ["count": .count(count), "text": text])
+        case .channelCreated, .channelAdopted, .channelMayBeLeft, .channelLost, .channelReplaced, .channelFound,
+            .channelRestored, .channelsUnknown, .channelProblem:
+            noteChannel(notice)
+        case .tokenGone, .tokenQuarantined, .tokensDied, .tokensRevived: noteToken(notice)
+        case .startOverdue(let index, let waited):
+            log.warning(
+                "no update token after a start", stage: .settle, ["app": app(index), "waited_ms": .count(waited)])
+        case .startLimited(let index):
+            log.warning(
+                "start not sent: device limit reached", stage: .admit,
+                ["app": app(index), "starts_per_device_hour": .count(settings.limits.startsPerDeviceHour)])
+        case .refused(let index, let status, let reason, .fcm):
+            log.warning(
+                "event rejected by FCM", stage: .settle,
+                ["app": app(index), "fcm.status": .count(status), "fcm.reason": .string(reason)])
+        case .refused(let index, let status, let reason, .apns):
+            log.warning(
+                "event rejected by APNs", stage: .settle,
+                ["app": app(index), "apns.status": .count(status), "apns.reason": .string(reason)])
+        }
+    }
+
+    private func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
+
+    /// Writes what became of channels.
+    private func noteChannel(_ notice: Notice) {
+        switch notice {
         case .channelCreated(let index): log.notice("channel created", stage: .settle, ["app": app(index)])
         case .channelAdopted(let index): log.warning("channel adopted", stage: .settle, ["app": app(index)])
         case .channelMayBeLeft(let index):
@@ -75,28 +101,12 @@ final class NoticeLog {
         case .channelProblem(let index, let reason):
             log.warning(
                 "channel operation failed", stage: .dispatch, ["app": app(index), "apns.reason": .string(reason)])
-        case .tokenGone, .tokenQuarantined, .tokensDied, .tokensRevived: noteToken(notice)
-        case .startOverdue(let index, let waited):
-            log.warning(
-                "no update token after a start", stage: .settle, ["app": app(index), "waited_ms": .count(waited)])
-        case .startLimited(let index):
-            log.warning(
-                "start not sent: device limit reached", stage: .admit,
-                ["app": app(index), "starts_per_device_hour": .count(settings.limits.startsPerDeviceHour)])
-        case .refused(let index, let status, let reason, .fcm):
-            log.warning(
-                "event rejected by FCM", stage: .settle,
-                ["app": app(index), "fcm.status": .count(status), "fcm.reason": .string(reason)])
-        case .refused(let index, let status, let reason, .apns):
-            log.warning(
-                "event rejected by APNs", stage: .settle,
-                ["app": app(index), "apns.status": .count(status), "apns.reason": .string(reason)])
+        default: break
         }
     }
 
     /// Writes what became of tokens.
     private func noteToken(_ notice: Notice) {
-        func app(_ index: UInt16) -> LogValue { .string(settings.apps[Int(index)].name) }
         switch notice {
         case .tokenGone(let index, let status, let reason, .fcm):
             log.info(
