@@ -171,6 +171,19 @@ import Wire
         #expect(!site.arrived.contains { $0.has("state-5") })
     }
 
+    /// The cluster has come back empty, and the producer has gone on before the import.
+    @Test(arguments: [true, false], [EventKind.update, .end])
+    mutating func aPlainUpdateInANewClusterHidesNoPlan(hasTimeline: Bool, kind: EventKind) throws {
+        if hasTimeline { plan("t", at: [20]) } else { schedule(Stadium.event("planned", .end), at: 20) }
+        let lines: [[UInt8]] = try site.export()
+        site = Stadium()
+        advance(to: 10)
+        site.publish(Stadium.event("since", kind))
+        try restore(lines)
+        let expected: [String] = kind == .end ? [] : [hasTimeline ? "lost t~1" : "lost planned"]
+        #expect(named == expected)
+    }
+
     /// A node applies `--restored` to every shard that it adopts later.
     @Test mutating func aKeptStartStaysOpenOnARestoredNode() {
         schedule(Stadium.start(), at: 20)

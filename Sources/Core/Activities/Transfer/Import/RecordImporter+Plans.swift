@@ -40,9 +40,19 @@ extension RecordImporter {
         }
         // A key that the cluster has is skipped, even if its last event is older than the plan.
         let knownAt: Int64 = max(stored.acceptedAtMilliseconds, known.timeline?.acceptedAt ?? .min)
-        if knownAt < state.newest.acceptedAt { report.add(event, isLost: true) }
-        for entry in knownAt < timeline?.acceptedAt ?? .min ? missed + pending : [] { report.add(entry, isLost: true) }
+        let isUnaware: Bool = runsWithoutPlans(known, of: state)
+        if knownAt < state.newest.acceptedAt || isUnaware && event?.kind == .end { report.add(event, isLost: true) }
+        if knownAt < timeline?.acceptedAt ?? .min || isUnaware {
+            for entry in missed + pending { report.add(entry, isLost: true) }
+        }
         let stillLost: [PlanView] = (stored.isLost ? [stored.plan] : []) + (known.timeline?.lostPlans ?? [])
         for plan in stillLost where plan == event || missed.contains(plan) { report.add(plan, isLost: true) }
+    }
+
+    /// Whether the key runs on with no sign of having had the exported plans, as when its producer has kept updating it
+    /// in a cluster that came back empty. Plain updates replace neither a timeline nor a scheduled end.
+    private func runsWithoutPlans(_ known: KeyState, of state: TransferRecord.State) -> Bool {
+        known.timelineBytes == 0 && !known.hasEnded && known.instance <= state.newest.instance
+            && known.recent.find(id: state.newest.id) == nil
     }
 }
