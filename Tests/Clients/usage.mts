@@ -12,6 +12,7 @@ export async function use(score: Score, headers: Record<string, string | string[
   await carillon.update({ channel: "match/7" }, score, { revision: new Date() });
   await carillon.publish([events.end("match/7")]).catch((error) => error instanceof BatchError && error.errors.size);
   await carillon.registerDevices([{ device: "pixel", fcm_token: "token" }]);
+  (await carillon.listActivities({ status: "lost" })).activities[0]?.lost?.map((plan) => plan.due_at_ms);
   await carillon.update("match/7", score, { timeout_s: 2, instance: (await carillon.state("match/7"))?.instance });
   await verifyWebhook("secret", new ArrayBuffer(0), headers);
   const platforms: ("ios" | "android" | "" | undefined)[] = [

@@ -38,6 +38,7 @@ def use(carillon: Carillon) -> None:
     assert_type(verify_webhook("secret", b"", Message())["data"]["platform"], Literal["ios", "android"])
     timeline = [events.at(datetime.now(UTC), alert={"title": "Soon"}), events.at(datetime.now(UTC), Score(1), end=True)]
     carillon.update(Channel("match/7"), Score(0), timeline=timeline)
+    assert_type(carillon.list_activities(status="lost")["activities"][0]["lost"][0]["due_at_ms"], int)
     events.at(60, Score(1))  # type: ignore[arg-type]
     carillon.end("match/7", timeline=timeline)  # type: ignore[call-arg]
     carillon.update("match/7", Score(0), replace=True)  # type: ignore[call-arg]

@@ -21,6 +21,13 @@ class _ScheduledStart(TypedDict):
     recipient_count: int
 
 
+class _LostPlan(TypedDict):
+    kind: str
+    """start, update, end or timeline."""
+    id: str
+    due_at_ms: int
+
+
 class _ListedActivity(TypedDict):
     activity: str
     instance: int
@@ -33,6 +40,11 @@ class _ListedActivity(TypedDict):
     """The earliest 20."""
     ends_at_ms: NotRequired[int]
     """The time of a scheduled end."""
+    lost_count: NotRequired[int]
+    lost: NotRequired[list[_LostPlan]]
+    """The earliest 20 plans that a recovery or restore has dropped."""
+    is_channel: NotRequired[bool]
+    """Only the status `lost` lists channels."""
 
 
 class ActivityPage(TypedDict):

@@ -9,6 +9,12 @@ interface ScheduledStart {
   recipient_count: number;
 }
 
+interface LostPlan {
+  kind: "start" | "update" | "end" | "timeline";
+  id: string;
+  due_at_ms: number;
+}
+
 interface ListedActivity {
   activity: string;
   instance: number;
@@ -21,6 +27,11 @@ interface ListedActivity {
   scheduled: ScheduledStart[];
   /** The time of a scheduled end. */
   ends_at_ms?: number;
+  lost_count?: number;
+  /** The earliest 20 plans that a recovery or restore has dropped. */
+  lost?: LostPlan[];
+  /** Only the status `lost` lists channels. */
+  is_channel?: boolean;
 }
 
 export type ActivityFilter = {
