@@ -8,7 +8,7 @@ internal import Wire
 enum ActivityListCommand {
     private static let filters: [CommandOption] = [
         .text("prefix", "TEXT", "Only names that begin with this."),
-        .word("status", ActivityList.Status.allCases.map(\.rawValue), "Only activities with this status."),
+        .word("status", ActivityListing.Status.allCases.map(\.rawValue), "Only activities with this status."),
         .integer("limit", 1...1_000_000, "The most activities to list.").fallback("100"),
         .text("cursor", "CURSOR", "Continue a previous listing."),
     ]
@@ -28,9 +28,9 @@ enum ActivityListCommand {
             let limit: Int = invocation.integer("limit") ?? 100
             var (entries, cursor): ([ActivityList.Entry], String?) = ([], invocation.text("cursor"))
             repeat {
-                let page: ActivityList = try await client.activities(
+                let page: ActivityList = try await client.listActivities(
                     app: app, prefix: invocation.text("prefix") ?? "",
-                    status: invocation.text("status").flatMap(ActivityList.Status.init), cursor: cursor,
+                    status: invocation.text("status").flatMap(ActivityListing.Status.init), cursor: cursor,
                     limit: min(limit - entries.count, DeviceRequest.pageMax))
                 entries += page.activities
                 cursor = page.next

@@ -27,7 +27,7 @@ struct PlanList: Sendable {
         for app in apps {
             var cursor: String?
             repeat {
-                let page: ActivityList = try await client.activities(
+                let page: ActivityList = try await client.listActivities(
                     app: app, status: .lost, cursor: cursor, limit: DeviceRequest.pageMax)
                 for entry in page.activities { add(lostOf: entry, app: app) }
                 cursor = page.next

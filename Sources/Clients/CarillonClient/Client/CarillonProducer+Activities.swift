@@ -46,6 +46,13 @@ extension CarillonProducer {
     public func activities(
         app: String, prefix: String = "", status: ActivityList.Status? = nil, cursor: String? = nil, limit: Int = 100
     ) async throws(Refusal) -> ActivityList {
+        let wanted: ActivityListing.Status? = status.flatMap { ActivityListing.Status(rawValue: $0.rawValue) }
+        return try await listActivities(app: app, prefix: prefix, status: wanted, cursor: cursor, limit: limit)
+    }
+
+    package func listActivities(
+        app: String, prefix: String = "", status: ActivityListing.Status?, cursor: String?, limit: Int
+    ) async throws(Refusal) -> ActivityList {
         var listing: ActivityListing = ActivityListing(prefix: prefix, status: status, limit: limit)
         if let cursor {
             guard let place = ActivityListing.Cursor(cursor) else {

@@ -15,7 +15,7 @@ extension Route {
             .get, "/v1/apps/{app}/activities", "List activities with their scheduled starts", .command("activities"),
             query: [
                 .text("prefix", 200, "Only names that begin with this."),
-                .word("status", ActivityList.Status.allCases.map(\.rawValue), "Only activities with this status."),
+                .word("status", ActivityListing.Status.allCases.map(\.rawValue), "Only activities with this status."),
             ] + paging),
         operation("cards", "restart", "Quietly start the card of a user or device again", holder),
         operation("cards", "end", "End the card of a user or device", holder),

@@ -10,8 +10,6 @@ public struct ActivityList: Hashable, Sendable {
         case live
         /// Its latest instance has ended.
         case ended
-        /// A recovery or restore has dropped something that was scheduled for it, and it was not published again.
-        case lost
     }
 
     /// The latest instance of an activity.
@@ -20,7 +18,7 @@ public struct ActivityList: Hashable, Sendable {
         public let activity: String
         /// The instance number.
         public let instance: UInt32
-        /// A `Status`, or `none` if it has had no event but cancelled starts.
+        /// A `Status`; `lost` if `lostCount` is above 0; or `none` if it has had no event but cancelled starts.
         public let status: String
         /// When the latest event was stored, in milliseconds since 1970; 0 before the first.
         public package(set) var updatedAtMilliseconds: Int64 = 0

@@ -29,26 +29,31 @@ package struct ActivityListing: Hashable, Sendable {
         }
     }
 
+    /// The statuses of the protocol. `ActivityList.Status` is released, so a new case there would break switches.
+    package enum Status: String, CaseIterable, Sendable {
+        case scheduled, live, ended
+        /// A recovery or restore has dropped something that was scheduled for it, and it was not published again.
+        case lost
+    }
+
     /// A page ends once its entries have this size, so that it fits a document.
     package static let pageBytesMax: Int = 256 << 10
 
     package var prefix: String
-    package var status: ActivityList.Status?
+    package var status: Status?
     /// The first place that the page may have.
     package var cursor: Cursor
     package var limit: Int
     /// Set between nodes: the owner of this shard responds with an `ActivityListPart` for all its shards.
     package var partOf: UInt16?
 
-    package init(
-        prefix: String = "", status: ActivityList.Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100
-    ) {
+    package init(prefix: String = "", status: Status? = nil, cursor: Cursor = Cursor(shard: 0), limit: Int = 100) {
         (self.prefix, self.status, self.cursor, self.limit) = (prefix, status, cursor, limit)
     }
 
     init(_ header: inout HeaderReader) throws(WireFault) {
         prefix = try header.text("prefix", limit: Key.nameBytesMax)
-        status = try header.text("status").isEmpty ? nil : header.requireWord("status", ActivityList.Status.self)
+        status = try header.text("status").isEmpty ? nil : header.requireWord("status", Status.self)
         let text: String = try header.text("cursor")
         guard let cursor = text.isEmpty ? Cursor(shard: 0) : Cursor(text), cursor < .end else {
             throw header.fault("cursor", "must be the `next` of the previous page")

@@ -75,7 +75,7 @@ package final class ActivityLister {
         return all.count < Self.visitsPerRequest ? Dictionary(grouping: all, by: \.shard) : nil
     }
 
-    private func status(of keyState: KeyState) -> ActivityList.Status? {
+    private func status(of keyState: KeyState) -> ActivityListing.Status? {
         guard let newest = keyState.newest else { return nil }
         if newest.isEnd, newest.isDue(now: context.now) { return .ended }
         let isScheduled: Bool = cards.hasScheduledStart(keyState)
@@ -87,7 +87,7 @@ package final class ActivityLister {
 
     private func entry(of keyState: KeyState) -> ActivityList.Entry {
         let lost: [PlanView] = cards.lostPlans(of: keyState)
-        let status: ActivityList.Status? = lost.isEmpty ? status(of: keyState) : .lost
+        let status: ActivityListing.Status? = lost.isEmpty ? status(of: keyState) : .lost
         var entry: ActivityList.Entry = ActivityList.Entry(
             activity: keyState.key.name, instance: keyState.instance, status: status?.rawValue ?? "none")
         (entry.lost, entry.lostCount) = (Array(lost.prefix(PlanView.listedMax)), lost.count)
