@@ -40,9 +40,7 @@ final class NoticeLog {
             log.error(
                 "stored row skipped", stage: .replicate,
                 ["shard": .count(shard), "code": .string(fault.code.id), "error": .text(fault)])
-        case .plansLost(let count):
-            let text: LogValue = "list them with carillon activity list --status lost, and publish them again"
-            log.warning("scheduled events lost", stage: .replicate, ["count": .count(count), "text": text])
+        case .plansLost(let count): noteLostPlans(count)
         case .channelCreated, .channelAdopted, .channelMayBeLeft, .channelLost, .channelReplaced, .channelFound,
             .channelRestored, .channelsUnknown, .channelProblem:
             noteChannel(notice)
@@ -103,6 +101,11 @@ final class NoticeLog {
                 "channel operation failed", stage: .dispatch, ["app": app(index), "apns.reason": .string(reason)])
         default: break
         }
+    }
+
+    private func noteLostPlans(_ count: Int) {
+        let text: LogValue = "list them with carillon activity list --status lost, and publish them again"
+        log.warning("scheduled events lost", stage: .replicate, ["count": .count(count), "text": text])
     }
 
     /// Writes what became of tokens.
