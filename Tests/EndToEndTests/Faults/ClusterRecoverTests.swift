@@ -12,7 +12,7 @@ extension EndToEnd {
         private func run(_ cluster: LocalCluster, _ arguments: [String]) throws -> CommandRun {
             try CommandRun(
                 arguments + ["--config", cluster.configuration], directory: cluster.directory,
-                environment: cluster.variables)
+                environment: cluster.variables, withinMilliseconds: 150_000)
         }
 
         private func isHealthy(_ cluster: LocalCluster) throws -> Bool {
