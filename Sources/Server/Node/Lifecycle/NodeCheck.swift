@@ -40,9 +40,7 @@ package enum NodeCheck {
             attempt { () throws(Fault) in _ = try PhoneKeys(alone, node: name) }
             if SimulatorFiles.areMadeAtStart(alone) { continue }
             attempt { () throws(Fault) in
-                _ = try ProviderService(settings: APNsSettings(alone)) { note in
-                    notes.withLock { $0.append(note.fault) }
-                }
+                _ = try ProviderService(settings: APNsSettings(alone)) { it in notes.withLock { $0.append(it.fault) } }
             }
         }
         if !settings.cluster.insecure {
