@@ -175,7 +175,9 @@ public struct APNsSettings: Sendable, Hashable {
         check((1...64).contains(loops), "loops", "must be 1 to 64")
         check((100...600_000).contains(requestTimeoutMilliseconds), "requestTimeoutMilliseconds", "100 to 600000")
         check((100...600_000).contains(connectTimeoutMilliseconds), "connectTimeoutMilliseconds", "100 to 600000")
-        check((100...600_000).contains(firstConnectTimeoutMilliseconds), "connectPatienceMilliseconds", "100 to 600000")
+        check(
+            (100...600_000).contains(firstConnectTimeoutMilliseconds), "firstConnectTimeoutMilliseconds",
+            "100 to 600000")
         check((100...3_600_000).contains(pingAfterIdleMilliseconds), "pingAfterIdleMilliseconds", "100 to 3600000")
         check((1...3_600_000).contains(quietAfterMilliseconds), "quietAfterMilliseconds", "1 to 3600000")
         check((100...600_000).contains(pingAfterSilenceMilliseconds), "pingAfterSilenceMilliseconds", "100 to 600000")
