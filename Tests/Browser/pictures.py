@@ -35,6 +35,17 @@ def play(bench):
     bench.control("set-phone", phone=cleo, online=False)
 
 
+def lose_a_card(bench):
+    """Dara's order is on her Lock Screen, but she has swiped the match away."""
+    dara = bench.add_phone("dara", topics=["team.red"])
+    bench.send("order/1043", "start", {"step": "Baking"}, "user=dara")
+    bench.expect(dara, "status", ["active", "active"])
+    bench.control("use-phone", phone=dara, action="open")
+    bench.settle(dara)
+    bench.control("use-phone", phone=dara, action="swipe", activity="match/7")
+    bench.settle(dara)
+
+
 def keep_busy(bench, seconds):
     """Three more matches with a few fans, so that the charts have something to show."""
     for number in range(3):
@@ -60,6 +71,10 @@ with PhoneBench(Path(sys.argv[1])) as bench, sync_playwright() as playwright:
     box = page.locator(".handsets").bounding_box()
     clip = {"x": 0, "y": box["y"] - 24, "width": 1120, "height": box["height"] + 48}
     page.screenshot(path=IMAGES / "phones.png", clip=clip)
+    lose_a_card(bench)
+    page.set_viewport_size({"width": 1120, "height": 600})
+    page.goto(bench.url + "/console/why?phone=dara")
+    page.screenshot(path=IMAGES / "why.png", full_page=True)
     page.goto("about:blank")
     keep_busy(bench, 90)
     page.set_viewport_size({"width": 1440, "height": 800})
