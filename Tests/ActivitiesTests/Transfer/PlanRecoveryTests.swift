@@ -158,6 +158,22 @@ import Wire
         #expect(site.arrived.isEmpty && lost == ["timeline t~1"])
     }
 
+    /// The owner handles the second and third entry one by one or at once, and neither reaches APNs.
+    @Test(arguments: Disaster.allCases, [[4, 5], [5]] as [[Int64]])
+    mutating func anEntryThatGaveWayToAnUnsentOneIsNamed(disaster: Disaster, turns: [Int64]) throws {
+        register("0a")
+        plan("t", at: [2, 4, 5, 20])
+        advance(to: 2)
+        for minute in turns {
+            site.wait(Self.time(minute) - site.driver.now.wallMilliseconds)
+            site.send(.report([]))
+            site.inLanes = []
+        }
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty && lost == ["timeline t~2", "timeline t~3"])
+        if disaster == .backup { #expect(named == ["lost t~2", "lost t~3", "revived t~4"]) }
+    }
+
     @Test(arguments: [[], [20]] as [[Int64]])
     mutating func aChangedTimelineStandsAgainstAnOlderFile(minutes: [Int64]) throws {
         register("0a")
@@ -213,6 +229,17 @@ import Wire
         #expect(site.arrived.isEmpty && named.isEmpty && lost.isEmpty)
         advance(to: 20)
         #expect(site.started == (change == "cancelled" ? [] : ["aa", "bb"]))
+    }
+
+    @Test mutating func aRepeatedBatchNamesOnlyItsLostPlans() throws {
+        plan("t", at: [5, 20])
+        let lines: [[UInt8]] = try site.export()
+        site = Stadium()
+        advance(to: 10)
+        try restore(lines)
+        #expect(named == ["lost t~1", "revived t~2"])
+        try restore(lines)
+        #expect(named == ["lost t~1"])
     }
 
     @Test mutating func aStartIsLostUntilAnInterruptedImportIsRepeated() throws {

@@ -133,9 +133,11 @@ package final class KeyRecovery {
     }
 
     private func missEntries(of keyState: KeyState, before cutoff: Int64) {
-        guard var timeline = keyState.timeline else { return }
-        let unsent: [[UInt8]] = [keyState.protected, keyState.newest].compactMap(\.self)
+        guard var timeline = keyState.timeline, let newest = keyState.newest else { return }
+        let pending: [[UInt8]] = [keyState.protected, keyState.newest].compactMap(\.self)
             .filter { keyState.recent.isPending($0.sequence) }.map(\.record.eventID)
+        let unsent: [[UInt8]] = timeline.unsentEntries(
+            pending: pending, newest: newest.record.eventID, recent: keyState.recent)
         timeline.missEntries(dueBy: min(cutoff, now.wallMilliseconds), unsent: unsent, now: now.wallMilliseconds)
         timelines.set(timeline, of: keyState)
     }

@@ -1,5 +1,6 @@
 import CarillonActivityTypes
 import CarillonCards
+import CarillonEvents
 import CarillonKeys
 import CarillonPrimitives
 import Wire
@@ -18,9 +19,10 @@ extension RecordImporter {
     }
 
     /// Unless the import resumes, it lacks the entries that have fallen due.
-    func importedTimeline(of state: TransferRecord.State) -> StoredTimeline? {
+    func importedTimeline(of state: TransferRecord.State, recent: RecentEvents) -> StoredTimeline? {
         guard var timeline = state.timeline, !options.resumes else { return state.timeline }
-        let unsent: [[UInt8]] = [state.previous, state.newest].compactMap { $0?.outcome == "accepted" ? $0?.id : nil }
+        let pending: [[UInt8]] = [state.previous, state.newest].compactMap { $0?.outcome == "accepted" ? $0?.id : nil }
+        let unsent: [[UInt8]] = timeline.unsentEntries(pending: pending, newest: state.newest.id, recent: recent)
         timeline.missEntries(dueBy: now.wallMilliseconds, unsent: unsent, now: now.wallMilliseconds)
         return timeline
     }

@@ -87,7 +87,8 @@ struct RecordImporter {
         let imported: [ImportedEvent] = try importedEvents(of: state)
         let (newest, recent) = (imported[imported.count - 1], try RecentEvents(state.recent, with: imported))
         try checkTimeline(of: state, hasEnded: newest.fields.event == .end)
-        let (known, timeline): (KeyState?, StoredTimeline?) = (try find(state.key), importedTimeline(of: state))
+        let known: KeyState? = try find(state.key)
+        let timeline: StoredTimeline? = importedTimeline(of: state, recent: recent)
         reportPlans(of: state, newest, timeline, known: known)
         guard known?.newest == nil else { return false }
         guard !options.isDryRun else { return true }
