@@ -143,9 +143,21 @@ import Wire
         if disaster == .backup { #expect(named == ["lost t~1", "revived t~2"]) }
         advance(to: 20)
         #expect(site.arrived.map { $0.has("state-20") } == [true] && lost == ["timeline t~1"])
-        #expect(plan("t", at: [30]) == [false] && plan("t", at: [30]) == [true] && lost.isEmpty)
+        #expect(plan("t", at: [5, 20]) == [true] && lost == ["timeline t~1"])
+        #expect(plan("again", at: [30]) == [false] && lost.isEmpty)
         advance(to: 30)
         #expect(site.arrived.last?.has("state-30") == true)
+    }
+
+    @Test(arguments: Disaster.allCases) mutating func aStartStaysARepeatWhenItsEntryIsLost(disaster: Disaster) throws {
+        var start: PublishInput = Stadium.start("s", user: "aa").carrying(.at(300, "x"), .at(1_200, ends: true))
+        start.replaces = true
+        site.deliver(start)
+        try suffer(disaster, until: 10)
+        site.deliver(Stadium.event("newer"))
+        #expect(site.send(.publish(start)).acknowledgements.map(\.isRepeated) == [true])
+        site.run()
+        #expect(site.started.isEmpty && lost == ["timeline s~1"])
     }
 
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {

@@ -82,7 +82,8 @@ struct PlanList: Sendable {
         guard !lost.isEmpty else { return }
         console.say(
             "\(Self.count(lost.count + unnamedCount)) lost and will not be sent. Publish again what is still wanted; "
-                + "IDs may be reused. List them with carillon activity list --status lost.")
+                + "timeline entries need an update with a new ID and a timeline. List them with carillon activity "
+                + "list --status lost.")
         guard unnamedCount > 0 else { return }
         console.say("Only \(PlanView.listedMax) of each activity are listed. An export has all (Docs/Recovery.md).")
     }

@@ -18,10 +18,9 @@ extension CardLayer {
         return found.sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
     }
 
-    /// Whether the event with this ID, or an entry of its timeline, was lost, so that it is no repeat.
+    /// Whether the event with this ID was lost, so that it is no repeat. The loss of its entries does not count.
     package func hasLost(_ eventID: [UInt8], in keyState: KeyState) -> Bool {
         lostEvent(EventID.mark(of: eventID), in: keyState) != nil
-            || keyState.timeline.map { $0.eventID == eventID && !$0.lostPlans.isEmpty } == true
     }
 
     /// The lost start or newest event that has this `EventID.mark`.
