@@ -63,6 +63,16 @@ import Testing
         }
     }
 
+    @Test func aLostEndIsNamedOnceWithOneRemedy() {
+        let loss: JSONValue = ["lost_count": 2, "lost_kind": "end", "lost_id": "t~2", "lost_due_at_ms": time(-1)]
+        let row: JSONValue = key([entry(-9, "missed", alert: true), entry(-1, "missed", event: "end")])
+        for found in searches(.object((row.object ?? []) + (loss.object ?? []))) {
+            #expect(!found.isWell && found.text.hasPrefix("The scheduled end t~2 of parking"))
+            #expect(found.text.contains("It is one of 2 lost plans.") && found.text.contains("End the activity"))
+            #expect(!found.text.contains("state again") && !found.text.contains("timeline entries"))
+        }
+    }
+
     @Test func anEndAfterAnOutageSaysWhatItSkipped() {
         let entries = [entry(-9, "skipped"), entry(-8, "skipped", alert: true), entry(-1, "published", event: "end")]
         for found in searches(key(entries, event: "end", minutes: -1), card: "activity-ended") {

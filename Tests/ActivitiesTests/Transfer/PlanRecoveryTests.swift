@@ -160,6 +160,17 @@ import Wire
         #expect(site.started.isEmpty && lost == ["timeline s~1"])
     }
 
+    @Test(arguments: Disaster.allCases) mutating func aTimelinesEndIsNamedAsAnEnd(disaster: Disaster) throws {
+        register("0a")
+        site.deliver(Stadium.event("t").carrying(.at(200, "soon"), .at(300, ends: true)))
+        let lines: [[UInt8]] = try site.export()
+        try suffer(disaster, until: 10)
+        #expect(lost == ["timeline t~1", "end t~2"])
+        #expect(try site.importResult(lines, isDryRun: false).plans.map(\.plan.kind) == [.timeline, .end])
+        site.deliver(Stadium.event("over", .end))
+        #expect(site.arrived.map(\.item.event) == [.end] && lost.isEmpty)
+    }
+
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
         register("0a")
         plan("t", at: [5])

@@ -48,8 +48,10 @@ enum ActivityListCommand {
     }
 
     private static func status(of entry: ActivityList.Entry) -> String {
-        guard let first = entry.lost.first else { return entry.status }
-        let more: String = entry.lostCount > 1 ? " and \(entry.lostCount - 1) more" : ""
+        guard let first = entry.lost.first(where: { $0.kind == .end }) ?? entry.lost.first else {
+            return entry.status
+        }
+        let more: String = entry.lostCount > 1 ? " (1 of \(entry.lostCount))" : ""
         return "lost: \(first.kind.rawValue) \(first.id) at \(TimeText.utc(milliseconds: first.dueAt))" + more
     }
 

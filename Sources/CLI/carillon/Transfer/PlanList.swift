@@ -84,6 +84,9 @@ struct PlanList: Sendable {
             "\(Self.count(lost.count + unnamedCount)) lost and will not be sent. Publish again what is still wanted; "
                 + "timeline entries need an update with a new ID and a timeline. List them with carillon activity "
                 + "list --status lost.")
+        if lost.contains(where: { $0.plan.kind == .end }) {
+            console.say("Where an end is lost, the cards may still be running. End those activities.")
+        }
         guard unnamedCount > 0 else { return }
         console.say("Only \(PlanView.listedMax) of each activity are listed. An export has all (Docs/Recovery.md).")
     }

@@ -195,7 +195,7 @@ struct ActivityDocuments {
         json.count("refused", row.refusedCount)
         if let time = row.nextEntryAt { json.member("next_entry_at_ms", time) }
         if row.isCancelled { json.member("is_cancelled", true) }
-        if let first = row.lostPlans.first {
+        if let first = row.lostPlans.first(where: { $0.kind == .end }) ?? row.lostPlans.first {
             json.count("lost_count", row.lostPlans.count)
             json.member("lost_kind", first.kind.rawValue)
             json.member("lost_id", first.id)

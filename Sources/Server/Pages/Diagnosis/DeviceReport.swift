@@ -89,7 +89,9 @@ struct DeviceReport {
         }
         var found: [Finding] = keys.sorted { rank($0) > rank($1) }.flatMap { key -> [Finding] in
             let card: CardStatus = CardStatus(key, on: device, rows: byKey[key.name] ?? [], now: now)
-            var findings: [Finding] = [card.finding(isWhole: isWhole)] + Finding.plans(of: key, now: now)
+            var facts: Set<HTML> = []
+            let all: [Finding] = [card.finding(isWhole: isWhole)] + Finding.plans(of: key, now: now)
+            var findings: [Finding] = all.filter { facts.insert($0.fact).inserted }
             for index in findings.indices { findings[index].about = about("activity \(key.name)", key) }
             return findings
         }

@@ -48,6 +48,7 @@ extension Finding {
 
     private static func omission(_ kind: EntryOmission, of entries: [TimelineView.Entry], in key: KeyRow) -> Finding? {
         guard let last = entries.last else { return nil }
+        if kind == .missed || kind == .noState, let lost = lostPlan(of: key) { return lost }
         let time: HTML = Format.date(last.atMilliseconds)
         let subject: HTML =
             entries.count == 1

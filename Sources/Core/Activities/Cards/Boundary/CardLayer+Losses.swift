@@ -14,7 +14,7 @@ extension CardLayer {
         // An end that has gone out leaves nothing to publish again.
         guard !newest.isEnd || newest.isRetired || !newest.isDue(now: context.now) else { return [] }
         if let plan = records[keyState] { found += plan.lostStarts.all(in: plan).map(\.storedEvent.record.plan) }
-        found += keyState.timeline?.lostPlans ?? []
+        if let timeline = keyState.timeline { found += timeline.markingEnd(in: timeline.lostPlans) }
         return found.sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
     }
 

@@ -33,7 +33,8 @@ extension RecordImporter {
     ) {
         guard state.key.partitionShard == nil else { return }
         let event: PlanView? = newest.fields.audience.isEmpty ? newest.plan : nil
-        let (missed, pending): ([PlanView], [PlanView]) = (timeline?.lostPlans ?? [], timeline?.pendingPlans ?? [])
+        let missed: [PlanView] = timeline.map { $0.markingEnd(in: $0.lostPlans) } ?? []
+        let pending: [PlanView] = timeline.map { $0.markingEnd(in: $0.pendingPlans) } ?? []
         guard let known, let stored = known.newest?.record else {
             report.add(event, isLost: !options.keepsAlive(state.newest, now: now.wallMilliseconds))
             for entry in missed { report.add(entry, isLost: true) }
@@ -47,7 +48,8 @@ extension RecordImporter {
         if knownAt < timeline?.acceptedAt ?? .min || isUnaware {
             for entry in missed + pending { report.add(entry, isLost: true) }
         }
-        let stillLost: [PlanView] = (stored.isLost ? [stored.plan] : []) + (known.timeline?.lostPlans ?? [])
+        let lostEntries: [PlanView] = known.timeline.map { $0.markingEnd(in: $0.lostPlans) } ?? []
+        let stillLost: [PlanView] = (stored.isLost ? [stored.plan] : []) + lostEntries
         for plan in stillLost where plan == event || missed.contains(plan) { report.add(plan, isLost: true) }
     }
 
