@@ -171,6 +171,25 @@ import Wire
         #expect(site.arrived.map(\.item.event) == [.end] && lost.isEmpty)
     }
 
+    @Test(arguments: Disaster.allCases, [true, false])
+    mutating func aReminderTakesTheStateThatSurvived(disaster: Disaster, isStart: Bool) throws {
+        register("0a")
+        let event: PublishInput = isStart ? Stadium.start("paid", user: "aa") : Stadium.event("paid")
+        site.deliver(event.carrying(.at(1_200, alert: "Soon")))
+        try suffer(disaster, until: 10)
+        #expect(site.arrived.isEmpty)
+        advance(to: 20)
+        #expect(site.states == ["paid!"] && lost.isEmpty)
+    }
+
+    @Test(arguments: Disaster.allCases) mutating func anEndTakesNoStateThatSurvived(disaster: Disaster) throws {
+        register("0a")
+        site.deliver(Stadium.event("paid").carrying(.at(1_200, ends: true)))
+        try suffer(disaster, until: 10)
+        advance(to: 20)
+        #expect(site.states == ["."])
+    }
+
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
         register("0a")
         plan("t", at: [5])

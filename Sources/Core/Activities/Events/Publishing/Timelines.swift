@@ -62,7 +62,9 @@ package final class Timelines {
             timeline.passAll(dueBy: now - KeyHolds.withheldMilliseconds, .notAllowed, now: now)
             return nil
         }
-        let newest: EventRecord? = state.flatMap { $0.isRetired ? nil : $0.record }
+        // After a recovery, devices may show a newer state. An end can leave that alone, but an update needs a state.
+        let isEnding: Bool = timeline.endMilliseconds ?? .max <= now
+        let newest: EventRecord? = state.flatMap { $0.isCancelled || $0.isRetired && isEnding ? nil : $0.record }
         guard let due = timeline.takeDue(now: now, newest: newest, kind: keyState.isChannel ? .broadcast : .device)
         else { return nil }
         var event: PublishInput = PublishInput(
