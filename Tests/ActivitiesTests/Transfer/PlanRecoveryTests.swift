@@ -190,6 +190,16 @@ import Wire
         #expect(site.states == ["."])
     }
 
+    @Test(arguments: Disaster.allCases) mutating func aLostStartOutlastsItsTimeline(disaster: Disaster) throws {
+        schedule(Stadium.start("s", user: "aa").carrying(.at(1_200, ends: true)), at: 5)
+        try suffer(disaster, until: 10)
+        advance(to: 20)
+        #expect(site.entryResults == ["published"] && lost == ["start s"])
+        #expect(schedule(Stadium.start("s", user: "aa"), at: 30) == [false] && lost.isEmpty)
+        advance(to: 30)
+        #expect(site.started == ["aa"])
+    }
+
     @Test(arguments: Disaster.allCases) mutating func anEntryThatWasOnItsWayIsNamed(disaster: Disaster) throws {
         register("0a")
         plan("t", at: [5])

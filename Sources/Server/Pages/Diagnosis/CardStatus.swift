@@ -54,7 +54,8 @@ struct CardStatus {
         if let cancelledAt { return Finding.cancellation(of: key, at: cancelledAt, now: now) }
         if reason == "too-late", let lost = Finding.lostPlan(of: key) { return lost }
         if reason == "activity-ended" {
-            let failure: Finding? = key.isTokenless ? nil : Finding.problem(of: key, isReached: true)
+            let failure: Finding? =
+                key.isTokenless ? Finding.lostPlan(of: key) : Finding.problem(of: key, isReached: true)
             return failure ?? Finding(isCause: false, fact: Finding.end(of: key))
         }
         if reason == "signed-out" || device.signedOutAt != nil && !hasWorkingToken { return signedOut }

@@ -11,10 +11,11 @@ extension CardLayer {
     package func lostPlans(of keyState: KeyState) -> [PlanView] {
         guard let newest = keyState.newest else { return [] }
         var found: [PlanView] = newest.isLost && !newest.isPushToStart ? [newest.record.plan] : []
-        // An end that has gone out leaves nothing to publish again.
-        guard !newest.isEnd || newest.isRetired || !newest.isDue(now: context.now) else { return [] }
+        // An end that has gone out leaves nothing to publish again. A timeline's does not explain a lost start, though.
+        let isOver: Bool = newest.isEnd && !newest.isRetired && newest.isDue(now: context.now)
+        guard !isOver || keyState.wasEndedByTimeline else { return [] }
         if let plan = records[keyState] { found += plan.lostStarts.all(in: plan).map(\.storedEvent.record.plan) }
-        if let timeline = keyState.timeline { found += timeline.markingEnd(in: timeline.lostPlans) }
+        if !isOver, let timeline = keyState.timeline { found += timeline.markingEnd(in: timeline.lostPlans) }
         return found.sorted { ($0.dueAt, $0.id) < ($1.dueAt, $1.id) }
     }
 

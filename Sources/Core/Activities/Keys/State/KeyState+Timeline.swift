@@ -18,6 +18,11 @@ extension KeyState {
 
     package var hasPendingEntry: Bool { nextEntryMilliseconds != nil }
 
+    package var wasEndedByTimeline: Bool {
+        guard hasEnded, let timeline, let last = timeline.past.indices.last else { return false }
+        return newest?.record.eventID == timeline.entryID(last)
+    }
+
     /// When the owner publishes an event of its own. An instance is not idle while it has a pending entry.
     package var timerMilliseconds: Int64? { nextEntryMilliseconds ?? idleEndMilliseconds }
 

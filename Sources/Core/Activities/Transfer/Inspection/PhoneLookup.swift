@@ -144,8 +144,10 @@ package final class PhoneLookup {
             let siblings: [DeviceName] = devices.filter {
                 $0.app == device.app && $0.user == device.user && !$0.user.isEmpty && registry.table.slot(of: $0) != nil
             }
-            for keyState in recorded + cards.activities(including: device).filter({ !$0.hasEnded })
-            where found.count <= Self.phonesMax {
+            let meant: [KeyState] = cards.activities(including: device).filter {
+                !$0.hasEnded || !cards.lostPlans(of: $0).isEmpty
+            }
+            for keyState in recorded + meant where found.count <= Self.phonesMax {
                 for name in [device]
                     + (keyState.hasEnded ? [] : siblings.filter { registry.table.isServed($0, by: keyState) })
                 {
