@@ -72,7 +72,14 @@ final class TimelineReview {
                 warnings.append(WireFinding(warning: code, at: TimelineEntry.path(index, field)))
             }
             if entry.atMilliseconds < now { warn(.timelineInPast, at: "at_ms") }
-            if entry.fallback, !canFallBack(index) { warn(.audienceIgnored, at: "fallback") }
+            if entry.fallback, !canFallBack(index) {
+                warnings.append(
+                    WireFinding(
+                        rule: Code.audienceIgnored.slug, severity: .warning,
+                        path: TimelineEntry.path(index, "fallback"),
+                        text: "The field was ignored: a fallback needs an activity, and an alert in the entry.",
+                        line: 0, column: 0))
+            }
             var findings: [Finding] = []
             for finding in reports[index].flatMap(\.findings) where !findings.contains(finding) {
                 findings.append(finding)

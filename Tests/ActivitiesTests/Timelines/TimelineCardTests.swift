@@ -47,6 +47,18 @@ import Wire
         #expect(stadium.publish(start("b", user: "bb")).isEmpty && stadium.entryResults == ["pending"])
     }
 
+    @Test mutating func aStartMovesPastItsEndOnceTheTimelineHasMoved() {
+        let move: ScheduleInput.Operation = .move(notBeforeMilliseconds: CoreDriver.start + 400_000)
+        stadium.deliver(start("a", at: 100).carrying(.at(300, ends: true)))
+        #expect(change(move) == ["bad-field"])
+        stadium.deliver(Stadium.event("later").carrying(.at(600, ends: true)))
+        #expect(change(move).isEmpty)
+        stadium.visit(100, 300)
+        #expect(stadium.started.isEmpty)
+        stadium.visit(400)
+        #expect(stadium.started == ["aa"] && stadium.entryResults == ["pending"])
+    }
+
     @Test mutating func aScheduledStartTakesItsTimelineAlong() {
         stadium.deliver(start("a", at: 100).carrying(.at(200, "x"), .at(300, ends: true)))
         #expect(change(.move(notBeforeMilliseconds: CoreDriver.start + 300_000)) == ["bad-field"])

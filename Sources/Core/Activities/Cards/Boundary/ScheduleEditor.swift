@@ -97,7 +97,8 @@ package struct ScheduleEditor {
     private func checkMove(of request: StartRequest, to time: Int64) throws(Fault) {
         if let fault = EventTimes.fault(notBefore: time, expiresAt: nil, now: now) { throw fault }
         if let expiry = request.storedEvent.record.expiresAtMilliseconds, expiry <= time {
-            let detail: String = "is not before the start's expires_at_ms (\(expiry)); publish it again with a new ID"
+            let detail: String =
+                "`not_before_ms` is not before the start's expires_at_ms (\(expiry)); publish it again with a new ID"
             throw Fault(.badField, detail, at: "not_before_ms")
         }
         if let fault = endFault(of: request.keyState, startingAt: time) { throw fault }
@@ -106,12 +107,18 @@ package struct ScheduleEditor {
 
     private func timelineFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
         guard let end = keyState.timeline?.endMilliseconds, end <= time else { return nil }
-        return Fault(.badField, "is not before the end in the activity's timeline (\(end))", at: "not_before_ms")
+        let detail: String =
+            "`not_before_ms` is not before the end in the activity's timeline (\(end)); to postpone both, first "
+            + "publish an update with a later `timeline`"
+        return Fault(.badField, detail, at: "not_before_ms")
     }
 
     private func endFault(of keyState: KeyState, startingAt time: Int64) -> Fault? {
         guard keyState.hasEnded, let end = keyState.newest?.record.dueAtMilliseconds, end <= time else { return nil }
-        return Fault(.badField, "is not before the activity's scheduled end (\(end))", at: "not_before_ms")
+        let detail: String =
+            "`not_before_ms` is not before the activity's scheduled end (\(end)); to postpone both, publish a start "
+            + "with `replace` and a new ID"
+        return Fault(.badField, detail, at: "not_before_ms")
     }
 
     private func move(_ request: StartRequest, to time: Int64) {

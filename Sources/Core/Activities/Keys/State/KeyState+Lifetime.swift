@@ -54,6 +54,7 @@ extension KeyState {
 
     /// The refusal's detail for an event that comes after the end.
     var endedDetail: String {
+        if wasEndedByTimeline { return "instance \(instance) was ended by its timeline" }
         guard newest?.record.eventID == Self.idleEndID else { return "" }
         return "instance \(instance) has ended, because it had no event within end_after_idle_s"
     }
