@@ -38,16 +38,18 @@ enum ShardRecoverCommand {
         let shard = try shard(invocation)
         let (start, within) = (Clock.bootMilliseconds(), invocation.milliseconds("within") ?? 60_000)
         let deadline = start + within
-        let unserved = try waitForVerdicts(shard, until: start + within / 2, program, invocation)
+        let (unserved, view) = try waitForVerdicts(shard, until: start + within / 2, program, invocation)
         guard invocation.flag("accept-loss") else { return try explain(shard, unserved, program, invocation) }
-        let accepted = try accept(shard, program, invocation)
+        var loss: LossAcceptance = LossAcceptance(of: view?.stuckGroups(of: shard) ?? [], epochs: view?.epochs ?? [:])
+        loss.confirm(try accept(shard, program, invocation))
         var lost: PlanList = PlanList()
-        if program.console.format != .json { program.console.show(StuckShards.table(accepted), json: JSONValue.null) }
-        defer { if program.console.format == .json { program.console.show(Table([]), json: json(accepted, lost)) } }
-        guard !accepted.isEmpty else { return nothingToDo(shard, unserved, program) }
-        let shards = Set(accepted.flatMap(\.shards))
+        let isJSON: Bool = program.console.format == .json
+        defer { if isJSON { program.console.show(Table([]), json: json(loss.confirmed, lost)) } }
+        let shards = loss.shards
+        if !isJSON { program.console.show(StuckShards.table(loss.confirmed), json: JSONValue.null) }
+        guard !shards.isEmpty else { return nothingToDo(shard, unserved, program) }
         program.console.say("Data loss accepted. Waiting until \(Self.count(shards.count)) available.")
-        let left = try wait(for: shards, until: deadline, program, invocation)
+        let left = try wait(for: &loss, of: shard, until: deadline, program, invocation)
         guard left.isEmpty else {
             program.console.say(
                 "\(left.count) of \(shards.count) shards are still unavailable, including shard \(left.min() ?? 0). "
@@ -55,12 +57,13 @@ enum ShardRecoverCommand {
                     + "Once they are available, run carillon activity list --status lost.")
             return .unhealthy
         }
+        guard !loss.confirmed.isEmpty else { return nothingToDo(shard, unserved.subtracting(shards), program) }
         program.console.say("Recovery complete: \(Self.count(shards.count)) available with the remaining data.")
         lost = reportPlans(program, invocation)
         program.console.say(
             "Next: register the tokens of running activities again, republish their latest states, and replace or "
                 + "remove the lost nodes (carillon node remove).")
-        return status(undecided: unserved.subtracting(shards), program)
+        return status(undecided: unserved.subtracting(loss.shards), program)
     }
 
     /// The groups of shards. The first also has the lost plans, because released programs expect an array of groups.
@@ -102,23 +105,24 @@ enum ShardRecoverCommand {
     /// coordinator that has just begun calls no shard stuck, so its word alone would pass for good news.
     private static func waitForVerdicts(
         _ shard: UInt16?, until deadline: Int64, _ program: Program, _ invocation: Invocation
-    ) throws(Fault) -> Set<Int64> {
+    ) throws(Fault) -> (unserved: Set<Int64>, view: ShardView?) {
         let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
         var unserved: Set<Int64> = shard.map { [Int64($0)] } ?? Set(0...Int64(Shard.registry))
         // Nodes that have just been started get the usual time to open their ports.
         let responseDeadline = Clock.bootMilliseconds() + Reach(invocation).timeoutMilliseconds
         var hasSaid = false
+        var view: ShardView?
         while true {
             let responses = circle.ask(.shards(of: nil))
             do throws(Fault) {
-                let view = ShardView(responses, try responses.documents())
+                view = ShardView(responses, try responses.documents())
                 unserved.subtract(view?.served ?? [])
-                if unserved.isSubset(of: (view?.stuck ?? []).flatMap(\.shards)) { return unserved }
+                if unserved.isSubset(of: (view?.stuck ?? []).flatMap(\.shards)) { return (unserved, view) }
             } catch {
                 guard error.code == .noAnswer, Clock.bootMilliseconds() < responseDeadline else { throw error }
             }
-            if Clock.bootMilliseconds() >= deadline { return unserved }
+            if Clock.bootMilliseconds() >= deadline { return (unserved, view) }
             if !hasSaid { program.console.say("Waiting for the coordinator to identify stuck shards.") }
             hasSaid = true
             Waiting.pause(milliseconds: 200)
@@ -146,20 +150,31 @@ enum ShardRecoverCommand {
     }
 
     /// Waits until the shards are served; returns those still unserved at the deadline. The acceptance is never
-    /// repeated, because it would cover a survivor that has died since, whose loss the operator has not accepted.
+    /// repeated if it would cover a survivor that has died since, whose loss the operator has not accepted.
     private static func wait(
-        for shards: Set<Int64>, until deadline: Int64, _ program: Program,
+        for loss: inout LossAcceptance, of shard: UInt16?, until deadline: Int64, _ program: Program,
         _ invocation: Invocation
     ) throws(Fault) -> [Int64] {
         // Ask all nodes: the new owner need not be the node that took the request.
         let circle = try NodeCircle(program, invocation, asksAll: true)
         defer { circle.close() }
+        let shards: Set<Int64> = loss.shards
         var left = shards.sorted()
+        // Each request is audited, so the pause between them doubles.
+        var pause: Int64 = 2_000
+        var repeatAt: Int64 = Clock.bootMilliseconds() + pause
         while Clock.bootMilliseconds() < deadline {
             let responses = circle.ask(.shards(of: nil))
             if let view = ShardView(responses, responses.compactMap(\.document)) {
                 left = view.rows.filter { shards.contains($0.shard) && $0.state != "active" }.map(\.shard)
                 guard !left.isEmpty else { return [] }
+                let stuck: [StuckShards] = view.stuckGroups(of: shard) ?? []
+                if Clock.bootMilliseconds() >= repeatAt, loss.mayRepeat(for: stuck, epochs: view.epochs) {
+                    program.console.say("Some shards are still stuck, as after an election. Accepting the loss again.")
+                    loss.confirm(try accept(shard, program, invocation))
+                    pause *= 2
+                    repeatAt = Clock.bootMilliseconds() + pause
+                }
             }
             Waiting.pause(milliseconds: 200)
         }
@@ -174,10 +189,9 @@ enum ShardRecoverCommand {
         defer { circle.close() }
         let responses = circle.ask(.shards(of: nil))
         let documents = try responses.documents()
-        guard let all = ShardView(responses, documents)?.stuck else {
+        guard let stuck = ShardView(responses, documents)?.stuckGroups(of: shard) else {
             throw Fault(.noCoordinator, "listing stuck shards requires a coordinator")
         }
-        let stuck = shard.map { shard in all.compactMap { $0.only(Int64(shard)) } } ?? all
         program.console.show(StuckShards.table(stuck), json: StuckShards.json(stuck))
         guard !stuck.isEmpty else { return nothingToDo(shard, unserved, program) }
         for group in stuck { program.console.say(Printable.text("May be lost: \(group.loss).")) }

@@ -38,6 +38,15 @@ struct ShardView {
     /// The shards that their owners serve.
     var served: [Int64] { rows.filter { $0.state == "active" }.map(\.shard) }
 
+    /// The epoch of each shard.
+    var epochs: [Int64: Int64] { Dictionary(rows.map { ($0.shard, $0.epoch) }, uniquingKeysWith: max) }
+
+    /// `stuck`, narrowed to one shard if one is given.
+    func stuckGroups(of shard: UInt16?) -> [StuckShards]? {
+        guard let shard else { return stuck }
+        return stuck?.compactMap { $0.only(Int64(shard)) }
+    }
+
     /// nil when no document has shards. The newest placement counts: the one with the highest epochs.
     init?(_ responses: [NodeResponse], _ documents: [JSONValue]) {
         func weight(_ document: JSONValue) -> Int64 {
