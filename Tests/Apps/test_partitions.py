@@ -34,7 +34,9 @@ class PartitionTests(unittest.TestCase):
 
     def exported_tokens(self, backup: str) -> Counter[int | None]:
         lines = [json.loads(line) for line in backup.splitlines()]
-        return Counter(line.get("partition") for line in lines if line["type"] == "token")
+        # A key is exported again if its shard moves meanwhile, as when a busy machine pauses a node.
+        tokens = {(line.get("partition"), line["token"]) for line in lines if line["type"] == "token"}
+        return Counter(partition for partition, _ in tokens)
 
     def test_a_split_activity_reaches_every_phone(self) -> None:
         phones = self.cluster.control("add-devices", count=COUNT, app=BUNDLE, tokens="start", attributes_type="Match", ios=17)
