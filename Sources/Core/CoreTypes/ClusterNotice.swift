@@ -1,16 +1,16 @@
 package import Wire
 
-/// What an operator should know of the cluster.
+/// A cluster event that is logged for the operator.
 package enum ClusterNotice: Hashable, Sendable {
-    /// The cluster was made by this node.
+    /// This node created the cluster.
     case bootstrapped(cluster: NodeID, voters: Int)
     /// This node has joined.
     case joined(cluster: NodeID)
-    /// This node may not join; it goes on asking.
+    /// A peer refused to let this node join. It keeps trying.
     case refused(RefusalReason, detail: String)
     /// A member's state changed.
     case member(name: String, MemberState)
-    /// Two processes run under one name; the cluster goes on with one of them.
+    /// Two processes run under one name. The one at the address `goesOn` remains the member.
     case duplicate(name: String, goesOn: String, waits: String)
     /// The coordinator has changed; `name` is nil if there is none.
     case coordinator(name: String?, term: UInt64)
@@ -18,19 +18,19 @@ package enum ClusterNotice: Hashable, Sendable {
     case lease(isHeld: Bool)
     /// Shards that this node now serves, and how long it took, in milliseconds since it was given them.
     case failoverCompleted(shards: Int, milliseconds: Int64)
-    /// Shards that this node serves no more.
+    /// This node has stopped serving this many shards.
     case letGo(shards: Int)
-    /// Two replicas differ although they should not; they are brought in step.
+    /// Two replicas with the same watermark have different digests, and are being resynchronized.
     case digestsDiffer(shard: UInt16, member: NodeID)
-    /// Shards without enough valid copies stay closed.
+    /// This many shards stay closed because they have too few valid replicas.
     case shardsClosed(count: Int)
-    /// An operator accepted the loss of the missing copies of these shards.
+    /// An operator accepted the loss of the missing replicas of these shards.
     case lossAccepted(shards: [UInt16])
     /// An operator removed this member for good.
     case memberRemoved(name: String)
-    /// This node has left the cluster for good and was started again: nobody lets it in.
+    /// This node was restarted after its permanent removal from the cluster, and cannot rejoin.
     case removed
-    /// Two nodes were recovered with `carillon cluster recover`: the log of this one has given way to the other's.
+    /// `carillon cluster recover` was run on two nodes, and this node's log has yielded to the other's.
     case gaveWay
     /// This version cannot decode the coordinator's snapshot or log, so the node stops taking part.
     case leftBehind
@@ -38,11 +38,11 @@ package enum ClusterNotice: Hashable, Sendable {
     case flapping(name: String, milliseconds: Int64)
     /// This node has lost (true) or regained (false) its access to APNs.
     case cutOff(Bool)
-    /// This node's changes get no second copy because data ports do not answer (true), or get one again (false).
+    /// This node cannot replicate because its peers' data ports do not respond (true), or can again (false).
     case stranded(Bool)
-    /// This node's disk has become sick or has recovered.
+    /// This node's disk has started failing or has recovered.
     case disk(DiskState)
-    /// A clock is off by so much, in milliseconds.
+    /// The named node's clock is off by this many milliseconds.
     case clockOff(name: String, milliseconds: Int64)
     /// This machine's wall clock has jumped relative to the boot clock. The node waits for a new lease.
     case clockStepped(milliseconds: Int64)

@@ -13,7 +13,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case staleTailAcknowledged
     /// A conflicting tail is cut in memory and not on disk.
     case truncateNotSaved
-    /// Entries of earlier terms are committed by counting copies, and a term begins without an entry of its own.
+    /// Entries of earlier terms are committed by counting replicas, and a term begins without an entry of its own.
     case commitEarlierTermWithoutNoOp
     /// A follower acknowledges entries before they are durable.
     case ackBeforeSave
@@ -41,44 +41,44 @@ package enum Mutant: String, CaseIterable, Sendable {
     case edgeTriggered
     /// A change of replicas forgets the former ones at once.
     case formerNotKept
-    /// A learner becomes a replica before it is in step.
+    /// A learner becomes a replica before it is in sync.
     case swapInUnsyncedLearner
     /// A lease takes effect before its holder has applied the placement changes that preceded it.
     case leaseBeforeState
     /// A node whose clock is off gets a lease.
     case clockRuleDropped
-    /// A node believes its wall clock although somebody has just set it.
+    /// A node trusts its wall clock although the clock has just jumped.
     case clockStepIgnored
     /// Replicas are chosen without looking at zones.
     case zonesIgnored
-    /// The copies of a member that has just died are made elsewhere at once.
+    /// The replicas on a member that has just died are rebuilt elsewhere at once.
     case givenUpAtOnce
-    /// A plan is made as if nobody had copies yet.
+    /// Placement is planned as if no node had replicas yet.
     case planFromNothing
-    /// After a lost answer a channel of another system is taken for the one that was to be made.
+    /// After a lost response, another system's channel is mistaken for the one that was being created.
     case foreignChannelAdopted
 
     // MARK: Shards
 
     /// A change counts as committed when the owner alone has it.
     case copiesOnOwnerOnly
-    /// A change counts as committed on two copies, however many there are.
+    /// A change counts as committed on two replicas, however many there are.
     case twoCopiesAreEnough
     /// A new owner does not read the other replicas.
     case noQuorumRead
-    /// Replicas take copies of epochs below their promise.
+    /// Replicas accept changes from epochs below their promise.
     case noEpochFence
     /// A promise is not written to disk.
     case promiseNotPersisted
-    /// A replica answers an outdated request with the epoch of its log, without promising that.
+    /// A replica responds to an outdated request with the epoch in its log, without having promised that epoch.
     case epochNamedUnpromised
     /// A new owner takes the lowest watermark it reads.
     case lowestWatermarkWins
-    /// A new owner acts before its epoch is open on W copies.
+    /// A new owner acts before the first change of its epoch is on a write quorum.
     case epochNotOpened
-    /// Copies are acknowledged before they are durable.
+    /// Replicas acknowledge changes before they are durable.
     case copiedBeforeStored
-    /// A replica takes copies over a gap.
+    /// A replica accepts a change although it lacks earlier ones.
     case gapAccepted
     /// Changes that were never committed stay in a replica's table.
     case divergentTailKept
@@ -95,30 +95,30 @@ package enum Mutant: String, CaseIterable, Sendable {
     case oldDirectoryTrusted
     /// Rows that waited for a slow disk are flagged as a retry although earlier batches may still fail.
     case retryLacksRows
-    /// A node whose disk takes no writes tells nobody.
+    /// A node does not report that its disk is failing.
     case sickDiskHidden
-    /// A node whose changes get no second copy tells nobody.
+    /// A node does not report that it cannot replicate.
     case strandingHidden
 
     /// Sending goes on without a lease.
     case sendWithoutLease
-    /// A take-over sends nothing again.
+    /// A new owner resends nothing after a failover.
     case noReassertion
-    /// A take-over sends records before their `not_before_ms`.
+    /// After a failover, records are sent before their `not_before_ms`.
     case timesForgotten
-    /// A re-assertion rings.
+    /// A state that is resent after a failover includes its alert.
     case reassertionRings
-    /// The stamp is the clock alone, not above the last one.
+    /// A timestamp comes from the clock alone, and need not exceed the previous one.
     case stampFromClockOnly
-    /// Stale records are sent with their old stamp.
+    /// Stale records are sent with their old timestamp.
     case staleStampSent
-    /// A state whose answer was lost four times is given up.
+    /// A state is dropped after its response was lost four times.
     case lostAnswersGivenUp
-    /// Events are acknowledged before they are on W copies.
+    /// Events are acknowledged before they are on a write quorum.
     case ackBeforeCommit
-    /// Records go to lanes before they are on W copies.
+    /// Records go to lanes before they are on a write quorum.
     case sendBeforeCommit
-    /// An ended name takes updates.
+    /// An ended key accepts updates.
     case endNotFinal
     /// An event with a repeated ID is treated as a new event.
     case repeatsForgotten
@@ -135,21 +135,21 @@ package enum Mutant: String, CaseIterable, Sendable {
     case tokenStaysStored
     /// A removed push-to-start token stays on disk.
     case startTokenStaysStored
-    /// A release costs one request, however many follow the name.
+    /// Releasing a key is charged as one request, however many subscribers it has.
     case audienceNotCounted
-    /// A follower is offered the newest record while an important one may still wait in its lane.
+    /// A subscriber is offered the newest record while an important one may still wait in its lane.
     case importantNotHeld
-    /// A follower whose lane gave an offer back counts as having the record.
+    /// A subscriber whose lane gave an offer back counts as having the record.
     case givenBackForgotten
-    /// A channel that replaces a lost one counts as having the name's state.
+    /// A channel that replaces a lost one counts as having the key's state.
     case newChannelLacksNothing
-    /// An alert that was passed on rings on all tokens, also on those that have had it.
+    /// An alert that was passed on goes to all tokens, including those that have already had it.
     case passedOnAlertRingsForAll
     /// Lanes are not told when an event expires.
     case expiryNotPassedOn
     /// A pool is not told that a connection fails its requests.
     case sickConnectionKept
-    /// A start that APNs has put off is not taken back for the next owner.
+    /// A start that APNs has deferred is not taken back for the next owner.
     case startNotPutBack
     /// An owner that keeps a shard restarts it in the next epoch, which loses the starts that it was sending.
     case nextEpochRestarts
@@ -159,20 +159,20 @@ package enum Mutant: String, CaseIterable, Sendable {
     case receiptUntrue
     /// Replaced events whose outcome was lost with their owner never get one.
     case lostEventsStayOpen
-    /// A new owner takes a plain update without an outcome for one that was never sent.
+    /// A new owner assumes that a plain update without an outcome was never sent.
     case formerSendsDenied
-    /// An event for two names is acknowledged when the channel's half is on W copies.
+    /// An event for two keys is acknowledged as soon as the channel's half is on a write quorum.
     case secondHalfNotAwaited
-    /// A start whose answer was lost is followed by its fallback alert.
+    /// A start whose response was lost is followed by its fallback alert.
     case fallbackAfterLostAnswer
-    /// A node that is full begins further names.
+    /// A node that has reached its limit on keys creates more.
     case namesBeyondLimit
-    /// An event does not count as a use of its name.
+    /// An event does not count as a use of its key.
     case eventIsNoUse
 
     // MARK: Gateway
 
-    /// An answered event goes on counting against its session's credit.
+    /// An event still counts against its session's credit after its response.
     case creditKept
     /// A receipt is sent twice.
     case receiptToldTwice

@@ -5,11 +5,12 @@ package struct ShardEntry: Hashable, Sendable {
     /// Most replicas, and most former replicas, accepted when decoding an entry.
     package static let replicasMax = 8
 
-    /// Grows with every change of the entry, and when the owner comes back under a new generation; 0: never placed.
+    /// Increases when the entry is replaced and when the owner restarts, but not when `former` is cleared. 0 means that
+    /// the shard was never placed.
     package var epoch: UInt64
     /// The replicas, the owner first; empty until the shard is placed.
     package var replicas: [NodeID]
-    /// Members that get copies but count for no quorum: future replicas, or readers of the registry.
+    /// Members that receive the changes but count for no quorum: future replicas, or readers of the registry.
     package var learners: [NodeID]
     /// The replicas before the set changed, until the owner confirms `epoch`; empty when there is nothing to confirm.
     /// After an accepted loss it is `givenUp` and the survivors.
@@ -39,21 +40,23 @@ package struct ShardEntry: Hashable, Sendable {
     /// The read quorum: how many replicas a new owner must read, itself included. It overlaps every write quorum.
     package static func readsNeeded(of replicas: Int) -> Int { replicas - writesNeeded(of: replicas) + 1 }
 
-    // MARK: Lost copies
+    // MARK: Lost replicas
 
-    /// Stands in `former` for the nodes that were lost with a majority of the voters. It never answers.
+    /// A placeholder in `former` for the nodes that were lost with a majority of the voters. It never responds.
     package static let lost = NodeID(high: .max, low: .max)
-    /// Stands in `former` for the copies whose loss an operator has accepted. Nobody waits for it.
+    /// A placeholder in `former` for the replicas whose loss an operator has accepted. A new owner does not wait for
+    /// it.
     package static let givenUp = NodeID(high: .max, low: .max - 1)
 
-    /// Whether the shard may lack committed changes, and its owner has yet to confirm that the records which are left
-    /// have expired. It takes no requests until then, because each take-over would expire those as well.
+    /// Whether the shard may lack committed changes, and its owner has yet to confirm that the surviving records have
+    /// expired. It accepts no requests until then, because another failover would expire their records too.
     package var isAfterLoss: Bool { former.contains(Self.givenUp) }
 
-    /// The nodes that `former` names.
+    /// The nodes in `former`, without the `givenUp` placeholder.
     package var formerNodes: [NodeID] { isAfterLoss ? former.filter { $0 != Self.givenUp } : former }
 
-    /// How many of `formerNodes` a new owner must read. Once copies are lost, no quorum is sure to have the best one.
+    /// How many of `formerNodes` a new owner must read. After a loss it must read all of them, because no quorum is
+    /// sure to include the most advanced one.
     package var formerReadsNeeded: Int {
         former.isEmpty || isAfterLoss || former.contains(Self.lost)
             ? formerNodes.count : Self.readsNeeded(of: former.count)

@@ -1,12 +1,12 @@
 /// What a stored row holds. Raw values are on disk: never renumber, never use again.
 package enum StoredKind: UInt8, Sendable, CaseIterable {
-    /// The newest record of a name with hashes of its last 16 event IDs. Row key: `Key.nameBytes`.
+    /// The newest record of a key, with hashes of its last 16 event IDs. Row key: `Key.nameBytes`.
     case record = 1
-    /// The record that is kept beside the newest. Row key: `Key.nameBytes`.
+    /// The protected record, which is kept beside the newest. Row key: `Key.nameBytes`.
     case beside = 2
-    /// Up to which event the alerts of a name may have been handed to APNs. Row key: `Key.nameBytes`.
+    /// The event up to which a key's alerts may have been sent to APNs. Row key: `Key.nameBytes`.
     case intent = 3
-    /// Outcomes of the last events of a name, apart from the record so that settling rewrites no payload.
+    /// Outcomes of a key's last events, stored apart from the record so that settling rewrites no payload.
     /// Row key: `Key.nameBytes`.
     case settlement = 4
     /// A registered token. Row key: `TokenRow.key`.
@@ -41,7 +41,7 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
 
     /// This node's identity: `NodeIdentity`.
     case node = 32
-    /// The cluster's charter.
+    /// The cluster's `BootstrapConfiguration`: its identity, shard seed and first voters.
     case charter = 33
     /// Term and vote of consensus.
     case consensus = 34
@@ -52,10 +52,10 @@ package enum StoredKind: UInt8, Sendable, CaseIterable {
     /// Promise, watermark and base of a shard's table. Row key: its number, big-endian.
     case shardState = 37
 
-    /// Whether rows of this kind lie in a shard's table, and so are copied to its replicas.
+    /// Whether rows of this kind belong to a shard's table, and are therefore replicated.
     package var isInShardTable: Bool { rawValue < Self.node.rawValue }
 
-    /// Whether rows of this kind lie in the registry's shard.
+    /// Whether rows of this kind belong to the device registry's shard.
     package var isOfRegistry: Bool {
         self == .deviceToken || self == .deviceProfile || self == .signOut || self == .erasure
     }

@@ -8,7 +8,7 @@ package struct CeilingShare: Hashable, Sendable {
     package let fraction: Double
 
     package let provider: PushProvider
-    /// Among how many nodes the ceiling is divided.
+    /// The number of nodes that share the ceiling.
     package let members: Int
 
     package init(

@@ -8,7 +8,7 @@ public struct FIFO<Element> {
 
     /// Elements in the queue.
     @inlinable public var count: Int { items.count - head }
-    /// Whether there is none.
+    /// Whether the queue is empty.
     @inlinable public var isEmpty: Bool { head == items.count }
     /// The oldest element.
     @inlinable public var first: Element? { head < items.count ? items[head] : nil }

@@ -1,16 +1,16 @@
-/// Decides when a listener's messages are left to gather for a few milliseconds (Docs/Decisions/0015).
+/// Decides when a listener delays reading for a few milliseconds, to batch its messages (Docs/Decisions/0015).
 ///
-/// An event that comes alone pays alone for every wake-up, flush and packet on its way, which is many times its own
-/// work. Events that are taken together share all that, on every node. But a producer that waits for its answers
-/// before it sends more would only be slowed down. Its rate falls when it is made to wait, and an independent stream's
-/// does not: so gathering is tried, and kept only while the rate holds.
+/// An event that is processed alone bears the full cost of every wake-up, flush and packet on its way, which is many
+/// times its own work. A batch shares those costs, on every node. But batching only slows down a producer that waits
+/// for its responses before it sends more. Such a producer's rate falls when it is made to wait, while an independent
+/// stream's does not. Batching is therefore tried, and kept only while the rate holds.
 package struct Gathering: Sendable {
     private enum Phase {
-        /// Messages are taken as they come, and their rate is measured.
+        /// Messages are read as they arrive, and their rate is measured.
         case measuring
-        /// They gather, and their rate is compared with this one, in messages a second.
+        /// Batching is on trial. The rate is compared with `rate`, which was measured without it, in messages a second.
         case trying(rate: Int64)
-        /// They gather until the rate is measured again: at `until`, or when it is half or twice this one.
+        /// Batching stays on until the time `until`, or until the rate leaves the range from half to twice `rate`.
         case keeping(rate: Int64, until: Int64)
     }
 
@@ -18,16 +18,16 @@ package struct Gathering: Sendable {
     private static let keepMilliseconds: Int64 = 10_000
     /// The pause after a failed trial, which doubles with each further one.
     private static let pauses: ClosedRange<Int64> = 500...32_000
-    /// So many messages share their costs well enough.
+    /// A turn with at least this many messages is already a good batch, so no delay follows it.
     private static let manyMessages: Int64 = 128
-    /// After so many pauses in a row that gathered a single message, there is nothing to gather.
+    /// Batching is abandoned after this many consecutive turns that read only one message.
     private static let singlesMax = 4
 
-    /// How long messages gather, in milliseconds; 0: not at all.
+    /// How long reading is delayed, in milliseconds; 0 disables batching.
     private let milliseconds: Int64
     /// How long a rate is measured, in milliseconds.
     private let measureMilliseconds: Int64
-    /// Until when messages are left where they are, in milliseconds since boot.
+    /// The time before which the listener should not read, in milliseconds since boot.
     package private(set) var until = Int64.min
 
     private var phase = Phase.measuring
@@ -37,7 +37,7 @@ package struct Gathering: Sendable {
     private var turns: Int64 = 0
     /// The messages in the first half of the time that a rate is measured.
     private var earlyMessages: Int64 = 0
-    /// Whether the last measurement was put aside because most of its messages came late.
+    /// Whether the last measurement was discarded because most of its messages came in its second half.
     private var wasRising = false
     private var singles = 0
     private var pause = Self.pauses.lowerBound
@@ -47,7 +47,7 @@ package struct Gathering: Sendable {
         (self.milliseconds, self.measureMilliseconds) = (milliseconds, measureMilliseconds)
     }
 
-    /// Notes how many messages a turn has taken, and whether those were all. `now` is in milliseconds since boot.
+    /// Records how many messages a turn has read, and whether none are left. `now` is in milliseconds since boot.
     package mutating func took(_ count: Int, isAll: Bool, now: Int64) {
         guard count > 0, milliseconds > 0 else { return }
         messages += Int64(count)
@@ -62,8 +62,8 @@ package struct Gathering: Sendable {
             guard isMeasured else { return }
             // Gathering must at least halve the turns to be worth its delay.
             let isWorthIt = turns * milliseconds >= 2 * elapsed && rate * milliseconds < Self.manyMessages * 1000
-            // A producer that has only just begun would be measured too low, and its trial would pass however slow.
-            // The next measurement counts in any case, since a stream may have a rhythm.
+            // A producer that has only just started would be measured too low, so its trial would pass even if batching
+            // slowed it. Never discard two measurements in a row, since a stream may be periodic.
             wasRising = !wasRising && isWorthIt && earlyMessages * 5 < messages * 2
             begin(now >= nextTrial && isWorthIt && !wasRising ? .trying(rate: rate) : .measuring, now)
         case _ where singles >= Self.singlesMax: giveUp(now)

@@ -1,7 +1,7 @@
-/// Finds the position of an element in an array of the caller's, by a hash of its name.
+/// Finds the position of an element in the caller's array, by a hash of its key.
 ///
-/// A `Dictionary` would hold every name a second time, take three times the memory, and read and hash all names again
-/// whenever it grows. This one is a table with linear probing, whose slots are a hash and a position.
+/// A `Dictionary` would store every key a second time, take three times the memory, and rehash all keys whenever it
+/// grows. This is a hash table with linear probing, whose slots hold only a hash and a position.
 public struct HashIndex: Sendable {
     @usableFromInline struct Slot: Sendable {
         @usableFromInline var hash: UInt32 = 0
@@ -10,9 +10,9 @@ public struct HashIndex: Sendable {
         @inlinable var isEmpty: Bool { position < 0 }
     }
 
-    /// At least a quarter of them are empty.
+    /// At least a quarter of the slots are empty, so every search ends.
     @usableFromInline var slots: [Slot] = []
-    /// How many positions it has.
+    /// The number of positions in the index.
     public private(set) var count = 0
 
     /// Makes an empty index.
@@ -23,7 +23,7 @@ public struct HashIndex: Sendable {
         slot(hash: hash, where: isMatch).map { Int(slots[$0].position) }
     }
 
-    /// Adds a position that it does not have, below 2^31.
+    /// Adds a position, which must be below 2^31 and not yet in the index.
     public mutating func insert(hash: UInt32, position: Int) {
         count += 1
         if 4 * count > 3 * slots.count { grow() }
@@ -36,7 +36,7 @@ public struct HashIndex: Sendable {
         slots[slot].position = Int32(truncatingIfNeeded: new)
     }
 
-    /// Removes a position, if it has that.
+    /// Removes a position if it is in the index.
     public mutating func remove(hash: UInt32, position: Int) {
         guard var hole = slot(hash: hash, where: { $0 == position }) else { return }
         count -= 1
@@ -52,8 +52,8 @@ public struct HashIndex: Sendable {
         slots[hole] = Slot()
     }
 
-    /// The high bits of a hash decide. Slots therefore keep their order when the table grows, which makes it cheap
-    /// enough to grow by only a quarter each time.
+    /// The slot at which the search for a hash starts. It depends on the high bits, so slots keep their order when the
+    /// table grows, which makes it cheap enough to grow by only a quarter each time.
     @inlinable func home(of hash: UInt32) -> Int { Int((UInt64(hash) &* UInt64(slots.count)) >> 32) }
     @inlinable func slot(after slot: Int) -> Int { slot + 1 == slots.count ? 0 : slot + 1 }
     private func steps(from: Int, to: Int) -> Int { to >= from ? to - from : to + slots.count - from }

@@ -23,10 +23,10 @@ public struct LargeMap<Key: Hashable, Value> {
     /// Whether there is no entry.
     @inlinable public var isEmpty: Bool { count == 0 }
 
-    /// It has no setter, through which a change to an array would copy the array. `change` works in place.
+    /// The value for a key. There is no setter, since it would copy array values on every change; use `change`.
     @inlinable public subscript(key: Key) -> Value? { position(of: key).map { entry(at: $0).value } }
 
-    /// Finds a key by a value that hashes as the key does, for keys that cannot be made just to ask.
+    /// Finds a key through a `probe` that has the same hash, for keys that cannot be constructed just for a lookup.
     @inlinable public func key(like probe: some Hashable, where matches: (Key) -> Bool) -> Key? {
         guard !isEmpty else { return nil }
         return index.position(hash: Self.hash(probe)) { matches(entry(at: $0).key) }.map { entry(at: $0).key }
@@ -105,14 +105,14 @@ public struct LargeMap<Key: Hashable, Value> {
         return old
     }
 
-    /// Many maps are usually empty, and every event asks them, so that case costs no hash.
+    /// Skips hashing when the map is empty, because every event looks into many maps that usually are.
     @inlinable func position(of key: Key) -> Int? { isEmpty ? nil : position(of: key, hash: Self.hash(key)) }
 
     @inlinable func position(of key: Key, hash: UInt32) -> Int? {
         index.position(hash: hash) { entry(at: $0).key == key }
     }
 
-    /// The hash has a seed of this process's own, so that producers cannot make keys collide.
+    /// The hash is seeded per process, so that producers cannot make keys collide.
     @inlinable static func hash(_ key: some Hashable) -> UInt32 { UInt32(truncatingIfNeeded: key.hashValue) }
 }
 

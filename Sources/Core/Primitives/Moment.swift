@@ -1,6 +1,6 @@
 /// One reading of both clocks, taken by the shell and passed in: the pure modules have no clock of their own.
 public struct Moment: Hashable, Sendable {
-    /// Milliseconds since 1970 (UTC); may step in either direction. For stamps, expiry and `not_before` only.
+    /// Milliseconds since 1970 (UTC); may step in either direction. For timestamps, expiry and `not_before_ms` only.
     public var wallMilliseconds: Int64
     /// Milliseconds since boot, suspend included; never steps. For pacing, back-off and time-outs.
     public var bootMilliseconds: Int64
@@ -26,15 +26,15 @@ public struct Moment: Hashable, Sendable {
 
 /// Bounds for untrusted times from a producer, a disk or another node, which may be any number.
 extension Moment {
-    /// The last millisecond of the year 9999. Far enough from the largest number that any span may be added, and
-    /// early enough that it still is a date everywhere.
+    /// The last millisecond of the year 9999. It is small enough that adding a duration cannot overflow, and that it is
+    /// still a valid date everywhere.
     public static let lastMilliseconds: Int64 = 253_402_300_799_999
 
     /// Clamps milliseconds since 1970 to a range in which arithmetic cannot overflow.
     @inlinable
     public static func bounded(milliseconds: Int64) -> Int64 { min(max(milliseconds, 0), lastMilliseconds) }
 
-    /// The same for seconds since 1970.
+    /// Clamps seconds since 1970 to the same range.
     @inlinable
     public static func bounded(seconds: Int64) -> Int64 { min(max(seconds, 0), lastMilliseconds / 1000) }
 }

@@ -1,4 +1,4 @@
-/// The service that carries a push. Rules ask for its traits, and not for its name.
+/// The service that delivers a push. Rules should test its traits below instead of comparing it with a case.
 package enum PushProvider: UInt8, CaseIterable, Hashable, Sendable {
     case apns, fcm
 

@@ -1,5 +1,5 @@
-/// A priority queue of names by time. Entries may be added out of order, because adopted names bring their own times.
-/// Readers must skip obsolete entries.
+/// A priority queue of items by time. Entries may be added out of order, because keys loaded from another owner bring
+/// their own times. Readers must skip obsolete entries.
 public struct TimeLine<Item> {
     /// A value with its time.
     public struct Entry {
@@ -8,7 +8,7 @@ public struct TimeLine<Item> {
         /// Its time.
         public var milliseconds: Int64
 
-        /// Pairs the two.
+        /// Creates an entry.
         @inlinable public init(item: Item, milliseconds: Int64) {
             (self.item, self.milliseconds) = (item, milliseconds)
         }
@@ -26,7 +26,7 @@ public struct TimeLine<Item> {
     @inlinable public var first: Entry? { entries.first }
     /// The number of entries.
     @inlinable public var count: Int { entries.count }
-    /// Whether so many entries were added that they pay for a call of `keep`.
+    /// Whether the queue has grown enough to amortize the cost of calling `keep`.
     @inlinable public var hasDoubled: Bool { count > 2 * lowestCount + 1024 }
 
     /// Costs one comparison when the entry is the latest, which is the usual case.
