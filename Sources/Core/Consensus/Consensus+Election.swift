@@ -137,7 +137,7 @@ extension Consensus {
         sendSaved(.vote(term: ballot.term, isGranted: isGranted, isTrial: false), to: from)
     }
 
-    /// Answers a trial vote request, without changing this node's term or vote.
+    /// Responds to a trial vote request, without changing this node's term or vote.
     private func respondToTrial(_ request: VoteRequest, _ from: NodeID) {
         let isFree = request.term > ballot.term || (request.term == ballot.term && isFree(for: from))
         let isGranted = isFree && !isDamaged && isFresh(request)

@@ -59,8 +59,8 @@ extension Consensus {
         append.previousIndex <= committed || log.term(at: append.previousIndex) == append.previousTerm
     }
 
-    /// Whether the leader has another entry than one that this node holds as committed, or than one with the same
-    /// index and term. Two histories that began from the same backup may well count alike.
+    /// Whether the append conflicts with an entry that is committed here, or with one of the same index and term. The
+    /// latter can happen when two histories diverged from the same backup and reused the same numbers.
     private func contradicts(_ append: Append) -> Bool {
         func differs(_ index: UInt64, _ term: UInt64) -> Bool {
             index <= committed && log.term(at: index).map { $0 != term } ?? (term > log.baseTerm)
@@ -98,7 +98,7 @@ extension Consensus {
         return true
     }
 
-    /// Answers a heartbeat at once with the durable index, and new entries once they are durable.
+    /// Responds to a heartbeat at once with the durable index, and to new entries once they are durable.
     private func acknowledge(_ append: Append, _ verified: UInt64, _ from: NodeID) {
         let matched = settings.mutant == .staleTailAcknowledged ? max(verified, log.lastIndex) : verified
         commit(to: min(append.committed, matched))

@@ -24,7 +24,7 @@ extension Consensus {
         peers = [:]
         findPeers()
         termStart = log.lastIndex + 1
-        // Entries of earlier terms are committed only through one of this term (5.4.2 of the paper), so make one.
+        // Entries of earlier terms are committed only through one of this term (Raft paper, 5.4.2), so append a no-op.
         if settings.mutant != .commitEarlierTermWithoutNoOp { make(.nothing, []) }
         flush()
         heartbeat(now)
@@ -50,7 +50,7 @@ extension Consensus {
         replicate(now)
     }
 
-    /// Whether a majority has answered a heartbeat of this term that was sent at `time` or later.
+    /// Whether a majority has responded to a heartbeat of this term that was sent at `time` or later.
     func hasHeardMajority(since time: Int64, _ now: Int64) -> Bool {
         configuration.voters.count { ($0 == me ? now : peers[$0]?.heardAt).map { $0 >= time } ?? false } >= majority
     }
@@ -108,7 +108,7 @@ extension Consensus {
         if peer.mode != .snapshot, log.term(at: peer.next - 1) == nil {
             return beginSnapshot(to: member, now)
         }
-        // A member that gets a snapshot is only told that there is a leader.
+        // A member that is receiving a snapshot gets a heartbeat at index 0, which always matches.
         let previous = peer.mode == .snapshot ? 0 : peer.next - 1
         let known = (previous, previous == 0 ? 0 : log.term(at: previous) ?? 0)
         peer.committedSent = committed
@@ -162,7 +162,7 @@ extension Consensus {
         if peer.committedSent < committed { beat(member, now) }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
     func take(_ response: Appended, _ from: NodeID, _ now: Int64) {
         guard var peer = peers[from] else {
@@ -189,7 +189,7 @@ extension Consensus {
         askTarget()
     }
 
-    /// Commits what a majority of voters has durably, if an entry of this term is among it.
+    /// Commits up to the highest index that is durable on a majority of voters, if that entry is of this term.
     func advanceCommit(_ now: Int64) {
         let matched = configuration.voters.map { $0 == me ? durable : peers[$0]?.matched ?? 0 }.sorted(by: >)
         guard !matched.isEmpty else { return }
@@ -205,7 +205,7 @@ extension Consensus {
         }
     }
 
-    // MARK: Handing over
+    // MARK: Transferring leadership
 
     /// Transfers leadership to `target`, or when nil to the most up-to-date other voter. Proposals are refused until
     /// the target takes over or the longest election time-out passes. If the target was asked but has not taken over by

@@ -7,7 +7,7 @@ extension Consensus {
     private static let electionMillisecondsMin: UInt64 = 100
     /// A jump of this many terms is always accepted, so that a clock stuck at 1970 does not shut its node out.
     private static let termLeapMax: UInt64 = 1_000
-    /// The same for entries of the log.
+    /// A jump of this many log entries is always accepted, for the same reason.
     private static let indexLeapMax: UInt64 = 1 << 32
 
     /// Whether back-to-back elections since 1970 could have reached this term, or it is close to the current one.

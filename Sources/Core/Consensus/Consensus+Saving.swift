@@ -3,7 +3,7 @@ import Wire
 
 /// Saves the ballot and the log, and tracks how much of them is durable.
 extension Consensus {
-    /// Hands out everything that waits to be saved as one transaction.
+    /// Emits all pending writes as one transaction, with the next mark.
     func flush() {
         guard !writes.isEmpty else { return }
         lastMark += 1
@@ -11,7 +11,7 @@ extension Consensus {
         writes = []
     }
 
-    /// Sends once everything so far is durable.
+    /// Sends a message once all earlier saves are durable.
     func sendSaved(_ message: ConsensusMessage, to target: NodeID) {
         precondition(writes.isEmpty, "a message would be sent before its state is persisted")
         effects.append(.send(message, to: target, isAfterSave: true))

@@ -29,13 +29,13 @@ extension Consensus {
         flush()
     }
 
-    /// The newest set at or below `index` becomes the first one.
+    /// Drops the voter sets that were superseded at or before `index`.
     private func forgetConfigurations(below index: UInt64) {
         let set = configuration(at: index)
         configurations = [(index, set)] + configurations.filter { $0.index > index }
     }
 
-    /// Keeps some entries in memory for members that are a little behind.
+    /// Drops compacted entries from memory, except for the last few, which serve members that are a little behind.
     private func forgetEntries(upTo index: UInt64) {
         var first = index
         var bytes = 0
@@ -92,7 +92,7 @@ extension Consensus {
         }
         let isProgress = offset > peer.snapshotOffset
         peers[from]?.snapshotOffset = offset
-        // A lower offset means a stale answer or a receiver that started over. The next heartbeat resends.
+        // A lower offset means a stale response or a receiver that started over. The next heartbeat resends.
         if isProgress, offset < snapshot.state.count { sendPiece(to: from, now) }
     }
 

@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 package import Wire
 
-/// Changes of the members, one step at a time.
+/// Changes the voters and learners, by at most one voter at a time.
 extension Consensus {
     /// Appends a new set of voters and learners, which takes effect at once. Returns false and does nothing when this
     /// node is not the leader or has committed no entry in its term, when the previous set is uncommitted, when more

@@ -3,17 +3,27 @@ import CarillonRandomness
 package import Codes
 package import Wire
 
-/// Agreement of the voters on one log: Raft with trial votes, a leader who resigns without a majority, single steps of
-/// membership, learners and snapshots (Ongaro, "Consensus: Bridging Theory and Practice", 2014;
-/// Docs/Internals/Cluster.md).
+/// The Raft state machine, by which the voters agree on one log.
+///
+/// It has pre-votes (called trials here), a leader that resigns without a majority, single-server membership changes,
+/// learners and snapshots. See Ongaro, "Consensus: Bridging Theory and Practice", 2014, and Docs/Internals/Cluster.md.
 ///
 /// A pure state machine: messages, time and completed saves go in, effects come out. A message that must wait for a
 /// save is a `send` with `isAfterSave`. A leader counts its own copy, and a candidate its own vote, only once it is
 /// durable.
+///
+/// Invariants:
+/// - The term never decreases. A node votes for at most one candidate in a term, and saves the vote before sending it.
+/// - `log.baseIndex <= committed <= log.lastIndex`. `committed` never decreases while the process runs, and a committed
+///   entry is never truncated. It is not saved, so after a restart it begins at the snapshot's index.
+/// - A follower acknowledges entries only once they are durable. `durable` never exceeds `log.lastIndex`, but may be
+///   below `committed`, because a majority need not include this node.
+/// - `configurations` is never empty and is sorted by index. Its last set is in force, even before it is committed.
+/// - A node whose log is damaged neither votes nor campaigns.
 package final class Consensus {
     /// The highest term accepted from any node, so that terms cannot overflow. `canBe` keeps them far below it.
     package static let termMax: UInt64 = 1 << 63
-    /// Highest index.
+    /// The highest log index accepted from any node or from disk.
     static let indexMax: UInt64 = 1 << 62
 
     let settings: ConsensusSettings
@@ -23,10 +33,10 @@ package final class Consensus {
     var ballot: Ballot
     package internal(set) var log: ConsensusLog
     var snapshot: ConsensusSnapshot?
-    /// The sets of voters by the index from which they hold: the one at the snapshot and those of later entries.
+    /// The voter sets with the index at which each takes effect: the snapshot's set, then those of later entries.
     package internal(set) var configurations: [(index: UInt64, set: VoterSet)]
 
-    /// What part this node plays.
+    /// This node's role in the current term.
     package internal(set) var role = ConsensusRole.follower
     /// The leader of this term, as far as this node knows.
     package internal(set) var leader: NodeID?
@@ -34,19 +44,21 @@ package final class Consensus {
     package internal(set) var committed: UInt64
     /// Event counts since the process started.
     package internal(set) var counters = ConsensusCounters()
-    /// Whether a leader has sent another entry than one that is committed here. That cannot happen unless a majority
+    /// Whether a leader has sent an entry that conflicts with one committed here. That cannot happen unless a majority
     /// has lost entries.
     package internal(set) var isContradicted = false
-    /// What was wrong with the stored log; a node with a damaged log gives no vote until it is whole again.
+    /// The damage found in the stored log at startup, if any. The node does not vote until the log is repaired.
     package let fault: Fault?
 
     // Saving.
     var writes: [StoreWrite] = []
+    /// The mark of the latest save that was requested. Marks number the saves consecutively.
     var lastMark: UInt64 = 0
+    /// The mark of the latest save that is durable.
     var savedMark: UInt64 = 0
     /// The mark of the save that contains the newest ballot.
     var ballotMark: UInt64 = 0
-    /// Index up to which the log as it is now is durable.
+    /// The index up to which the current log is durable.
     var durable: UInt64
     /// For each pending save, the log index that it makes durable.
     var saving: [(mark: UInt64, index: UInt64)] = []
@@ -72,10 +84,10 @@ package final class Consensus {
     /// The members that this leader sends to, in order: the keys of `peers`.
     var others: [NodeID] = []
     var leaderSince: Int64 = 0
-    /// Index of the first entry of the own term.
+    /// The index of the first entry of this leader's term.
     var termStart: UInt64 = 0
     var heartbeatAt: Int64 = 0
-    /// Answers to heartbeats sent up to this time do not count towards `hasQuorum`.
+    /// Responses to heartbeats sent up to this time do not count towards `hasQuorum`.
     var quorumSuspendedAt = Int64.min
     var succession: Succession?
 
@@ -98,11 +110,11 @@ package final class Consensus {
         var lastTerm: UInt64
         var bytes: [UInt8]
     }
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [ConsensusEffect] = []
 
-    /// Resumes from `stored`. `voters` are the charter's, used when the log has no voter set; `random` seeds the
-    /// election time-outs. Call `start` next.
+    /// Resumes from `stored`. `voters` are the cluster's first voters, used when the log has no voter set; `random`
+    /// seeds the election time-outs. Call `start` next.
     package init(
         settings: ConsensusSettings, me: NodeID, voters: VoterSet, stored: StoredLog, random: UInt64, now: Int64
     ) {
@@ -125,7 +137,7 @@ package final class Consensus {
         if configuration.voters != [me] { electionDeadline = now + drawElection() }
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending effects in order, and clears them.
     package func takeEffects() -> [ConsensusEffect] {
         defer { effects = [] }
         return effects
@@ -162,7 +174,7 @@ package final class Consensus {
         finish(before)
     }
 
-    /// Everything saved up to `mark` is durable.
+    /// Reports that all saves up to `mark` are durable.
     package func saved(mark: UInt64, now: Int64) {
         precondition(mark <= lastMark, "save \(mark) was never asked for; the last one is \(lastMark)")
         let before = standing
@@ -227,15 +239,15 @@ package final class Consensus {
     /// When `tick` is due, in milliseconds since boot.
     package var nextDeadline: Int64 { role == .leader ? heartbeatAt : electionDeadline }
 
-    /// Whether this node is certainly the only leader: a majority answered a heartbeat sent less than the shortest
+    /// Whether this node is certainly the only leader: a majority responded to a heartbeat sent less than the shortest
     /// election time-out ago, and none of them votes for another node within that time.
     package func hasQuorum(now: Int64) -> Bool {
         guard role == .leader, succession?.isAsked != true else { return false }
         return hasHeardMajority(since: max(quorumSuspendedAt, now - settings.leaseMilliseconds) + 1, now)
     }
 
-    /// Suspends `hasQuorum` until a majority answers a new heartbeat. Call it when the boot clock may have been paused,
-    /// since another leader may have been elected meanwhile.
+    /// Suspends `hasQuorum` until a majority responds to a new heartbeat. Call it when the boot clock may have been
+    /// paused, since another leader may have been elected meanwhile.
     package func suspendQuorum(now: Int64) {
         guard role == .leader, configuration.voters != [me] else { return }
         quorumSuspendedAt = now
@@ -271,7 +283,7 @@ package final class Consensus {
 
     var configuration: VoterSet { configurations[configurations.count - 1].set }
 
-    /// How many voters are enough.
+    /// The number of voters in a quorum.
     var majority: Int {
         let count = configuration.voters.count
         return settings.mutant == .majorityTooSmall ? max(1, count / 2) : count / 2 + 1

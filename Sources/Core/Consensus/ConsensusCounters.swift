@@ -1,10 +1,10 @@
 /// What consensus counts, from the start of the process.
 package struct ConsensusCounters: Hashable, Sendable {
-    /// Elections that this node stood in; trials are not counted.
+    /// Elections in which this node was a candidate; trials are not counted.
     package var elections: UInt64 = 0
     /// Elections that it won.
     package var electionsWon: UInt64 = 0
-    /// Times it resigned because too few voters answered.
+    /// Times it resigned because too few voters responded.
     package var quorumsLost: UInt64 = 0
     /// Votes given to others.
     package var votesGiven: UInt64 = 0
@@ -16,23 +16,23 @@ package struct ConsensusCounters: Hashable, Sendable {
     package var proposalsRefused: UInt64 = 0
     /// Entries committed.
     package var committed: UInt64 = 0
-    /// Entries that were cut off because another leader's took their place.
+    /// Entries that were truncated because they conflicted with another leader's.
     package var truncated: UInt64 = 0
     /// Appends that this node rejected because the preceding entry did not match its log.
     package var appendsRejected: UInt64 = 0
-    /// Entries that were not taken because too many wait to be committed.
+    /// Entries that were dropped because too many were uncommitted.
     package var entriesOverflown: UInt64 = 0
-    /// Snapshots taken from a leader.
+    /// Snapshots installed from a leader.
     package var snapshotsInstalled: UInt64 = 0
     /// Snapshots that were refused for their size.
     package var snapshotsOverflown: UInt64 = 0
     /// Messages that no correct member sends.
     package var illegal: UInt64 = 0
-    /// Answers of nodes that are neither voter nor learner.
+    /// Responses from nodes that this node does not track as a voter or learner.
     package var fromStrangers: UInt64 = 0
     /// Messages of terms that are over.
     package var outdated: UInt64 = 0
 
-    /// All zero.
+    /// Creates counters at zero.
     package init() {}
 }

@@ -1,9 +1,9 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// What consensus wants done, in this order.
+/// An action that `Consensus` asks its caller to perform. Effects must be performed in order.
 package enum ConsensusEffect: Hashable, Sendable {
-    /// Write these rows in one transaction, after everything saved before. Once they are durable `saved(mark:)` is due.
+    /// Write these rows in one transaction, after all earlier saves. Call `saved(mark:now:)` once they are durable.
     case save(writes: [StoreWrite], mark: UInt64)
     /// Send on the control plane. With `isAfterSave`, wait until all earlier saves are durable: the message vouches for
     /// them.
@@ -16,12 +16,12 @@ package enum ConsensusEffect: Hashable, Sendable {
     case roleChanged
 }
 
-/// What part a node plays in its term.
+/// A node's Raft role in its current term.
 package enum ConsensusRole: UInt8, Hashable, Sendable, CaseIterable {
-    /// Takes entries from the leader; learners are always this.
+    /// Accepts entries from the leader. Learners are always followers.
     case follower
     /// Asks for votes, or whether it would get them.
     case candidate
-    /// Makes the entries of its term.
+    /// Appends and replicates the entries of its term.
     case leader
 }

@@ -1,6 +1,9 @@
 package import Wire
 
 /// The in-memory log: consecutive entries after (`baseIndex`, `baseTerm`).
+///
+/// Indexes have no gaps, and terms never decrease from one entry to the next. Only the term is known of the entry at
+/// `baseIndex`, because that entry and all earlier ones are in the snapshot.
 package struct ConsensusLog: Hashable, Sendable {
     package private(set) var baseIndex: UInt64
     private(set) var baseTerm: UInt64
@@ -37,7 +40,7 @@ package struct ConsensusLog: Hashable, Sendable {
         bytes += entry.payload.count
     }
 
-    /// Leaves only what is below `index`.
+    /// Removes the entries from `index` on.
     mutating func truncate(from index: UInt64) {
         precondition(index > baseIndex && index <= lastIndex, "cannot cut \(baseIndex)...\(lastIndex) at \(index)")
         let keep = Int(index - baseIndex - 1)
@@ -55,7 +58,7 @@ package struct ConsensusLog: Hashable, Sendable {
         baseTerm = term
     }
 
-    /// As many entries from `index` on as fit; the first one always does.
+    /// The entries from `index` on, within both limits. The first entry is included even if it exceeds `bytesMax`.
     package func slice(from index: UInt64, countMax: Int, bytesMax: Int) -> [LogEntry] {
         guard index > baseIndex, index <= lastIndex else { return [] }
         let start = Int(index - baseIndex - 1)

@@ -1,12 +1,16 @@
 import Wire
 
-/// What the leader knows of another member.
+/// The leader's view of another member's replication progress.
+///
+/// While probing or streaming, `matched` is below `next`. Only `matched` counts towards a commit, since `next` advances
+/// optimistically while streaming. `matched` decreases only when the member rejects an append (see `rejected`).
+/// `inflight` is empty unless the mode is `streaming`, and `snapshot` is set exactly while the mode is `snapshot`.
 struct ConsensusPeer: Hashable, Sendable {
     /// How the leader replicates to the member.
     enum Mode: UInt8, Hashable, Sendable {
         /// The last matching index is unknown, so one message is sent at a time.
         case probing
-        /// Messages are sent without waiting for each answer.
+        /// Messages are sent without waiting for each response.
         case streaming
         /// The member needs a snapshot first.
         case snapshot
@@ -17,17 +21,17 @@ struct ConsensusPeer: Hashable, Sendable {
     var matched: UInt64 = 0
     /// The index of the next entry to send.
     var next: UInt64
-    /// A probe is on its way.
+    /// Whether a probe is in flight.
     var isProbed = false
-    /// Last index of each message with entries on its way.
+    /// The last index of each unacknowledged message with entries.
     var inflight: [UInt64] = []
-    /// The highest commit that it was told of.
+    /// The highest commit index that was sent to the member.
     var committedSent: UInt64 = 0
-    /// When the newest heartbeat that it has answered was *sent*; nil: none in this term.
+    /// When the newest heartbeat that it has acknowledged was *sent*; nil if there is none in this term.
     var heardAt: Int64?
-    /// The snapshot that is on its way. It stays the same when a newer one is made meanwhile.
+    /// The snapshot that is being sent. It stays the same when a newer one is made meanwhile.
     var snapshot: ConsensusSnapshot?
-    /// Bytes of it that have arrived.
+    /// How many bytes of the snapshot the member has received.
     var snapshotOffset = 0
     var pieceSentAt: Int64 = 0
 
@@ -57,7 +61,7 @@ struct ConsensusPeer: Hashable, Sendable {
     /// Probes again after a rejected append; the logs may match up to `hint`. That append was sent at `round`.
     ///
     /// A hint below `matched` is usually stale. But a member that has restarted does not know how far its log was
-    /// confirmed, or has lost its last entries with its disk; so a hint that answers the latest append counts.
+    /// confirmed, or has lost its last entries with its disk; so a hint in the response to the latest append counts.
     mutating func rejected(hint: UInt64, round: Int64) {
         guard hint >= matched || round >= heardAt ?? round else { return }
         matched = min(matched, hint)

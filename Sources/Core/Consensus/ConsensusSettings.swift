@@ -11,11 +11,11 @@ package struct ConsensusSettings: Hashable, Sendable {
     package var entriesPerMessage = 256
     /// Most payload bytes of one message; one entry always fits.
     package var entryBytesMax = 256 << 10
-    /// Messages with entries on the way to one member.
+    /// Most unacknowledged messages with entries for one member.
     package var inflightMessagesMax = 16
     /// Bytes of one piece of a snapshot.
     package var snapshotPieceBytes = 65_536
-    /// Largest snapshot that is taken from a coordinator, in bytes.
+    /// Largest snapshot that is accepted from a coordinator, in bytes.
     package var snapshotBytesMax = 64 << 20
     /// Entries that may wait to be committed; `propose` refuses more.
     package var logEntriesMax = 1_024
@@ -33,11 +33,11 @@ package struct ConsensusSettings: Hashable, Sendable {
     /// The defaults.
     package init() {}
 
-    /// How long no other leader can be elected after the sending of a heartbeat that a majority answered: the shortest
-    /// election time-out, less a tenth for clock drift.
+    /// How long no other leader can be elected after the sending of a heartbeat that a majority acknowledged: the
+    /// shortest election time-out, less a tenth for clock drift.
     var leaseMilliseconds: Int64 { electionMilliseconds.lowerBound * 9 / 10 }
 
     /// The longest round trip at which the coordinator keeps its quorum without gaps, and so can grant leases. Each
-    /// heartbeat must be answered before the previous one expires.
+    /// heartbeat must be acknowledged before the previous one expires.
     package var roundTripMax: Int64 { leaseMilliseconds - heartbeatMilliseconds }
 }

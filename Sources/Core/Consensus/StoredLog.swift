@@ -14,10 +14,10 @@ package struct StoredLog: Hashable, Sendable {
     private var ballotIsUnreadable = false
     private var isUnreadableOtherwise = false
 
-    /// Nothing is stored.
+    /// Creates an empty log.
     package init() {}
 
-    /// Takes a row of kind `consensus`, `logEntry` or `logSnapshot`; false when it is another or cannot be read.
+    /// Adds a row of kind `consensus`, `logEntry` or `logSnapshot`. Returns false for other kinds and unreadable rows.
     package mutating func restore(kind: StoredKind, key: [UInt8], value: [UInt8]) -> Bool {
         switch kind {
         case .consensus:
@@ -54,7 +54,7 @@ package struct StoredLog: Hashable, Sendable {
         var fault: Fault?
     }
 
-    /// The longest log without a gap.
+    /// Assembles the longest log without a gap, and reports any damage.
     package func found() -> Found {
         var log = ConsensusLog(baseIndex: snapshot?.index ?? 0, baseTerm: snapshot?.term ?? 0)
         while let entry = entries[log.lastIndex + 1], entry.term >= log.lastTerm, Self.isReadable(entry) {
@@ -95,8 +95,8 @@ package struct StoredLog: Hashable, Sendable {
 }
 
 extension StoredLog {
-    /// Which entry a row of the log holds, or a snapshot ends with: its index and term; nil for rows of other kinds and
-    /// damaged ones. Does not look at the checksum.
+    /// The index and term of the entry that a log row holds, or that a snapshot ends with. Nil for rows of other kinds
+    /// and malformed ones. The checksum is not verified.
     package static func place(kind: StoredKind, key: [UInt8], value: [UInt8]) -> (index: UInt64, term: UInt64)? {
         guard kind == .logEntry || kind == .logSnapshot else { return nil }
         var index = ConsensusRows.index(ofKey: key)
@@ -112,7 +112,7 @@ extension StoredLog {
 }
 
 extension StoredLog.Found {
-    /// The writes that replace the whole log by one snapshot, ahead of it by so many terms and entries.
+    /// The writes that replace the whole log with one snapshot, which is `terms` terms and `entries` entries ahead.
     package func replacement(skippingTerms terms: UInt64, entries: UInt64, voters: VoterSet, state: [UInt8])
         -> [StoreWrite]
     {

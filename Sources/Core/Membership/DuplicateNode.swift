@@ -1,13 +1,13 @@
 package import Wire
 
 /// A process that claims the name of a living member. Usually it is that member after a restart. If the member still
-/// answers, two processes run under one name: a disk was cloned, or a supervisor started a second container.
+/// responds, two processes run under one name: a disk was cloned, or a supervisor started a second container.
 package struct DuplicateNode: Hashable, Sendable {
     /// The process that came later, as it describes itself.
     package let member: Member
     /// The control address of the process that remains the member.
     package internal(set) var control: String
-    /// Whether both processes are alive: the member answered a ping sent after the duplicate appeared.
+    /// Whether both processes are alive: the member responded to a ping sent after the duplicate appeared.
     package internal(set) var isProven = false
 
     /// When it was heard first and last, in milliseconds since boot.

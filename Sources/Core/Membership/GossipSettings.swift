@@ -2,41 +2,41 @@ package import CarillonCoreTypes
 
 /// Settings for probes, suspicion and gossip. The initializer clamps values that are out of range.
 package struct GossipSettings: Hashable, Sendable {
-    /// One member is probed in each such interval, in milliseconds; stretched by (health + 1).
+    /// One member is probed in each such interval, in milliseconds. It is multiplied by (health + 1).
     package var probeMilliseconds: Int64
-    /// Wait for the direct answer before others are asked, in milliseconds; stretched by (health + 1).
+    /// How long to wait for a direct ack before probing indirectly, in milliseconds. It is multiplied by (health + 1).
     package var timeoutMilliseconds: Int64
-    /// How many others are asked to probe for us.
+    /// How many members are asked to probe indirectly.
     package var indirectProbes: Int
     /// The shortest suspicion is `factor × max(1, log10 members) × probe`.
     package var suspicionFactor: Int
-    /// The longest suspicion is so many times the shortest; it applies while nobody else confirms.
+    /// The longest suspicion as a multiple of the shortest. It applies while no other member confirms the suspicion.
     package var suspicionMaxFactor: Int
     /// Confirmations by others that bring a suspicion down to 1.3 times the shortest.
     package var confirmations: Int
     /// Interval of gossip outside of probes, in milliseconds; only while there is news.
     package var gossipMilliseconds: Int64
-    /// Receivers of one such round.
+    /// How many members receive each round of gossip.
     package var gossipPeers: Int
     /// Interval in which one dead member and one seed are probed, in milliseconds, for ever.
     package var deadProbeMilliseconds: Int64
-    /// Interval in which seeds are asked while nobody else is known to live, in milliseconds.
+    /// Interval in which seeds are contacted while no other member is known to be alive, in milliseconds.
     package var aloneMilliseconds: Int64
     /// Seeds that are asked at once at the start and while alone.
     package var joinSeeds: Int
-    /// Interval of full exchanges with one member, in milliseconds, up to 32 members; longer above, so that their
-    /// bytes per second grow with the logarithm.
+    /// Interval between full table exchanges with one member, in milliseconds. It grows logarithmically with the size
+    /// of the cluster beyond 32 members.
     package var exchangeMilliseconds: Int64
     /// Highest value of the local health.
     package var healthMax: Int
-    /// Most rows, this node among them.
+    /// The most rows in the table, including this node's.
     package var membersMax: Int
     /// Most pings under way on behalf of others.
     package var relaysMax: Int
     /// A fault that the simulation must find; nil outside of it.
     package var mutant: Mutant?
 
-    /// Makes settings; see the properties.
+    /// Creates settings, clamping each value to its valid range.
     package init(
         probeMilliseconds: Int64 = 500, timeoutMilliseconds: Int64 = 250, indirectProbes: Int = 3,
         suspicionFactor: Int = 6, suspicionMaxFactor: Int = 3, confirmations: Int = 3,

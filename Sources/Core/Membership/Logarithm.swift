@@ -1,6 +1,6 @@
-/// The two logarithms of the suspicion formulas, without a C library: equal on every machine.
+/// Logarithms for the suspicion formulas. They use no C library, so the results are equal on every machine.
 enum Logarithm {
-    /// Natural logarithm; 0 for what is not above 0 and finite.
+    /// The natural logarithm, or 0 unless `value` is positive and finite.
     static func natural(_ value: Double) -> Double {
         guard value > 0, value.isFinite else { return 0 }
         let fraction = (value.significand - 1) / (value.significand + 1)

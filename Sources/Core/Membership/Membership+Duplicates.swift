@@ -4,9 +4,9 @@ package import Wire
 
 // Detects duplicates: two processes that run from one data directory or from copies of it. The process that is already
 // a member wins, because only its directory has the changes made since the copy. A later run of a recently living
-// member is therefore accepted only when the earlier run no longer answers.
+// member is therefore accepted only when the earlier run no longer responds.
 extension Membership {
-    /// How long the member has to answer before its later run is accepted, in milliseconds.
+    /// How long the member has to respond before its later run is accepted, in milliseconds.
     private static var responseMilliseconds: Int64 { 500 }
     /// The intervals between pings to the member, and between refusals sent to a duplicate.
     private static var askMilliseconds: Int64 { 150 }
@@ -46,7 +46,7 @@ extension Membership {
         return time < duplicates[place].freeAt
     }
 
-    /// Whether answering this `join` could let a duplicate displace the real member. A freshly started node would
+    /// Whether responding to this `join` could let a duplicate displace the real member. A freshly started node would
     /// accept whichever process it hears from first. So a duplicate ignores joins from other nodes, and a fresh node
     /// ignores a duplicate's join until it knows the real member or `successionMilliseconds` have passed.
     func mayPassOverMember(_ joining: Member, now: Moment) -> Bool {
@@ -115,7 +115,7 @@ extension Membership {
 
     func runDuplicateTimers(now: Moment) {
         let time = now.bootMilliseconds
-        // The duplicate flag must expire: a process that nobody calls a duplicate any more may have the name.
+        // The duplicate flag must expire, so that this process can claim the name once peers stop refusing it.
         if let called = calledDuplicateAt, time - called >= Self.successionMilliseconds { calledDuplicateAt = nil }
         guard !duplicates.isEmpty else { return }
         duplicates.removeAll { time - $0.heardAt >= Self.forgetMilliseconds }
@@ -171,7 +171,7 @@ extension Membership {
         duplicates.contains { $0.member.id == node && $0.member.incarnation.generation == generation }
     }
 
-    /// Gives members more time to answer after this node was stalled.
+    /// Gives members more time to respond after this node was stalled.
     func prolongDuplicates(by milliseconds: Int64) {
         for place in duplicates.indices where !duplicates[place].isProven {
             let duplicate = duplicates[place]

@@ -3,8 +3,8 @@ import Wire
 
 /// Builds outgoing gossip and applies incoming gossip.
 extension Membership {
-    /// A node without a charter gossips only about other nodes without one, so that it cannot leak the members of one
-    /// cluster into another.
+    /// Whether this node may gossip about `peer`. Until it has a cluster identity, it gossips only about other nodes
+    /// without one, so that it cannot leak the members of one cluster into another.
     func mayTell(of peer: Peer) -> Bool { cluster != .none || peer.cluster == .none }
 
     /// The gossip to attach to a message: first any verdict against `receiver` itself (Lifeguard's buddy system), then
@@ -59,7 +59,7 @@ extension Membership {
         return told + 1
     }
 
-    /// How often one change is passed on: enough for an epidemic to reach everybody with a margin.
+    /// How many times one update is gossiped: enough to reach every member, with a margin.
     private var tellMost: Int { 4 * max(1, Logarithm.decimalCeiling(presentCount + 2)) }
 
     private var ownUpdate: MemberUpdate {
@@ -134,7 +134,7 @@ extension Membership {
     /// with a higher one.
     private static var counterToldMax: UInt32 { 1 << 31 }
 
-    /// A cluster member accepts news from a node without a charter only if it is about the sender or the receiver.
+    /// A cluster member accepts gossip from a node without a cluster identity only about the sender or the receiver.
     private func mayTake(newsOf node: NodeID, from header: MeshHeader) -> Bool {
         header.cluster != .none || knownCluster == .none || node == header.sender || node == me.id
     }

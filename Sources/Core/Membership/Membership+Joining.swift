@@ -78,7 +78,7 @@ extension Membership {
             && member.producers.utf8.count <= Member.endpointBytesMax
     }
 
-    /// Another living member of the same name.
+    /// Another alive or suspect member with the same name, which may be this node.
     func bearer(of member: Member) -> Member? {
         if member.name == me.name, member.id != me.id { return me }
         guard let other = table.named(member.name, except: member.id), other.isPresent else { return nil }

@@ -66,7 +66,7 @@ extension Membership {
         current.askDeadline = nil
         let target = current.node
         if let index = table.index(of: target) {
-            // Ping again with this node's description: a target that has just restarted may not know where to answer.
+            // Ping again with this node's description: a target that has just restarted may not know where to respond.
             table[index].knowsUs = false
             let gossip = gossip(for: target, now: now)
             effects.append(.send(.ping(sequence: current.sequence, gossip), to: table[index].member))
@@ -122,7 +122,7 @@ extension Membership {
         probe = current
         counters.acks += 1
         changeHealth(by: -1)
-        // Only a relay got an answer. The target may not know this run, so the next ping carries our description.
+        // Only a relay got a response. The target may not know this run, so the next ping carries our description.
         if sender != current.node, let index = table.index(of: current.node) { table[index].knowsUs = false }
     }
 
@@ -172,7 +172,7 @@ extension Membership {
         for index in table.indices { table[index].clock?.offset &-= step }
     }
 
-    /// Compares clocks; answers that took long say too little.
+    /// Estimates the sender's clock offset from an ack. Slow round trips are ignored, since they are too imprecise.
     private func noteClock(of sender: NodeID, _ gossip: Gossip, roundTrip: Int64, _ now: Moment) {
         guard let index = table.index(of: sender), (0...settings.timeoutMilliseconds).contains(roundTrip),
             (0...Self.wallMost).contains(gossip.wallMilliseconds), (0...Self.wallMost).contains(now.wallMilliseconds)

@@ -2,7 +2,7 @@ package import Wire
 
 /// Read-only views of the membership table and its timers.
 extension Membership {
-    /// Everybody that is known and not removed, this node among them, by ID.
+    /// The rows of all known members that were not removed, including this node, sorted by ID.
     package var rows: [MemberRow] {
         var rows = table.peers.map(\.row)
         let position = rows.firstIndex { me.id < $0.member.id } ?? rows.count
@@ -28,7 +28,7 @@ extension Membership {
         return table.index(of: id).flatMap { table[$0].clock?.offset }
     }
 
-    /// How long a ping to a peer takes there and back, in milliseconds; nil until it was measured.
+    /// The round-trip time to a peer, in milliseconds; nil until it was measured.
     package func roundTrip(to id: NodeID) -> Int64? { table.index(of: id).flatMap { table[$0].roundTrip } }
 
     /// The median of the living members' clocks (including this node's) minus this node's, in milliseconds; nil until a

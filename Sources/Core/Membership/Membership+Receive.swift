@@ -1,9 +1,9 @@
 package import CarillonPrimitives
 package import Wire
 
-/// Validates and answers incoming membership messages.
+/// Validates and responds to incoming membership messages.
 extension Membership {
-    /// Takes one message whose sender has been authenticated as `header.sender`. Never traps, whatever it says.
+    /// Handles a message whose sender has been authenticated as `header.sender`. No message can cause a trap.
     package func handle(_ message: MembershipMessage, _ header: MeshHeader, now: Moment) {
         noticeStandstill(now.bootMilliseconds)
         followOwnClock(now)
@@ -32,8 +32,8 @@ extension Membership {
         }
     }
 
-    /// Answers a frame addressed to an earlier generation of this node with the current description. Refusals and such
-    /// corrections get no answer, or two nodes could answer each other for ever.
+    /// Responds to a frame addressed to an earlier generation of this node with the current description. Refusals and
+    /// such corrections get no response, or two nodes could respond to each other for ever.
     package func wronglyAddressed(_ message: ControlMessage, _ header: MeshHeader) {
         counters.wrongGenerations += 1
         switch message {
@@ -72,7 +72,7 @@ extension Membership {
         return true
     }
 
-    /// Binds a node without a charter to the first cluster that contacts it.
+    /// Binds a node without a cluster identity to the first cluster that contacts it.
     private func bind(to identity: NodeID) {
         guard cluster == .none, bound == .none, identity != .none else { return }
         bound = identity
@@ -92,7 +92,7 @@ extension Membership {
         case .wrongGeneration(let member):
             counters.wrongGenerations += 1
             guard member.id == header.sender else { return counters.malformed += 1 }
-            // The new run answered at the earlier run's address, so the earlier run has ended.
+            // The new run responded at the earlier run's address, so the earlier run has ended.
             takeAlive(member, cluster: header.cluster, from: .none, now: now)
         case .leave(let incarnation) where incarnation.generation == header.generation:
             let verdict = Accusation(

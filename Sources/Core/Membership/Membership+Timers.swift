@@ -25,7 +25,7 @@ extension Membership {
     /// Records when the next call is expected, so that a stall can be detected. Runs at the end of `tick` and `handle`.
     func announceDeadline(_ time: Int64) { announcedDeadline = max(time, nextDeadline) }
 
-    /// Starts the timers at random offsets, so that nodes that start together do not probe in step.
+    /// Starts the timers at random offsets, so that nodes that start together do not probe at the same moments.
     private func start(_ time: Int64) {
         hasStarted = true
         startedAt = time
@@ -36,7 +36,7 @@ extension Membership {
         exchangeDue = time + random.below(settings.exchangeMilliseconds)
     }
 
-    /// Detects that this node was stalled and extends its deadlines, since answers from peers may be waiting unread.
+    /// Detects that this node was stalled and extends its deadlines, since responses from peers may be waiting unread.
     func noticeStandstill(_ time: Int64) {
         guard hasStarted else { return }
         let lateness = time - announcedDeadline

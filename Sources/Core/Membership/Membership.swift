@@ -9,6 +9,13 @@ package import Wire
 /// Call `tick` at `nextDeadline` and `handle` for each message; both may send. A call more than `timeoutMilliseconds`
 /// after the deadline means that this node was stalled. All waits are then extended, so that peers are not blamed for
 /// the silence.
+///
+/// Invariants:
+/// - The table has at most one row for each node ID, and none for this node or for a removed member.
+/// - Statements about a peer are ordered by incarnation, and then by the rank of the state. A row changes its state
+///   only for a higher statement, so a suspect or dead peer becomes alive again only with a higher incarnation.
+/// - Only a node itself raises its incarnation counter, to refute a verdict or to change its description.
+/// - A failed probe only makes a peer suspect. This node declares it dead when the suspicion expires unrefuted.
 package final class Membership {
     let settings: GossipSettings
     let clusterName: String
@@ -23,9 +30,9 @@ package final class Membership {
     package internal(set) var isLeaving = false
 
     var random: SplitMix64
-    /// The charter's identity.
+    /// The cluster identity; `.none` until this node has the cluster's `BootstrapConfiguration`.
     var cluster = NodeID.none
-    /// The first cluster that contacted this node while it had no charter. Other clusters are ignored.
+    /// The first cluster that contacted this node while `cluster` was `.none`. Other clusters are ignored.
     var bound = NodeID.none
     var removed: Set<NodeID> = []
     /// The members that the coordinator's log has enrolled; nil until they are known.
@@ -35,7 +42,7 @@ package final class Membership {
     var stateIndex: UInt64 = 0
 
     var table = PeerTable()
-    /// How often this node's last change was passed on; nil when that was often enough.
+    /// How many times this node's latest update was gossiped; nil once that is enough.
     var ownTold: Int? = 0
 
     var sequence: UInt32 = 0
@@ -50,7 +57,7 @@ package final class Membership {
     /// Processes that have claimed the name of a living member.
     var duplicates: [DuplicateNode] = []
 
-    /// When this process was last told that another one has its name; nil once it is let in, or that is long ago.
+    /// When this process was last refused as a duplicate; nil once it has a living peer, or 30 s later.
     var calledDuplicateAt: Int64?
     package var isDuplicate: Bool { calledDuplicateAt != nil }
 
@@ -74,10 +81,10 @@ package final class Membership {
     var presentCount = 0
     var hasNews = true
     var earliestSuspicion = Int64.max
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [MembershipEffect] = []
 
-    /// Makes the membership of a node that knows nobody. `random` seeds all choices.
+    /// Creates the membership of a node that knows no peers yet. `random` seeds all choices.
     package init(settings: GossipSettings, clusterName: String, me: Member, seeds: [Seed], random: UInt64) {
         self.settings = settings
         self.clusterName = clusterName
@@ -87,7 +94,7 @@ package final class Membership {
         seedDelay = settings.aloneMilliseconds
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending effects in order, and clears them.
     package func takeEffects() -> [MembershipEffect] {
         defer { effects = [] }
         return effects
@@ -95,13 +102,13 @@ package final class Membership {
 }
 
 extension Membership {
-    /// Sets the cluster identity from the charter (`.none` without one), and drops the rows of other clusters.
+    /// Sets the cluster identity (`.none` if it is unknown), and drops the rows of other clusters.
     package func setCluster(_ identity: NodeID) {
         guard identity != cluster else { return }
         cluster = identity
         bound = .none
         dropStrangers(to: identity)
-        // Updates that were held back without a charter can now be gossiped.
+        // Updates that were held back for lack of a cluster identity can now be gossiped.
         recount()
     }
 
@@ -116,7 +123,7 @@ extension Membership {
         recount()
     }
 
-    /// The last log entry that is applied here, for others to compare.
+    /// Sets the index of the last log entry applied here, which is included in gossip.
     package func setStateIndex(_ index: UInt64) { stateIndex = index }
 
     /// Changes this node's description and gossips it. Changes to the ID or the incarnation are ignored.
@@ -131,7 +138,7 @@ extension Membership {
         gossipDue = min(gossipDue, now.bootMilliseconds)
     }
 
-    /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps answering until it stops.
+    /// Announces that this node is leaving, so that peers mark it `left` at once. It keeps responding until it stops.
     package func leave(now: Moment) {
         guard !isLeaving else { return }
         isLeaving = true
@@ -147,7 +154,7 @@ extension Membership {
     static var leaveReceiversMax: Int { 16 }
     static var sentMax: Int { 64 }
 
-    /// The cluster whose messages are accepted: the charter's, or else the first to contact this node.
+    /// The cluster whose messages are accepted: this node's own, or else the first to contact it.
     var knownCluster: NodeID { cluster != .none ? cluster : bound }
 
     func dropStrangers(to identity: NodeID) {
@@ -178,7 +185,7 @@ extension Membership {
         return Array(candidates.prefix(chosen))
     }
 
-    /// Brings what is derived from the table up to date.
+    /// Recomputes `presentCount`, `hasNews` and `earliestSuspicion` from the table.
     func recount() {
         presentCount = 0
         hasNews = ownTold != nil

@@ -2,11 +2,11 @@
 package struct MembershipCounters: Hashable, Sendable {
     /// Direct probes sent.
     package var probes: UInt64 = 0
-    /// Probes that were answered in time, directly or through others.
+    /// Probes that were acknowledged in time, directly or through others.
     package var acks: UInt64 = 0
     /// Probes for which others were asked.
     package var indirect: UInt64 = 0
-    /// Probes that nobody answered.
+    /// Probes that got no ack.
     package var failures: UInt64 = 0
     /// Acks of probes that were over; they only refresh the round-trip time.
     package var staleAcks: UInt64 = 0
@@ -22,7 +22,7 @@ package struct MembershipCounters: Hashable, Sendable {
     package var deadProbes: UInt64 = 0
     /// Joins that were refused here.
     package var refusedJoins: UInt64 = 0
-    /// Members that were not taken because a living one has their name.
+    /// Members that were rejected because a living one has their name.
     package var nameConflicts: UInt64 = 0
     /// Messages about or to another generation of this node.
     package var wrongGenerations: UInt64 = 0
@@ -34,7 +34,7 @@ package struct MembershipCounters: Hashable, Sendable {
     package var otherCluster: UInt64 = 0
     /// Messages of nodes that were removed.
     package var fromRemoved: UInt64 = 0
-    /// Messages of nodes whose address is not known, so that they got no answer.
+    /// Messages of nodes whose address is not known, so that they got no response.
     package var unknownSenders: UInt64 = 0
     /// Updates that no honest member can have made.
     package var malformed: UInt64 = 0

@@ -1,7 +1,7 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// What membership wants done, in this order.
+/// An action that `Membership` asks its caller to perform. Effects must be performed in order.
 package enum MembershipEffect: Hashable, Sendable {
     /// Send to a node that has described itself; the frame names the member's ID and generation.
     case send(MembershipMessage, to: Member)
@@ -11,6 +11,6 @@ package enum MembershipEffect: Hashable, Sendable {
     case sendAside(MembershipMessage, to: Member)
     /// A row is new (`before` is nil), changed its state, or describes itself anew.
     case changed(MemberRow, before: MemberState?)
-    /// Worth a line in the log; changes of a member's state are among these.
+    /// Log this notice. Every change of a member's state produces one.
     case notice(ClusterNotice)
 }

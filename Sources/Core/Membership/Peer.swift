@@ -7,13 +7,13 @@ struct Peer: Hashable, Sendable {
     /// Counter of the incarnation that `state` is about; not below the description's.
     var counter: UInt32
     var state: MemberState
-    /// The cluster that it was seen in; `.none` while it has no charter.
+    /// The cluster that it was seen in; `.none` while it has no cluster identity.
     var cluster: NodeID
     /// The node that issued the last verdict.
     var accuser: NodeID
-    /// Only while suspect.
+    /// Set exactly while `state` is suspect.
     var suspicion: Suspicion?
-    /// How often the last change was passed on; nil when that was often enough.
+    /// How many times the latest change was gossiped; nil once that is enough.
     var told: Int? = 0
     /// The peer has sent a message to this run of this node, so it knows our address.
     var knowsUs = false

@@ -1,6 +1,6 @@
 import Wire
 
-/// The other members, in the order of their IDs.
+/// The other members, sorted by ID and without duplicates. An insertion or removal invalidates indices.
 struct PeerTable: Hashable, Sendable {
     private(set) var peers: [Peer] = []
 

@@ -12,7 +12,7 @@ struct Probe: Hashable, Sendable {
     var end: Int64
     /// The members that were asked to probe indirectly.
     var relays: [NodeID] = []
-    /// The relays that sent a nack: they are reachable but got no answer from the target.
+    /// The relays that sent a nack: they are reachable but got no response from the target.
     var nacks: [NodeID] = []
     var hasResponse = false
 

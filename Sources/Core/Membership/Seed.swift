@@ -1,6 +1,6 @@
 /// An address of the configuration where a node of the cluster may be found.
 package struct Seed: Hashable, Sendable {
-    /// What the configuration calls the node; its certificate carries this name. Empty if any node may respond.
+    /// The node's configured name, which its certificate must carry. Empty if any node may respond.
     package var name: String
     /// Where its control plane listens, `tcp://HOST:PORT`.
     package var control: String
