@@ -10,8 +10,8 @@ extension HeldShard {
         table.validity = .valid
     }
 
-    /// Accepts a damaged table as valid if no other node has a copy of the shard. After a loss the only replica must
-    /// take over all the same, and prefers any survivor's table to its own.
+    /// Accepts a damaged table as valid if no other node holds the shard. After an accepted loss it stays invalid, so
+    /// that any survivor's table is preferred, but it is not `distrusted`, so that the failover can still run.
     func trustOnlyReplica(me: NodeID) {
         guard table.validity == .spoilt || table.validity == .distrusted, entry.replicas == [me] else { return }
         if entry.isAfterLoss {
@@ -21,8 +21,8 @@ extension HeldShard {
         }
     }
 
-    /// Whether the epoch can be opened before its promise is durable. A crash could then have the epoch used twice, so
-    /// there must be nobody, not even a learner, who could have got its first versions.
+    /// Whether the epoch can be opened before its promise is durable. After a crash the epoch could then be used twice,
+    /// so there must be no other member, not even a learner, that could have received its first versions.
     func mayOpenAtOnce(mutant: Mutant?) -> Bool {
         table.isValid && (mutant == .noQuorumRead || members.isEmpty)
     }
@@ -40,13 +40,13 @@ extension HeldShard {
         return ofFormer >= entry.formerReadsNeeded
     }
 
-    /// Whether every survivor of a loss has said what it has. One that has reported a valid table is never passed over:
-    /// its transfer has only stalled, and may have left a fragment here.
+    /// Whether every survivor of a loss has reported its watermark. One that has reported a valid table is never
+    /// skipped: its transfer has only stalled, and may have left a fragment here.
     private var hasReadSurvivors: Bool {
         members.allSatisfy { !$0.isFormer || $0.hasPromised || acceptsLoss && !$0.isValid }
     }
 
-    /// The member with the highest watermark; nil when nobody has more than this node.
+    /// The source with the highest watermark; nil if there is none, or none is ahead of this node's valid table.
     func memberAhead(mutant: Mutant?) -> ShardMember? {
         var best: ShardMember?
         if mutant == .lowestWatermarkWins { return memberBehind() }
@@ -61,7 +61,7 @@ extension HeldShard {
         return best
     }
 
-    /// The fault `lowestWatermarkWins`.
+    /// Implements the simulation's mutant `lowestWatermarkWins`.
     private func memberBehind() -> ShardMember? {
         let best = members.filter(\.isSource).min { $0.watermark < $1.watermark }
         guard let best, best.watermark < table.watermark else { return nil }

@@ -2,14 +2,23 @@ import CarillonCoreTypes
 import Wire
 
 /// This node's state for one shard: its table, its promise and, on the owner, the progress of replication.
+///
+/// Invariants:
+/// - `promised` never decreases, and rows from other nodes are accepted only in exactly that epoch.
+/// - This node leads only in the epoch of `entry`, and only if that was above both its promise and the epoch of its
+///   watermark when the failover began. Once it learns of a higher promise, the stage becomes `closed`.
+/// - While the shard is open, its table is valid and its watermark is in `epoch`. `committed` and `ownDurable` then
+///   only increase, and neither exceeds the watermark's count. `committed` may exceed `ownDurable`, because a write
+///   quorum need not include the owner.
+/// - The stage becomes `active` only when the first change of the epoch is committed.
 final class HeldShard {
-    /// The owner's way into its next epoch (ShardSet+Renewal.swift).
+    /// The state of an owner that keeps serving while it opens its next epoch (see ShardSet+Renewal.swift).
     struct Renewal: Sendable {
-        /// When it is abandoned, in milliseconds.
+        /// When the renewal times out, in milliseconds since boot.
         let until: Int64
-        /// What the owner has written meanwhile.
+        /// The owner's writes that wait for the new epoch to become active.
         private(set) var writes: [ShardWrite] = []
-        /// The size of `writes` as they would travel.
+        /// The approximate size of `writes` in a message.
         private(set) var byteCount = 0
 
         init(until: Int64) { self.until = until }
@@ -28,7 +37,7 @@ final class HeldShard {
             sizes?.add(servedBytes, to: owner)
         }
     }
-    /// Copies of what `entry` says, which save each write a cache miss.
+    /// Cached from `entry`, which saves each write a cache miss.
     private(set) var replicasNeeded = ShardEntry().replicasNeeded
     private var owner: NodeID?
     var table = ShardTable() {
@@ -39,14 +48,14 @@ final class HeldShard {
             servedBytes = bytes
         }
     }
-    /// What an owner keeps for a row besides its bytes.
+    /// The memory that an owner needs for each row besides the row's bytes.
     private static let servedRowBytes: Int = 400
-    /// This shard's part of `sizes`, which the registry is not in.
+    /// This shard's contribution to `sizes`. The registry does not contribute.
     private var servedBytes: Int = 0
     private let sizes: ReplicaSizes?
     /// The highest epoch that was promised; lower ones are refused.
     var promised: UInt64 = 0
-    /// Who has sent rows of a kind that this program cannot keep, and in which epoch.
+    /// The peer that sent rows of a kind unknown to this release, and the epoch in which it did.
     var unknownRows: (peer: ShardPeer, epoch: UInt64)?
 
     // While this node is the owner.
@@ -61,12 +70,12 @@ final class HeldShard {
     /// The count of the last change of this epoch that is durable on W replicas.
     var committed: UInt64 = 0
     var uncommitted = UncommittedChanges()
-    /// The peer that a take-over fetches rows from, and when the fetch last made progress.
+    /// The peer that a failover fetches rows from, and when the fetch last made progress.
     var source: ShardPeer?
     var sourceSince: Int64 = 0
     /// The watermark and the time at which tombstones were first seen.
     var tombstonesSince: (version: ShardVersion, time: Int64)?
-    /// An operator has accepted the loss of the survivors that do not answer, too.
+    /// Whether an operator has also accepted the loss of the survivors that do not respond.
     var acceptsLoss = false
     /// Whether the owner's core has adopted the shard in this epoch, which after a loss expires its records.
     var isAdopted = false
@@ -96,7 +105,7 @@ final class HeldShard {
     var isServed: Bool { stage == .active || renewal != nil }
     /// Whether the coordinator may forget `entry.former`. It must remember a loss until the expiry is committed.
     var mayBeConfirmed: Bool { !entry.isAfterLoss || isAdopted && committed == table.watermark.count }
-    /// How reports to the coordinator name the shard in its present epoch.
+    /// The shard's number and current epoch, as used in reports to the coordinator.
     var placed: Progress.ShardEpoch { Progress.ShardEpoch(shard: number, epoch: epoch) }
 
     /// Whether this node assigns versions in this epoch.
@@ -106,11 +115,11 @@ final class HeldShard {
     /// a forged watermark would make this replica refuse the real owner's changes.
     func mayBeLed(by peer: ShardPeer, in epoch: UInt64) -> Bool { entry.epoch != epoch || owner == peer.node }
 
-    /// Whether this copy is incomplete because it was sent rows of an unknown kind.
+    /// Whether this replica is incomplete because it was sent rows of an unknown kind.
     var lacksUnknownRows: Bool { unknownRows?.epoch == max(promised, epoch) }
 
-    /// Whether the table can keep all of these rows; notes their sender if not. A table that left some out would count
-    /// as a copy of them, and would erase them everywhere once this node owned the shard.
+    /// Whether this release knows the kinds of all these rows; records their sender if not. A table that skipped such
+    /// rows would still count as complete, and would erase them everywhere once this node owned the shard.
     func checkKinds(of rows: [ShardRow], from peer: ShardPeer) -> Bool {
         if rows.allSatisfy({ StoredKind(inShardTable: $0.content.kind) != nil }) { return true }
         unknownRows = (peer, promised)

@@ -1,11 +1,11 @@
 package import CarillonCoreTypes
 import Wire
 
-/// The shards of a node while its stored rows are read, before it is known which node it is.
+/// Collects a node's shards while its stored rows are read, before the node's identity is known.
 package struct LoadedShards {
     let shards: [HeldShard]
     let sizes: ReplicaSizes
-    /// The rows that the disk has spoilt.
+    /// The stored rows that are corrupt.
     private(set) var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])] = []
 
     /// Makes shards that are all empty.

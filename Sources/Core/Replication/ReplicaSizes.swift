@@ -1,7 +1,7 @@
 import Wire
 
-/// The memory that this node would need to serve the shards that it holds, by their owner. Each shard keeps its part
-/// current, because the sum is read many times a second and there are thousands of shards.
+/// The memory that this node would need to serve the shards that it replicates, summed by owner. Each shard updates its
+/// contribution, because the sums are read many times a second and there are thousands of shards.
 final class ReplicaSizes {
     private var bytes: [(owner: NodeID, count: Int)] = []
 

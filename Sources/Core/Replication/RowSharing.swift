@@ -1,6 +1,7 @@
 package import Wire
 
-/// Lets rows borrow bytes that this node holds anyway. That changes neither their content nor their version.
+/// Saves memory by letting rows share storage with equal bytes that this node already holds (the *lenders*). That
+/// changes neither a row's content nor its version.
 package protocol RowSharing: AnyObject {
     /// False if no row has anything to borrow.
     var hasLenders: Bool { get }
@@ -9,10 +10,10 @@ package protocol RowSharing: AnyObject {
     func sharingBytes(of row: RowContent) -> RowContent
 }
 
-/// Goes slowly through the rows of all shards and lets them borrow anew. A row may have come before its lender, or
-/// keep a lender alive that has been rewritten since. Times are in milliseconds since boot.
+/// Slowly revisits the rows of all shards, so that they share storage again. A row may have arrived before its lender,
+/// or may keep alive a lender that has since been rewritten. Times are in milliseconds since boot.
 struct SharingSweep {
-    /// About a hundredth of a core.
+    /// This rate costs about 1 % of a core.
     private static let rowsPerMillisecond: Int64 = 10
     private static let rowsAtOnce: Int64 = 2_000
     private static let pauseMilliseconds: Int64 = 60_000
@@ -21,7 +22,7 @@ struct SharingSweep {
     private var position: Int = 0
     private var lastStepAt: Int64 = 0
 
-    /// It needs no timer of its own, because a node has several turns a second.
+    /// Visits the next rows. It needs no timer of its own, because a node has several turns a second.
     mutating func advance(through shards: [HeldShard], _ sharing: any RowSharing, now: Int64) {
         guard now > lastStepAt, sharing.hasLenders else { return }
         var left: Int = Int(min(Self.rowsAtOnce, (now - lastStepAt) * Self.rowsPerMillisecond))
@@ -38,7 +39,7 @@ struct SharingSweep {
 }
 
 extension ShardSet {
-    /// Lets the loaded rows borrow at once, and later ones as they come.
+    /// Makes the loaded rows share storage at once, and later rows as they arrive.
     package func shareBytes(by sharing: any RowSharing) {
         self.sharing = sharing
         guard sharing.hasLenders else { return }

@@ -1,4 +1,4 @@
-/// What happened to the shards of a node, since its start.
+/// Counts of replication events since the node started.
 package struct ShardCounters: Hashable, Sendable {
     /// Messages or parts of them about shards that do not exist.
     package var unknownShards: UInt64 = 0
@@ -6,11 +6,11 @@ package struct ShardCounters: Hashable, Sendable {
     package var staleMessages: UInt64 = 0
     /// Writes to shards that are not active here.
     package var writesDropped: UInt64 = 0
-    /// Sections of copies taken.
+    /// Replicated changes that were applied.
     package var sectionsTaken: UInt64 = 0
-    /// Sections of copies refused.
+    /// Replicated changes that were refused.
     package var sectionsRefused: UInt64 = 0
-    /// Streams of copies that were begun again because something was lost or the peer stayed silent.
+    /// Replication streams that were restarted because a message was lost or the peer stayed silent.
     package var streamsLost: UInt64 = 0
     /// Pieces of rows sent.
     package var piecesSent: UInt64 = 0
@@ -18,9 +18,9 @@ package struct ShardCounters: Hashable, Sendable {
     package var piecesDropped: UInt64 = 0
     /// Whole shards sent.
     package var wholeTransfers: UInt64 = 0
-    /// Take-overs that were completed.
+    /// Failovers and renewals that were completed.
     package var activations: UInt64 = 0
-    /// Owners that learned of a higher epoch.
+    /// Times that this node closed a shard because it learned of a higher epoch.
     package var fenced: UInt64 = 0
     /// Digests that differed.
     package var digestsDiffered: UInt64 = 0

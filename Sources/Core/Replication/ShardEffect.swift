@@ -1,7 +1,7 @@
 package import CarillonCoreTypes
 package import Wire
 
-/// What the shards of a node want done, in this order.
+/// An action that `ShardSet` asks its caller to perform. Effects must be performed in order.
 package enum ShardEffect: Hashable, Sendable {
     /// Put these rows into the open batch.
     case store([StoreWrite])
@@ -11,7 +11,7 @@ package enum ShardEffect: Hashable, Sendable {
     case sendAfterStored(ReplicationMessage, to: NodeID)
     /// All changes of the shard that were made here in batches up to this one are on W replicas.
     case committed(shard: UInt16, upTo: UInt64)
-    /// The take-over is done: the shard's rows may be handed to the owner's core.
+    /// The failover is complete: the shard's rows may be handed to `OwnerCore`.
     case activated(shard: UInt16, epoch: UInt64)
     /// The owner has kept the shard into a new epoch, and need not load its rows again.
     case renewed(shard: UInt16)
@@ -22,8 +22,9 @@ package enum ShardEffect: Hashable, Sendable {
     case registryChanged([ShardRow], isWhole: Bool = false)
     /// A report to send to the current coordinator.
     case progress(Progress)
-    /// For the coordinator: owned shards that wait for copies to read; best effort, repeated.
+    /// For the coordinator: owned shards whose failover waits for a read quorum. The report is repeated, so it may be
+    /// lost.
     case waiting([Progress.ShardEpoch])
-    /// Worth a line in the log.
+    /// Log this notice.
     case notice(ClusterNotice)
 }

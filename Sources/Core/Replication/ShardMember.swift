@@ -1,6 +1,11 @@
 import Wire
 
-/// What an owner knows of another member of its shard.
+/// An owner's view of another node's replication progress for one shard.
+///
+/// A member moves from `unknown` to `answered`, through `syncing` if it lacks rows, and then to `streaming`. It returns
+/// to `unknown` when a message is lost, it refuses a change or it restarts. Changes are queued for it only while it is
+/// `streaming`. `matched` counts towards a commit only if `isReplica` is true, and refers to the current epoch, because
+/// each epoch begins with new members.
 final class ShardMember {
     enum State: Sendable {
         /// The member must be asked for its watermark.
@@ -31,9 +36,9 @@ final class ShardMember {
     var since: UInt64 = 0
     /// The serial of the member's newest `RowsJob`; older jobs are skipped.
     var job: UInt64 = 0
-    /// The version up to which the last transfer of several pieces went.
+    /// The end version of the last transfer that had several pieces. See `RowsTransfer.hasLookalike`.
     var piecedTo: ShardVersion?
-    /// Whether it was reported as in step.
+    /// Whether the member was reported to the coordinator as in sync.
     var isReported = false
 
     init(_ peer: ShardPeer) { self.peer = peer }
@@ -41,7 +46,7 @@ final class ShardMember {
     var isInStep: Bool { state == .streaming && matched > 0 }
     /// False for a former replica, which is only read.
     var getsChanges: Bool { isReplica || isLearner }
-    /// Whether a take-over may fetch rows from the member.
+    /// Whether a failover may fetch rows from the member.
     var isSource: Bool { hasPromised && isValid && (isReplica || isFormer) }
 
     func notePromise(_ response: PromiseResponse) {
@@ -68,7 +73,7 @@ final class ShardMember {
 }
 
 extension [ShardMember] {
-    /// The replica in step that is likely to acknowledge first. Ties go the same way for all shards, so that a turn's
+    /// The in-sync replica that is likely to acknowledge first. Ties go the same way for all shards, so that a turn's
     /// changes make one message.
     func promptestReplica(now: Int64) -> ShardMember? {
         var best: (member: ShardMember, wait: Int64)?

@@ -2,6 +2,12 @@ import CarillonPrimitives
 import Wire
 
 /// The state of replication between this node and one peer, for all shards.
+///
+/// Changes travel as *sections*, one for each change of a shard, in a stream of numbered `copies` messages. A receiver
+/// accepts only the next message of its stream or the first of a newer one, and acknowledges cumulatively. `messages`
+/// and `sentSections` hold what is unacknowledged in the current stream, oldest first, and `bytesUnderWay` is the total
+/// size of `messages`. Nothing is retransmitted: after a loss, a new stream begins and the affected shards catch up
+/// from the peer's watermarks.
 final class ShardPeer {
     /// A section that the peer has not acknowledged.
     struct SentSection: Sendable {
@@ -11,21 +17,21 @@ final class ShardPeer {
         var count: UInt64
     }
 
-    /// A message of copies that the peer has not acknowledged.
+    /// A `copies` message that the peer has not acknowledged.
     struct Message: Sendable {
         var stream: UInt64
         var byteCount: Int
         var sentAt: Int64
     }
 
-    /// So many sections are worth a message and a flush of their own.
+    /// Once this many sections are queued, they are sent without further delay.
     private static let sectionsMax = 256
 
     let node: NodeID
     /// The peer's generation; 0 until it is known.
     var generation: UInt64 = 0
 
-    // Outgoing copies. The upper 32 bits of `stream` identify the stream and grow when it restarts, as after a loss.
+    // Outgoing changes. The upper 32 bits of `stream` identify the stream and grow when it restarts, as after a loss.
     // The lower 32 bits count its messages from 1.
 
     var stream: UInt64
@@ -41,7 +47,7 @@ final class ShardPeer {
     private(set) var sections: [ReplicationSection] = []
     private(set) var sectionsDue = Int64.max
 
-    // Incoming copies.
+    // Incoming changes.
 
     var received: UInt64 = 0
     var isAcknowledgementDue = false
@@ -79,17 +85,17 @@ final class ShardPeer {
     /// would take that for a new stream, and could miss a gap.
     var isStreamWornOut: Bool { stream & 0xffff_ffff > 0xff00_0000 }
 
-    /// Numbers what follows as a new stream; nothing may be under way.
+    /// Starts a new stream. No message of the old one may be outstanding.
     func beginStream() {
         stream = (stream >> 32 + 1) << 32
         isRefused = false
     }
 
-    /// How long the peer is likely to take for an acknowledgement, in eighths of a millisecond: as long as lately, or
-    /// as long as it has owed one now.
+    /// The expected time until the peer acknowledges, in eighths of a millisecond. It is the recent average, or the age
+    /// of the oldest unacknowledged message if that is greater.
     func expectedWait(now: Int64) -> Int64 { max(usualWait, 8 * (now - (messages.first?.sentAt ?? now))) }
 
-    /// Takes note of how long an acknowledgement took. The latest few count.
+    /// Adds an acknowledgement's latency to the moving average.
     func noteWait(milliseconds: Int64) { usualWait += (8 * milliseconds - usualWait) / 4 }
 
     /// Queues a section. All that are queued leave together, so that they keep their order.
@@ -107,18 +113,18 @@ final class ShardPeer {
         return sections
     }
 
-    /// Whether the sections must leave now: they are due, or would be passed by a question or a transfer.
+    /// Whether the sections must be sent now: they are due, or a request or a transfer would overtake them.
     func mustSendSections(now: Int64) -> Bool {
         now >= sectionsDue || !toAsk.isEmpty || !wanted.isEmpty || !jobs.isEmpty || !transfers.isEmpty
     }
 
-    /// Gives up the transfer of a shard, if there is one.
+    /// Abandons the transfer of a shard, if there is one.
     func removeTransfer(of shard: UInt16) {
         guard let found = transfers.firstIndex(where: { $0.job.shard == shard }) else { return }
         rowBytesUnderWay -= transfers.remove(at: found).bytesUnderWay
     }
 
-    /// Tells the peer with the next acknowledgement that a change of a shard was not taken.
+    /// Records that a change of a shard was refused, to be reported in the next acknowledgement.
     func refuse(_ shard: UInt16, _ version: ShardVersion) {
         isAcknowledgementDue = true
         refused[shard] = max(version, refused[shard] ?? .zero)
@@ -142,7 +148,7 @@ final class ShardPeer {
     }
 }
 
-/// Rows of a shard that wait to go to a peer.
+/// A queued transfer of a shard's rows to a peer.
 struct RowsJob: Sendable {
     var shard: UInt16
     var epoch: UInt64
@@ -154,7 +160,7 @@ struct RowsJob: Sendable {
     var serial: UInt64 = 0
 }
 
-/// Rows of a shard on their way to a peer.
+/// An outgoing transfer of a shard's rows, which is sent in pieces.
 struct RowsTransfer: Sendable {
     var job: RowsJob
     var to: ShardVersion
@@ -164,16 +170,16 @@ struct RowsTransfer: Sendable {
     var next = 0
     var piece: UInt32 = 0
     var isSent = false
-    /// Pieces that were not answered.
+    /// The pieces that have not been acknowledged.
     var underWay = FIFO<(piece: UInt32, byteCount: Int)>()
     var progressAt: Int64
-    /// Whether an earlier transfer of several pieces went up to the same version. The answer to one of its pieces,
-    /// which were only staged, would look like the answer to this one's last.
+    /// Whether an earlier transfer of several pieces ended at the same version. A late acknowledgement of one of its
+    /// pieces, which were only staged, would look like the acknowledgement of this transfer's last piece.
     var hasLookalike = false
 
     var bytesUnderWay: Int { underWay.all.reduce(0) { $0 + $1.byteCount } }
 
-    /// Cuts off the next piece, and returns it with what it takes of the peer's credit.
+    /// Returns the next piece, and the bytes that it counts against the peer's flow-control credit.
     mutating func cut(atMost bytes: Int) -> (piece: RowsPiece, byteCount: Int) {
         let (first, number) = (next, piece)
         var byteCount = 0
@@ -193,7 +199,7 @@ struct RowsTransfer: Sendable {
     }
 }
 
-/// Rows of a shard that come from a peer.
+/// An incoming transfer of a shard's rows.
 struct RowsArrival {
     var peer: ShardPeer
     var epoch: UInt64
@@ -203,7 +209,7 @@ struct RowsArrival {
     var nextPiece: UInt32 = 0
     /// Set if the transfer replaces a table that was not emptied for it. Only rows that differ are then staged.
     var comparison: TableComparison?
-    /// Kept until the last piece is here, when the table must stay valid until then.
+    /// Rows that are held back until the last piece arrives, so that a valid table stays valid meanwhile.
     var staged: [ShardRow] = []
     var byteCount = 0
 }

@@ -2,15 +2,15 @@
 package enum ShardRole: Hashable, Sendable {
     /// The placement does not name the node, or only as a former replica.
     case none
-    /// The node gets copies, but they do not count towards W.
+    /// The node receives changes, but does not count towards the write quorum.
     case learner
-    /// The node keeps a copy.
+    /// The node holds a replica, which counts towards the write quorum.
     case replica
-    /// The node is the owner, at this stage of its take-over.
+    /// The node is the owner, at this stage of its failover.
     case owner(ShardStage)
 }
 
-/// The stages of an owner's take-over of a shard.
+/// The stages through which a new owner goes before it serves a shard.
 package enum ShardStage: UInt8, Hashable, Sendable {
     /// The owner may not serve this epoch: a higher one was promised, or an earlier run of this node had it.
     case closed

@@ -34,7 +34,7 @@ extension ShardSet {
             return
         }
         guard arrival.comparison?.holds(for: shard.table) ?? true else {
-            // A delayed copy has changed the table, so rows that were left out as equal may be needed after all.
+            // A delayed change has modified the table, so rows that were skipped as equal may be needed after all.
             stagedBytes -= arrival.byteCount
             return refuse(piece, shard, peer)
         }
@@ -138,8 +138,8 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// Empties a table whose rows live on elsewhere. The registry's are not told as deletions, which would stop the
-    /// starts that are being sent to their tokens.
+    /// Empties a table whose rows still exist on other nodes. The registry's rows are not reported as deletions,
+    /// because that would stop the starts that are being sent to their tokens.
     func discardReplica(_ shard: HeldShard, writes: inout [StoreWrite]) {
         delete(shard.table.removeAll(), of: shard, writes: &writes)
         if shard.number == Shard.registry { effects.append(.registryChanged([], isWhole: true)) }

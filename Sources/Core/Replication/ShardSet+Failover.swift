@@ -2,9 +2,9 @@ import CarillonCoreTypes
 import CarillonPrimitives
 import Wire
 
-/// How a new owner reads, merges and opens its epoch.
+/// Failover: a new owner collects promises, fetches the most advanced table and opens its epoch.
 extension ShardSet {
-    /// The batches up to this one are durable here.
+    /// Reports that all batches up to this one are durable on this node.
     package func stored(upTo batch: UInt64, now: Int64) {
         while let change = ownChanges.first, change.batch <= batch {
             ownChanges.removeFirst()
@@ -47,7 +47,7 @@ extension ShardSet {
 
     // MARK: On the replica
 
-    /// Answers an owner's promise requests with this node's watermarks, once the promises are durable.
+    /// Responds to an owner's promise requests with this node's watermarks, once the promises are durable.
     func promise(_ requests: [PromiseRequest], from peer: ShardPeer) {
         var writes: [StoreWrite] = []
         var responses: [PromiseResponse] = []
@@ -58,16 +58,16 @@ extension ShardSet {
                 continue
             }
             let shard = shards[Int(request.shard)]
-            // Nobody else can have an epoch that the placement gave to this node.
+            // No other node can own an epoch that the placement gave to this node.
             guard !(shard.epoch == request.epoch && shard.entry.owner == me) else { continue }
             if request.epoch >= shard.promised {
-                // An answer would make this owner send the same rows again. Without one it only asks now and then.
+                // A response would make this owner send the same rows again. Without one, it only retries with backoff.
                 let isSameOwner = shard.unknownRows?.peer === peer && request.epoch == shard.promised
                 if isSameOwner, shard.lacksUnknownRows { continue }
                 shard.unknownRows = nil
             }
-            // The answer to an outdated request names the log's epoch, so that is promised too. The same node may own
-            // both epochs, and would count the answer as a promise of the later one.
+            // The response to an outdated request names the log's epoch, so that is promised too. The same node may own
+            // both epochs, and would count the response as a promise of the later one.
             let epoch = max(request.epoch, shard.epoch)
             if epoch > shard.promised, epoch == request.epoch || settings.mutant != .epochNamedUnpromised {
                 fence(shard)
@@ -144,8 +144,8 @@ extension ShardSet {
         }
     }
 
-    /// Continues a failover after a loss without the survivors that have not answered, because an operator accepts the
-    /// loss of their copies too. Does nothing unless the shard is asking or fetching.
+    /// Continues a failover after a loss without the survivors that have not responded, because an operator accepts the
+    /// loss of their replicas too. Does nothing unless the shard is asking or fetching.
     package func acceptLoss(_ number: UInt16) {
         guard isAfterLoss(number) else { return }
         let shard = shards[Int(number)]

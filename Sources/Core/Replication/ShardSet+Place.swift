@@ -23,7 +23,8 @@ extension ShardSet {
         shard.entry = entry
         shard.trustFreshTable(me: me)
         if entry.owner == me {
-            // The shard may have got other copies since an old entry, and a damaged table would overwrite them.
+            // The shard may have gained other replicas since a replayed entry, and a damaged table would overwrite
+            // them.
             if !isReplayed { shard.trustOnlyReplica(me: me) }
             take(shard, batch: batch, now: now)
             if shard.stage == .closed { abandonRenewal(shard) }
@@ -66,7 +67,7 @@ extension ShardSet {
         return members
     }
 
-    /// Begins the take-over of a shard that was placed on this node.
+    /// Begins the failover of a shard that was placed on this node.
     private func take(_ shard: HeldShard, batch: UInt64, now: Int64) {
         let epoch = shard.epoch
         if !shard.wasLed {
@@ -96,7 +97,7 @@ extension ShardSet {
         evaluate(shard)
     }
 
-    /// The fault `countReusedAfterRestart`.
+    /// Implements the simulation's mutant `countReusedAfterRestart`.
     private func reuseEpoch(_ shard: HeldShard) {
         shard.stage = .opening
         shard.members = members(of: shard.entry)
@@ -118,7 +119,7 @@ extension ShardSet {
         for number in numbers where number <= Shard.registry && shards[Int(number)].isLeading {
             leave(shards[Int(number)], stage: .closed)
         }
-        // The successor may be the replica whose copies are still held back.
+        // The successor may be a replica whose changes are still being held back for batching.
         for peer in peers { peer.hurrySections() }
     }
 

@@ -56,7 +56,8 @@ extension ShardSet {
     /// Whether the table of a shard counts towards a new owner's read quorum.
     package func isValid(_ shard: UInt16) -> Bool { shard <= Shard.registry && shards[Int(shard)].table.isValid }
 
-    /// Whether another member gets every change of a shard that is owned here, and has some durably.
+    /// Whether another member is in sync for a shard owned here: it gets every change, and has stored some of this
+    /// epoch.
     package func isInStep(_ shard: UInt16, _ node: NodeID) -> Bool {
         shard <= Shard.registry && shards[Int(shard)].members.contains { $0.peer.node == node && $0.isInStep }
     }
@@ -75,13 +76,13 @@ extension ShardSet {
         return shards[Int(shard)].table.rows.compactMap { $0.content.hasValue ? $0.travelling : nil }
     }
 
-    /// One row, tombstones among them; nil when there is none.
+    /// The row with the kind and key of `name`, which may be a tombstone; nil if there is none.
     package func row(_ shard: UInt16, named name: RowContent) -> ShardRow? {
         guard shard <= Shard.registry else { return nil }
         return shards[Int(shard)].table.row(named: name)?.travelling
     }
 
-    /// Rows of all shards, tombstones among them.
+    /// The number of rows in all shards, including tombstones.
     package var rowCount: Int { shards.reduce(0) { $0 + $1.table.rows.count } }
 
     /// Tombstones of all shards.
@@ -90,13 +91,13 @@ extension ShardSet {
     /// The approximate memory used by the rows of all shards, in bytes.
     package var byteCount: Int { shards.reduce(0) { $0 + $1.table.byteCount } }
 
-    /// An estimate of the memory that it would take to serve the shards of the peer with most rows here, and to load
-    /// or copy the registry, which every node has ready to serve.
+    /// An estimate of the memory to reserve for a failover. It covers serving the shards of the peer with the most data
+    /// here, and loading or transferring the registry, which every node keeps ready to serve.
     package var failoverBytes: Int {
         sizes.largest(except: me) + shards[Int(Shard.registry)].table.rows.count * Self.loadedRowBytes
     }
 
-    /// What a row takes in addition while its shard is loaded at a start, or copied to another node.
+    /// The extra memory for each row while its shard is loaded at startup or transferred to another node.
     private static var loadedRowBytes: Int { 64 }
 
     /// Shards that are placed here and not served yet.
@@ -104,7 +105,7 @@ extension ShardSet {
         led.count { $0.stage != nil && $0.stage != .active }
     }
 
-    /// Shards whose copy here stays behind, because they have rows of a kind that this program does not know.
+    /// The number of shards whose replica here lags, because they have rows of a kind unknown to this release.
     package var tooNewCount: Int { shards.count(where: \.lacksUnknownRows) }
 
     /// Shards that are served here.

@@ -3,18 +3,19 @@ import Wire
 
 /// Renewal: the owner of a shard goes from one epoch into the next without restarting the shard.
 ///
-/// Every change of a shard's copies opens an epoch. If the owner stays, nobody else can have changed the table, so what
-/// it has in memory still holds: starts and alerts that are under way, who lacks what, and who waits for receipts. A
-/// restart would have to give those up. The take-over runs as ever, and the owner's writes wait for its end.
+/// Every change of a shard's replicas or learners opens a new epoch. If the owner stays the same, no other node can
+/// have changed the table, so the owner's in-memory state is still valid: starts and alerts in flight, what each
+/// subscriber lacks, and pending receipts. A restart would lose those. The failover steps run as usual, and the owner's
+/// writes wait until they finish.
 extension ShardSet {
-    /// Whether the owner may keep the shard through the epoch of `entry`. Acks that are waiting have named a number of
-    /// copies, so that number must not fall.
+    /// Whether the owner may keep serving the shard into the epoch of `entry`. Pending acks already state a number of
+    /// replicas, so the write quorum must not shrink.
     func mayRenew(_ shard: HeldShard, into entry: ShardEntry) -> Bool {
         shard.isServed && entry.owner == me && entry.epoch == shard.epoch + 1 && !entry.isAfterLoss
             && entry.replicasNeeded >= shard.entry.replicasNeeded && settings.mutant != .nextEpochRestarts
     }
 
-    /// Steps down for the take-over without telling the owner's core.
+    /// Resets the owner's state for the new epoch, without telling `OwnerCore` to stop serving.
     func beginRenewal(_ shard: HeldShard, now: Int64) {
         shard.stepDown(to: nil)
         guard shard.renewal == nil else { return }
@@ -22,12 +23,12 @@ extension ShardSet {
         renewing.append(shard)
     }
 
-    /// Gives a renewal up. The owner's core then lets the shard go, and adopts it again if the take-over succeeds.
+    /// Abandons a renewal. `OwnerCore` then drops the shard, and adopts it again if the failover succeeds.
     func abandonRenewal(_ shard: HeldShard) {
         guard let renewal = shard.renewal.take() else { return }
         effects.append(.deactivated(shard: shard.number))
         guard shard.number == Shard.registry, !renewal.writes.isEmpty else { return }
-        // The registry's tokens stay in memory, where the writes that are dropped here have changed them.
+        // The dropped writes have already changed the registry in memory, so report the table's rows to undo that.
         let rows = renewal.writes.map {
             row($0.shard, named: $0.content) ?? ShardRow($0.content.tombstone, version: .zero)
         }

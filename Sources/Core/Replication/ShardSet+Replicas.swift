@@ -1,7 +1,7 @@
 import CarillonCoreTypes
 package import Wire
 
-/// Dispatches replication messages, and applies and acknowledges copies on a replica.
+/// Dispatches replication messages, and applies and acknowledges changes on a replica.
 extension ShardSet {
     /// Handles a replication message from a peer. `batch` is the node's open batch: rows that are emitted now become
     /// durable with it.

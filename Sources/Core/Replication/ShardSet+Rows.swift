@@ -94,7 +94,7 @@ extension ShardSet {
         guard !job.isForOwner, let member = shard.member(peer) else { return }
         peer.transfers[peer.transfers.count - 1].hasLookalike = member.piecedTo == table.watermark
         guard byteCount <= settings.pieceBytes else { return member.piecedTo = table.watermark }
-        // The transfer fits in one piece, which precedes any later copies, so streaming can begin now.
+        // The transfer fits in one piece, which precedes any later changes, so streaming can begin now.
         member.needsWhole = false
         member.beginStreaming()
     }
@@ -126,7 +126,8 @@ extension ShardSet {
         finish(shards[Int(number)], transfer, peer)
     }
 
-    /// Counts the rows of an answered transfer as durable at the member, or asks it if the answer may be another's.
+    /// Counts an acknowledged transfer as durable on the member. If the acknowledgement may belong to an earlier
+    /// transfer, asks for the member's watermark instead.
     private func finish(_ shard: HeldShard, _ transfer: RowsTransfer, _ peer: ShardPeer) {
         guard shard.isOpen(in: transfer.job.epoch),
             let member = shard.member(peer), member.state != .unknown
@@ -145,7 +146,7 @@ extension ShardSet {
         bringInStep(shard, member)
     }
 
-    /// Gives up transfers that make no progress.
+    /// Abandons transfers that make no progress.
     func expireTransfers(_ peer: ShardPeer, now: Int64) {
         let limit = now - fetchMilliseconds
         let late = peer.transfers.filter { $0.progressAt <= limit }

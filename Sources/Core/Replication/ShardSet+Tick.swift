@@ -90,7 +90,8 @@ extension ShardSet {
                 retryAt = min(retryAt, shard.sourceSince + fetchMilliseconds)
                 continue
             }
-            // Other members may suffice for the read quorum. The stalled source counts again once it has answered anew.
+            // Other members may suffice for the read quorum. The stalled source counts again once it has responded
+            // anew.
             if let source = shard.source, let member = shard.member(source) {
                 member.hasPromised = false
                 member.forgetWatermark()
@@ -104,7 +105,7 @@ extension ShardSet {
 
     // MARK: Reports
 
-    /// Reports members that have come in step with a shard that is owned here.
+    /// Reports to the coordinator the members that have newly caught up with a shard owned here.
     func reportMembers(_ shard: HeldShard) {
         for member in shard.members {
             guard member.isInStep, !member.isReported, shard.stage == .active else { continue }
@@ -133,7 +134,7 @@ extension ShardSet {
         }
     }
 
-    /// Tells the coordinator which shards cannot be opened before more of their copies have answered.
+    /// Tells the coordinator which shards cannot be opened until more of their replicas respond.
     private func reportWaiting() {
         let waiting = led.filter { $0.stage == .asking }.map(\.placed)
         if !waiting.isEmpty { effects.append(.waiting(waiting)) }
@@ -159,7 +160,7 @@ extension ShardSet {
 
     // MARK: Tombstones
 
-    /// After so many tombstones a sweep begins no further shard, and pauses.
+    /// After this many writes, a sweep pauses before it begins the next shard.
     private static let sweptAtOnce = 1_000
     private static let sweepPauseMilliseconds: Int64 = 20
 

@@ -2,7 +2,7 @@ package import CarillonCoreTypes
 import CarillonPrimitives
 import Wire
 
-/// Applies the owner's changes and streams copies of them to the other members.
+/// Applies the owner's changes and streams them to the other members.
 extension ShardSet {
     /// Applies a turn's writes to shards that are active here; those to shards in renewal wait, and the
     /// others are dropped and counted. Call it once per turn, since each call uses one version per shard.
@@ -37,7 +37,7 @@ extension ShardSet {
         for peer in peers where now >= peer.sectionsDue { flushSections(peer, now: now) }
     }
 
-    /// Gives the next version of a shard and begins its section.
+    /// Assigns a shard's next version and begins its section.
     func begin(_ shard: HeldShard, batch: UInt64, sections: inout [ReplicationSection], now: Int64) {
         let previous = shard.table.watermark
         let version = ShardVersion(epoch: previous.epoch, count: previous.count + 1)
@@ -52,12 +52,13 @@ extension ShardSet {
             ReplicationSection(shard: shard.number, version: version, previous: previous, purge: purge, rows: []))
     }
 
-    /// From when the spare copies are needed because this node's own disk takes too long.
+    /// When the changes held back for spare replicas must be sent, because this node's own write is taking too long.
     var ownDiskIsLateAt: Int64 { ownChanges.first.map { $0.madeAt + settings.ownDiskMilliseconds } ?? .max }
 
-    /// Applies a change and queues its copies. Where one copy commits it, only the replica that is likely to answer
-    /// first gets it at once. The others get many changes together, which saves their packets and flushes, and they
-    /// commit it if that replica does not answer. Every node needs the registry's changes at once, to find devices.
+    /// Applies a change and queues it for the members. If the write quorum is two, only the replica that is likely to
+    /// acknowledge first gets it at once. The *spare* replicas get changes in batches, which saves packets and flushes,
+    /// and they commit it if that replica is silent. Registry changes always go at once, because every node needs them
+    /// to find devices.
     func finish(_ section: ReplicationSection, rows: inout [StoreWrite], now: Int64) {
         let shard = shards[Int(section.shard)]
         apply(section, rows: &rows)
@@ -132,8 +133,8 @@ extension ShardSet {
         effects.append(.send(.copies(stream: stream, sections: sections), to: peer.node))
     }
 
-    /// Restarts the stream after a message was lost or the peer stopped answering. The peer must report its watermark
-    /// again for every shard with unacknowledged copies.
+    /// Restarts the stream after a message was lost or the peer stopped responding. The peer must report its watermark
+    /// again for every shard with unacknowledged changes.
     func loseStream(_ peer: ShardPeer, now: Int64) {
         counters.streamsLost += 1
         for sent in peer.sentSections.all {
@@ -152,7 +153,7 @@ extension ShardSet {
     }
 
     /// Restarts the stream above a number that the peer acknowledged but this run never sent, which anyone with this
-    /// node's key can cause. Otherwise the peer would ignore all further copies.
+    /// node's key can cause. Otherwise the peer would ignore all further changes.
     private func beginAbove(_ stream: UInt64, _ peer: ShardPeer, now: Int64) {
         peer.stream = (stream >> 32) << 32
         forgetProgress(of: peer)
@@ -160,7 +161,7 @@ extension ShardSet {
         loseStream(peer, now: now)
     }
 
-    /// A peer has acknowledged copies.
+    /// Handles a peer's cumulative acknowledgement of the messages up to `stream`.
     func copied(_ stream: UInt64, _ refused: [SectionRefusal], from peer: ShardPeer, now: Int64) {
         if ShardPeer.isNewer(stream, than: peer.stream) { return beginAbove(stream, peer, now: now) }
         guard stream >> 32 == peer.stream >> 32, stream <= peer.stream else { return }

@@ -2,12 +2,20 @@ package import CarillonCoreTypes
 import CarillonPrimitives
 package import Wire
 
-/// The shards of one node: their tables, and what the node is for each.
+/// Replicates a node's shards: it keeps their tables and this node's role for each.
 ///
 /// A shard is a map of rows in a total order of changes, led by the owner that the placement names
 /// (Docs/Internals/Cluster.md, Replication).
 /// The node calls `handle`, `place`, `stored` and `write` as things happen and `endTurn` once at the end
 /// of each turn; all rows of one turn belong to one batch. `takeEffects` says what is to be done.
+///
+/// Invariants, where W is a shard's write quorum:
+/// - Only the owner of an epoch assigns versions in it, consecutively from 1.
+/// - A replica applies a streamed change only if it directly follows the replica's watermark. It acknowledges changes
+///   and promises only once they are durable.
+/// - A change is reported as committed only when W replicas have it on disk. Learners and former replicas never count.
+/// - Before a new owner opens its epoch, it reads enough replicas to overlap every write quorum, and takes the table
+///   with the highest watermark. It therefore has every committed change, unless an operator has accepted a loss.
 package final class ShardSet {
     /// A promise that is being written.
     struct PromiseUnderWay: Sendable {
@@ -34,7 +42,7 @@ package final class ShardSet {
     let sizes: ReplicaSizes
     var sharing: (any RowSharing)?
     var sharingSweep: SharingSweep = SharingSweep()
-    /// The shards that this node has ever been given to own, by number: all that periodic work has to look at.
+    /// The shards that this run has ever owned, sorted by number. Periodic work for owners looks only at these.
     var led: [HeldShard] = []
     /// The shards whose renewal has begun.
     var renewing: [HeldShard] = []
@@ -42,7 +50,7 @@ package final class ShardSet {
     private var peersByNode: [NodeID: ShardPeer] = [:]
     /// The members that the cluster has removed for good.
     package var removed: Set<NodeID> = []
-    /// What the caller has not taken yet.
+    /// The effects that `takeEffects` has not returned yet.
     package internal(set) var effects: [ShardEffect] = []
     /// Stored rows that could not be read.
     private var spoilt: [(shard: HeldShard, kind: StoredKind, key: [UInt8])]
@@ -62,11 +70,11 @@ package final class ShardSet {
     /// The shard at which the sweep of tombstones resumes.
     var sweepPlace = 0
     var digestAt: Int64 = .min
-    /// What happened since the start.
+    /// Event counts since the node started.
     package internal(set) var counters = ShardCounters()
 
-    /// Makes the shards of a node from what it has stored. `generation` is the node's own: it tells the
-    /// answers to this run from those to earlier ones.
+    /// Creates a node's shards from its stored rows. `generation` is the node's own, and distinguishes responses to
+    /// this run from those to earlier ones.
     package init(settings: ShardSettings, me: NodeID, generation: UInt64, loaded: LoadedShards = LoadedShards()) {
         (shards, sizes, spoilt) = (loaded.shards, loaded.sizes, loaded.spoilt)
         self.settings = settings
@@ -77,7 +85,7 @@ package final class ShardSet {
     // MARK: Start
 
     /// Ends loading and returns the writes that delete corrupt rows. A table that had such a row is not valid until
-    /// another copy has replaced it.
+    /// a transfer from another replica has replaced it.
     @discardableResult
     package func finishRestore() -> [StoreWrite] {
         for shard in shards {
@@ -153,9 +161,9 @@ package final class ShardSet {
         stagedBytes -= arrival.byteCount
     }
 
-    // MARK: Rows of state
+    // MARK: State rows
 
-    /// The row that says what was promised and up to where the table is complete.
+    /// The write that stores a shard's promise, watermark and validity.
     func stateRow(_ shard: HeldShard) -> StoreWrite {
         let promised = settings.mutant == .promiseNotPersisted ? 0 : shard.promised
         let key = StoredShard.key(shard: shard.number)
@@ -181,7 +189,7 @@ package final class ShardSet {
         flushProgress()
     }
 
-    /// Returns what is to be done, in order, and forgets it.
+    /// Returns the pending effects in order, and clears them.
     package func takeEffects() -> [ShardEffect] {
         defer { effects = [] }
         return effects

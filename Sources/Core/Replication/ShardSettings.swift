@@ -1,7 +1,7 @@
 package import CarillonCoreTypes
 import Wire
 
-/// Limits and times of the shards of a node.
+/// The limits and timeouts of replication.
 package struct ShardSettings: Sendable {
     /// How long a new owner waits before it asks for missing promises again, in milliseconds; it grows tenfold towards
     /// a peer that stays silent.
@@ -12,19 +12,19 @@ package struct ShardSettings: Sendable {
     package var renewalBytesMax = 1_048_576
     /// The target size of one piece of rows, in bytes.
     package var pieceBytes = 65_536
-    /// Pieces that may be on their way to one peer.
+    /// Most unacknowledged pieces for one peer.
     package var piecesInFlightPerPeer = 4
-    /// Shards of more than one piece that are brought in step with one peer at a time.
+    /// Most transfers of more than one piece that are sent to one peer at a time.
     package var shardsSyncingPerPeer = 4
-    /// A peer that was silent for so long does not hold up the dropping of tombstones, in milliseconds.
+    /// How long tombstones are kept for a member that is away, in milliseconds.
     package var tombstoneMilliseconds: Int64 = 600_000
     /// How often the digests are compared, in milliseconds.
     package var digestMilliseconds: Int64 = 60_000
-    /// Most unacknowledged bytes of copies per peer; above this the peer counts as behind and is caught up later.
+    /// Most unacknowledged bytes of changes per peer; above this the peer counts as behind and is caught up later.
     package var replicationBytesMax = 16_777_216
-    /// How long copies that no acknowledgement waits for may be held back, in milliseconds.
+    /// How long changes may be held back from replicas that the commit does not wait for, in milliseconds.
     package var spareReplicaMilliseconds: Int64 = 50
-    /// How long the owner's own write may take before those copies are sent at once, in milliseconds.
+    /// How long the owner's own write may take before those changes are sent at once, in milliseconds.
     package var ownDiskMilliseconds: Int64 = 10
     /// The target size of one `copies` message, in bytes.
     package var messageBytes = ReplicationMessage.replicationBytesWanted

@@ -2,14 +2,22 @@ import CarillonPrimitives
 import Wire
 
 /// The rows of one shard, with the version up to which they are complete.
+///
+/// Invariants:
+/// - There is at most one row for each *name*, which is a kind and a key. A deleted row remains as a tombstone until
+///   `purge` reaches its version.
+/// - A valid table has every change up to `watermark`. One whose watermark is below `purge` may have missed a deletion,
+///   so it cannot catch up from this table's newer rows alone.
+/// - `hash`, `byteCount` and `tombstoneCount` always describe `rows`. `hash` covers names and versions, but not values
+///   or order, so it is equal on replicas that have the same rows.
 struct ShardTable: Sendable {
     /// Whether the table counts towards a new owner's read quorum. Only a `valid` one does.
     enum Validity: UInt8, Sendable {
-        /// Rows of a transfer that is not complete.
+        /// The table holds only part of a transfer.
         case invalid = 0
-        /// Everything up to the watermark.
+        /// The table has every change up to the watermark.
         case valid = 1
-        /// Nothing was ever in it.
+        /// The table has never been used.
         case fresh = 2
         /// The stored state was corrupt, so a promise may have been lost.
         case distrusted = 3
@@ -17,11 +25,11 @@ struct ShardTable: Sendable {
         case spoilt = 4
     }
 
-    /// A row's name is its kind and key.
+    /// A row with the version of the change that last wrote it.
     struct Row: Sendable {
         var version: ShardVersion
         var content: RowContent
-        /// It occupies bytes that would otherwise be padding.
+        /// The row's hash in `index`. Caching it costs nothing, because it occupies what would be padding.
         fileprivate let indexHash: UInt32
 
         var byteCount: Int { content.storage.count + 32 }
@@ -36,7 +44,7 @@ struct ShardTable: Sendable {
     private(set) var rows: [Row] = []
     /// Ordered by version. An entry is stale if its row has been written again since.
     private var tombstones = FIFO<ShardRow>()
-    /// Rows without a value.
+    /// The number of rows without a value.
     private(set) var tombstoneCount = 0
     /// XOR of the hashes of all rows.
     private(set) var hash: UInt64 = 0
@@ -88,7 +96,7 @@ struct ShardTable: Sendable {
         if tombstones.count > 2 * tombstoneCount + 64 { rebuildTombstones() }
     }
 
-    /// Tombstones are left out, because they are soon dropped.
+    /// Lets the rows at these positions share storage. Tombstones are skipped, because they are soon dropped.
     mutating func shareBytes(at positions: Range<Int>, _ sharing: any RowSharing) {
         for position in positions where rows[position].content.hasValue {
             rows[position].content = sharing.sharingBytes(of: rows[position].content)
@@ -101,8 +109,8 @@ struct ShardTable: Sendable {
     }
 
     private mutating func append(_ row: Row) {
-        // Thousands of small tables that each doubled would waste a third of their room. What a large one leaves
-        // unused is never touched, and so costs no memory.
+        // Doubling thousands of small tables would waste a third of their capacity. The unused capacity of a large
+        // table is never touched, and so costs no physical memory.
         if rows.count == rows.capacity, rows.count < 4_096 { rows.reserveCapacity(rows.count + rows.count / 8 + 4) }
         rows.append(row)
         count(row, nameHash: row.content.nameHash, 1)
@@ -115,7 +123,7 @@ struct ShardTable: Sendable {
         rebuildTombstones()
     }
 
-    /// Adds a row to the table's figures, or with a `sign` of -1 takes it out.
+    /// Adds a row to the table's hash and totals, or subtracts it if `sign` is -1.
     private mutating func count(_ row: Row, nameHash: UInt64, _ sign: Int) {
         hash ^= mix(nameHash ^ mix(mix(row.version.epoch) &+ row.version.count))
         byteCount += sign * row.byteCount
@@ -179,11 +187,11 @@ struct ShardTable: Sendable {
 }
 
 extension RowContent {
-    /// A hash of the name with a seed of this process's own, so that producers cannot make names collide.
+    /// A hash of the row's name, seeded per process so that producers cannot make names collide.
     fileprivate var indexHash: UInt32 {
         var hasher = Hasher()
         withKey { hasher.combine(bytes: $0) }
-        // The rows of one key get neighbouring slots, and so mostly one line of the processor's cache.
+        // Rows with the same key get neighbouring slots, which usually share a cache line.
         return UInt32(truncatingIfNeeded: hasher.finalize()) &+ UInt32(kind)
     }
 

@@ -1,10 +1,10 @@
 import Wire
 
-/// Compares a whole transfer with a table piece by piece. The last piece then has to apply only the difference: to
-/// replace a million rows in one turn would keep the node from answering for seconds.
+/// Compares an incoming transfer of a whole shard with the local table, piece by piece. The last piece then has to
+/// apply only the difference. Replacing a million rows in one turn would stall the node for seconds.
 struct TableComparison {
     private let watermark: ShardVersion
-    /// Whether the transfer has named the row at each position of the table.
+    /// For each position in the table, whether the transfer has included a row with that kind and key.
     private var isNamed: [Bool]
 
     init(_ table: ShardTable) {
@@ -15,11 +15,11 @@ struct TableComparison {
     /// Whether the table is still the one that the comparison began with. The other functions require that.
     func holds(for table: ShardTable) -> Bool { table.watermark == watermark && table.rows.count == isNamed.count }
 
-    /// Returns the rows of a piece that have to be put into the table. A table that is not valid vouches for none.
+    /// Returns the rows of a piece that have to be put into the table. If the table is not valid, that is all of them.
     mutating func differing(_ rows: [ShardRow], from table: ShardTable) -> [ShardRow] {
         rows.filter { row in
             guard let position = table.position(named: row.content) else { return true }
-            // The later of two rows of one name counts, so it has to replace the earlier one in any case.
+            // If the transfer repeats a name, the later row wins, so it must be written even if it equals the table's.
             let isRepeated = isNamed[position]
             isNamed[position] = true
             let own = table.rows[position]
@@ -27,7 +27,7 @@ struct TableComparison {
         }
     }
 
-    /// The rows of the table that no piece has named.
+    /// The rows of the table that were in no piece, and so must be removed.
     func surplus(in table: ShardTable) -> [ShardTable.Row] {
         isNamed.indices.filter { !isNamed[$0] }.map { table.rows[$0] }
     }

@@ -11,13 +11,14 @@ struct UncommittedChanges {
 
     private var first: Change? { older.first ?? newest }
 
-    /// At `limit`, the change replaces the newest one.
+    /// Adds a change. Once there are `limit` changes, it replaces the newest one.
     mutating func add(count: UInt64, batch: UInt64, limit: Int) {
         if let newest, older.count + 1 < limit { older.append(newest) }
         newest = (count, batch)
     }
 
-    /// Removes the changes up to `count`, and returns the latest batch that has no others; nil if none was removed.
+    /// Removes the changes up to `count`, and returns the latest batch that is now fully committed; nil if none was
+    /// removed.
     mutating func remove(upTo count: UInt64) -> UInt64? {
         var batch: UInt64?
         while let next = first, next.count <= count {
